@@ -10,6 +10,7 @@ import {
   readRemoveMemberResponse,
   readResetTimeResponse,
   readRetryJobResponse,
+  readSendMessageResponse,
   readShowPlacementResponse,
   readSimulatePlacementResponse,
   readTransferLeadershipResponse,
@@ -48,6 +49,7 @@ import type {
   PlacementSimulation,
   PlannedJob,
   RetryResult,
+  SendResult,
   ShowPlacementQuery,
   SignalResult,
   SimulatePlacementQuery,
@@ -56,6 +58,7 @@ import type {
 import { JobSets } from './job-sets.js';
 import { checkFence, getJob, listJobs, type ListOptions } from './jobs.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
+import { outgoingMessage, recipientOf, type OutgoingMessage, type Recipient, type SendOptions } from './messages.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
@@ -72,6 +75,7 @@ import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
+import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { STREAMED_END } from './submit/streamed-end.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
@@ -134,6 +138,12 @@ export interface SubmitOptions extends CallOptions {
   readonly idempotencyKeyLifetimeMs?: number;
   /** The path of the job file that the jobs came from. It is stored with the jobs for information only. */
   readonly file?: string;
+}
+
+export interface CancelOptions extends CallOptions {
+  readonly reason?: string;
+  /** If true, a job with `cleanUpTimeoutMs` doesn't clean up, or stops doing so, and its attempt gets no grace period. */
+  readonly force?: boolean | undefined;
 }
 
 export interface JobChange {
@@ -252,11 +262,11 @@ export class SynodClient {
    * messages, but each call succeeds or fails on its own.
    */
   submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    if (this.submitMiddleware === undefined) return this.sendJob(spec, options);
+    if (this.submitMiddleware === undefined) return warnOfOwnDuplicate(this.sendJob(spec, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs: [spec],
       idempotencyKey: options?.idempotencyKey,
-      send: ([job]) => this.sendJob(job as JobSpec, options),
+      send: ([job]) => warnOfOwnDuplicate(this.sendJob(job as JobSpec, options)),
       jobIdsOf: ({ jobId }) => [jobId],
     });
   }
@@ -295,11 +305,11 @@ export class SynodClient {
 
   private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
     if (Array.isArray(specs) && specs.length === 0) return Promise.resolve([]);
-    if (this.submitMiddleware === undefined) return this.sendJobs(specs, options);
+    if (this.submitMiddleware === undefined) return warnOfOwnDuplicate(this.sendJobs(specs, options));
     return submitWithMiddleware(this.submitMiddleware, {
       specs,
       idempotencyKey: options?.idempotencyKey,
-      send: (jobs) => this.sendJobs(jobs, options),
+      send: (jobs) => warnOfOwnDuplicate(this.sendJobs(jobs, options)),
       jobIdsOf,
     });
   }
@@ -371,10 +381,11 @@ export class SynodClient {
    */
   async cancel(
     jobId: string,
-    { reason = '', ...options }: CallOptions & { readonly reason?: string } = {},
+    { reason = '', force, ...options }: CancelOptions = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
+    checked('CancelJobRequest', { force });
     const { alreadyFinal } = await this.calls.withFailover(
-      ({ jobs }, once) => callUnary(jobs, 'cancelJob', { jobId, reason }, once),
+      ({ jobs }, once) => callUnary(jobs, 'cancelJob', { jobId, reason, ...(force && { force }) }, once),
       options,
     );
     return { alreadyFinal };
@@ -467,6 +478,34 @@ export class SynodClient {
    */
   signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {
     return signalJob(this.calls, jobId, this.submittedBy, options);
+  }
+
+  /**
+   * Appends a message to a job's mailbox, from which its handler takes it with `receive`. `data` is sent as JSON, and
+   * may take up to 64 KiB. `to` is a job's id, or a handler job with a `uniqueKey`. The message then goes to the key's
+   * started job, or else to its pending job, or else that job is created. Rejects with `failedPrecondition` if the job
+   * has finished, and with `resourceExhausted` if its mailbox is full.
+   */
+  async send(to: string | JobSpec, topic: string, data?: unknown, options: SendOptions = {}): Promise<SendResult> {
+    const message = outgoingMessage(topic, data, options);
+    if (typeof to === 'string' || this.submitMiddleware === undefined) {
+      return this.sendMessage(recipientOf(to), message, options);
+    }
+    return submitWithMiddleware(this.submitMiddleware, {
+      specs: [to],
+      idempotencyKey: options.idempotencyKey,
+      send: ([job]) => this.sendMessage(recipientOf(job as JobSpec), message, options),
+      jobIdsOf: ({ jobId }) => [jobId],
+    });
+  }
+
+  /** @internal Sends a message whose job has passed the middleware. */
+  protected async sendMessage(to: Recipient, message: OutgoingMessage, options: CallOptions): Promise<SendResult> {
+    const request = { ...to, ...message, submitter: this.submittedBy };
+    const response = await submitUnderKey(this.calls, message.idempotencyKey, options, ({ jobs }, once) =>
+      callUnary(jobs, 'sendMessage', request, once),
+    );
+    return readSendMessageResponse(response);
   }
 
   /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */

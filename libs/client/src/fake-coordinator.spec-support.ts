@@ -132,6 +132,7 @@ export class FakeCoordinator {
       retryJob: unimplemented,
       changeJob: unimplemented,
       signalJob: unimplemented,
+      sendMessage: unimplemented,
       getJobTimeline: unimplemented,
       getTaskMap: unimplemented,
       listStuckJobs: unimplemented,

@@ -70,8 +70,8 @@ export function isOverQueueCap({ facts }: SynodClientError): boolean {
 
 /** Whether the library retries the call, either later or on another coordinator. */
 export function isRetryable(fault: SynodClientError): boolean {
-  // A queue can stay at its cap for hours, so the caller decides whether to wait.
-  if (isOverQueueCap(fault)) return false;
+  // A queue can stay at its cap for hours, and a mailbox can stay full, so the caller decides whether to wait.
+  if (isOverQueueCap(fault) || fault.facts.reason === 'MAILBOX_FULL') return false;
   if (fault.code === 'resourceExhausted') return fault.facts.retryAfterMs !== undefined;
   return fault.code === 'unavailable' || fault.code === 'deadlineExceeded';
 }

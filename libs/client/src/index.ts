@@ -2,7 +2,7 @@ export type { CallOptions, UnavailableNotice } from './calls.js';
 export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
 export type { SubmitResult } from './submit/submit-results.js';
-export type { RetryOptions, SubmitOptions, SynodClientOptions } from './client.js';
+export type { CancelOptions, RetryOptions, SubmitOptions, SynodClientOptions } from './client.js';
 export type { ListOptions } from './jobs.js';
 export { container } from './container.js';
 export { script } from './script.js';
@@ -27,6 +27,8 @@ export type {
   Caller,
   CatchUpPolicy,
   DayOffPolicy,
+  CleanUp,
+  CleanUpState,
   ClusterMember,
   ClusterRelease,
   TimeReset,
@@ -73,6 +75,7 @@ export type {
   LogSpan,
   LogStreamName,
   LogTime,
+  MailboxMessage,
   MemberRemoval,
   MemberRole,
   NewToken,
@@ -103,6 +106,7 @@ export type {
   JournalRetry,
   RetryPlan,
   RetryResult,
+  SendResult,
   ShowPlacementQuery,
   Signal,
   SignalOutcome,
@@ -210,11 +214,29 @@ export type { SynodWorkerOptions } from './worker/worker.js';
 export type { QueuesClient } from './queues.js';
 export type { JobChange } from './client.js';
 export type { AccessClient } from './access.js';
+export type { SendOptions } from './messages.js';
 export type { SignalOptions } from './signals.js';
 export { waitForRun, waitForSignal, workflow } from './workflow.js';
 export type { ItemOutcome, RunWaitResult, StepOptions, WorkflowOptions, Workflow } from './workflow.js';
 export { Retry, RetryRefused, UnrecoverableError } from './worker/handlers/retries.js';
 export { Snoozed } from './worker/handlers/snooze.js';
-export { CallFailed, DurableStepError, SignalRejected, SignalTimedOut } from './worker/durable/errors.js';
+export {
+  CallFailed,
+  DurableStepError,
+  JobCancelled,
+  SignalRejected,
+  SignalTimedOut,
+  StepFailed,
+} from './worker/durable/errors.js';
 export type { CallOutcome } from './worker/durable/errors.js';
-export type { AsJson, CallResults, DurableMethods, SignalWaitOptions, StepContext } from './worker/durable/methods.js';
+export type {
+  AsJson,
+  CallResults,
+  DurableMethods,
+  LoopMethods,
+  Message,
+  ReceiveOptions,
+  SignalWaitOptions,
+  StepContext,
+  DurableStepOptions,
+} from './worker/durable/methods.js';

@@ -55,7 +55,7 @@ export class JobSets {
   }
 
   async cancel(
-    selection: JobSelection & { readonly reason?: string | undefined },
+    selection: JobSelection & { readonly reason?: string | undefined; readonly force?: boolean | undefined },
     options: CallOptions = {},
   ): Promise<BulkResult> {
     return this.act('cancelJobs', checked('CancelJobsRequest', selection), options);

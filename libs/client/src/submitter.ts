@@ -15,6 +15,7 @@ import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { generateKey } from './own-keys.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
+import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
 import type { JobSpec } from './types.js';
 
 export interface SubmitterOptions {
@@ -145,7 +146,9 @@ export class Submitter {
   /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
-    return this.middleware === undefined ? this.enqueue(specs) : this.enqueueAfter(this.middleware, specs);
+    return warnOfOwnDuplicate(
+      this.middleware === undefined ? this.enqueue(specs) : this.enqueueAfter(this.middleware, specs),
+    );
   }
 
   /** Counts the jobs while a middleware holds them, so that `room` and `close` don't overlook them. */

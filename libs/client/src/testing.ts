@@ -1,6 +1,6 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
-import type { RetryOptions, SubmitOptions } from './client.js';
+import type { CancelOptions, RetryOptions, SubmitOptions } from './client.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
 import { clientError } from './errors.js';
 import type {
@@ -10,9 +10,11 @@ import type {
   JobFilter,
   LogChunk,
   RetryResult,
+  SendResult,
   SignalResult,
 } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
+import type { OutgoingMessage, Recipient } from './messages.js';
 import { withMiddleware, type DurableMiddleware } from './middleware/attempts.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import type { SubmitMiddleware } from './middleware/submissions.js';
@@ -52,8 +54,8 @@ export interface TestClientOptions {
  * a step has `when`. Schedules are recorded, and run only by `trigger`. Methods that need a cluster reject with
  * `unimplemented`.
  *
- * Durable sleeps end at once. A wait for a signal times out only while `wait` or `run` waits for its job and no handler
- * is running, so send the signal before you wait.
+ * Durable sleeps and the back-offs of steps end at once. A wait for a signal or a message times out only while `wait` or
+ * `run` waits for its job and no handler is running, so send before you wait.
  */
 export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
@@ -69,7 +71,7 @@ export class TestClient extends SynodClient {
     new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);
     this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
-    this.bulk.cancel = async (selection) => bulk.cancel(selection, selection.reason ?? '');
+    this.bulk.cancel = async (selection) => bulk.cancel(selection, selection.reason ?? '', selection.force);
     this.bulk.delete = async (selection) => bulk.delete(selection);
   }
 
@@ -90,6 +92,11 @@ export class TestClient extends SynodClient {
     options?: SubmitOptions,
   ): Promise<readonly SubmitResult[]> {
     return this.store(specs, options);
+  }
+
+  /** @internal */
+  protected override async sendMessage(to: Recipient, message: OutgoingMessage): Promise<SendResult> {
+    return this.jobs.messages.send(to, message);
   }
 
   private store(specs: readonly JobSpec[], options: SubmitOptions = {}): readonly SubmitResult[] {
@@ -123,9 +130,9 @@ export class TestClient extends SynodClient {
 
   override async cancel(
     jobId: string,
-    { reason = '' }: CallOptions & { readonly reason?: string } = {},
+    { reason = '', force }: CancelOptions = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
-    return { alreadyFinal: this.jobs.cancel(jobId, reason) };
+    return { alreadyFinal: this.jobs.cancel(jobId, reason, force) };
   }
 
   override async signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {

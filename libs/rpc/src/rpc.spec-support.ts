@@ -27,6 +27,7 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     retryJob: none,
     changeJob: none,
     signalJob: none,
+    sendMessage: none,
     getJobTimeline: none,
     getTaskMap: none,
     listStuckJobs: none,

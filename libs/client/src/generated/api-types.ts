@@ -5,6 +5,7 @@ import type {
   AccessMode,
   AttemptState,
   AuditSubject,
+  CleanUpState,
   DiskState,
   FiringOutcome,
   JobState,
@@ -28,6 +29,7 @@ export type {
   AuditSubject,
   Backoff,
   CatchUpPolicy,
+  CleanUpState,
   ContainerNetwork,
   DayOffPolicy,
   DiskState,
@@ -299,6 +301,13 @@ export interface Caller {
    * token that is restricted to some queues may use them only on those queues.
    */
   readonly methods: readonly string[];
+}
+
+/** The clean-up of a cancelled job. */
+export interface CleanUp {
+  readonly state: CleanUpState | 'unknown';
+  /** When the time for cleaning up ends, in Unix milliseconds. */
+  readonly deadlineMs: number;
 }
 
 /** The status of one coordinator. */
@@ -585,8 +594,8 @@ export interface FiringDecision {
 export interface Hindrance {
   /**
    * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
-   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call` or `ahead`.
-   * `message` explains the code. New codes may be added.
+   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call`, `message`,
+   * `stepBackOff` or `ahead`. The field `message` explains the code. New codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */
@@ -838,26 +847,14 @@ export interface Job {
           /** The topics that a `receive` takes. Empty means all topics. */
           readonly topics: readonly string[];
           /** The messages that a `receive` has taken, oldest first. */
-          readonly messages: readonly {
-            readonly topic: string;
-            /** JSON text. Empty if the message has no data, or if the job's payload is secret. */
-            readonly data: string;
-            /** When the cluster accepted the message, in Unix milliseconds. */
-            readonly sentAtMs: number;
-          }[];
+          readonly messages: readonly MailboxMessage[];
         }[];
         /** The name of the entry that the job waits for. Unset if the job is not suspended. */
         readonly waitsFor: string | undefined;
         /** True if values, results and error messages are left out, because the job's payload is secret. */
         readonly hidden: boolean;
         /** The messages that the handler has not received, oldest first. Empty with JOB_VIEW_SUMMARY. */
-        readonly unreadMessages: readonly {
-          readonly topic: string;
-          /** JSON text. Empty if the message has no data, or if the job's payload is secret. */
-          readonly data: string;
-          /** When the cluster accepted the message, in Unix milliseconds. */
-          readonly sentAtMs: number;
-        }[];
+        readonly unreadMessages: readonly MailboxMessage[];
         /** How many messages the handler has not received. Unset if there are none. */
         readonly unreadCount: number | undefined;
         /** How many times the job has restarted with an empty journal. Unset if it never has. */
@@ -876,13 +873,7 @@ export interface Job {
       }
     | undefined;
   /** Set if the job was cancelled, and its handler was given time to clean up. */
-  readonly cleanUp:
-    | {
-        readonly state: 'running' | 'finished' | 'failed' | 'timedOut' | 'aborted' | 'unknown';
-        /** When the time for cleaning up ends, in Unix milliseconds. */
-        readonly deadlineMs: number;
-      }
-    | undefined;
+  readonly cleanUp?: CleanUp | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1117,6 +1108,15 @@ export interface LogTime {
   readonly position: number;
   /** The capture time, in Unix milliseconds. */
   readonly timeMs: number;
+}
+
+/** A message in a job's mailbox. */
+export interface MailboxMessage {
+  readonly topic: string;
+  /** JSON text. Empty if the message has no data, or if the job's payload is secret. */
+  readonly data: string;
+  /** When the cluster accepted the message, in Unix milliseconds. */
+  readonly sentAtMs: number;
 }
 
 /** The cluster's membership after a coordinator was removed. */
@@ -1384,6 +1384,16 @@ export interface SecretsRekeying {
   readonly warnings: readonly string[];
 }
 
+/** What became of a message. */
+export interface SendResult {
+  /** The job whose mailbox got the message. */
+  readonly jobId: string;
+  /** True if the job was created for this message. */
+  readonly created: boolean;
+  /** True if the idempotency key was used before, and this is the original response. */
+  readonly replayed: boolean;
+}
+
 /** The signal that a `wait` step was given. */
 export interface Signal {
   /** True if the signal fails the step. */
@@ -1453,7 +1463,7 @@ export interface RetryResult {
    * Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome. Names
    * the call.
    */
-  readonly abandonedBy:
+  readonly abandonedBy?:
     | {
         /** The job whose handler made the call. */
         readonly jobId: string;
@@ -1492,9 +1502,9 @@ export interface JournalRetry {
   /** Those of `kept` that stay failed, because the handler has gone on after them. `fromEntry` runs one again. */
   readonly keptFailures: readonly string[];
   /** How many messages go back into the mailbox, because the entries that had received them are removed. */
-  readonly returnedMessages: number | undefined;
+  readonly returnedMessages?: number | undefined;
   /** True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again. */
-  readonly resumesCleanUp: boolean | undefined;
+  readonly resumesCleanUp?: boolean | undefined;
 }
 
 /** What the retry of a workflow runs again and what it keeps. Steps are given by name. */

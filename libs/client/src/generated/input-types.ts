@@ -48,6 +48,16 @@ export type Backoff = 'fixed' | 'linear' | 'exponential';
 export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 
 /**
+ * How far the handler of a cancelled job has come with cleaning up.
+ * - `running`: The job has not finished, and its handler may still run steps.
+ * - `finished`: The handler has returned, or has thrown `JobCancelled` again.
+ * - `failed`: The handler has failed with another error, and had no try left.
+ * - `timedOut`: The job's `cleanUpTimeoutMs` has passed.
+ * - `aborted`: The job was cancelled with `force`.
+ */
+export type CleanUpState = 'running' | 'finished' | 'failed' | 'timedOut' | 'aborted';
+
+/**
  * The network that a container is connected to.
  * - `bridge`: The container engine's default network, from which the container can connect to other hosts.
  * - `none`: No network, apart from the container's own loopback interface.

@@ -114,5 +114,5 @@ async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResul
 /** Lets the handler's running steps end, because they can still change the attempt's outcome. */
 function handlerEnded(attempt: HeldAttempt): Promise<void> | undefined {
   attempt.hasHandlerEnded = true;
-  return attempt.durableRun?.settle();
+  return attempt.durableRun?.state.settle();
 }

@@ -1,13 +1,13 @@
 import type { HeldAttempt } from '../worker/core/attempt.js';
 import { DurableStepError } from '../worker/durable/errors.js';
 import type { Leaving } from './leaving.js';
-import type { DurableMethods } from '../worker/durable/methods.js';
+import type { DurableMethods, LoopMethods } from '../worker/durable/methods.js';
 
 /**
  * @internal Returns the durable methods for a middleware's context. Where a handler's call would never settle, these
  * methods reject as `next` does, so that the outer middleware still finishes.
  */
-export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): DurableMethods {
+export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): DurableMethods & LoopMethods {
   function raced<Value>(start: () => Promise<Value>): Promise<Value> {
     if (!attempt.hasHandlerEnded) return leaving.race(start());
     const message = 'no step or wait can start after the handler has ended: a middleware must start it before next()';
@@ -18,6 +18,13 @@ export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): Durabl
     step: (...given) => raced(() => attempt.step(...given)),
     sleep: (name, durationMs) => raced(() => attempt.sleep(name, durationMs)),
     waitForSignal: (name, options) => raced(() => attempt.waitForSignal(name, options)),
+    receive: (name, options) => raced(() => attempt.receive(name, options)),
+    restart: (payload) => {
+      const left = raced(() => attempt.restart(payload));
+      // A restart need not be awaited.
+      if (!attempt.hasHandlerEnded) left.catch(() => undefined);
+      return left;
+    },
     call: (name, job) => raced(() => attempt.call(name, job)),
     callAll: (name, jobs) => raced(() => attempt.callAll(name, jobs)),
   };

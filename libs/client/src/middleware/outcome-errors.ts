@@ -1,4 +1,5 @@
 import { REASONS, type HeldAttempt } from '../worker/core/attempt.js';
+import { JobCancelled } from '../worker/durable/errors.js';
 import { Snoozed } from '../worker/handlers/snooze.js';
 
 /**
@@ -22,7 +23,9 @@ export class AttemptStopped extends Error {
  * a cancellation and a lost attempt, which an error tracker should not report.
  */
 export function isFailure(error: unknown): boolean {
-  return error instanceof AttemptStopped ? error.outcome === 'timedOut' : !(error instanceof Snoozed);
+  return error instanceof AttemptStopped
+    ? error.outcome === 'timedOut'
+    : !(error instanceof Snoozed || error instanceof JobCancelled);
 }
 
 /** @internal Returns an error if the attempt's outcome doesn't depend on what its handler returns or throws. */

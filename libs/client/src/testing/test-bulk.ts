@@ -16,9 +16,13 @@ export class TestBulk {
     return { total: this.matching(filter).length, groups: [], partial: false };
   }
 
-  cancel(selection: JobSelection, reason: string): BulkResult {
-    const result = this.select(selection, 'an unfinished', (job) => !isFinal(job.state) && !job.cancelRequested);
-    if (!selection.dryRun) for (const jobId of result.jobIds) this.jobs.cancel(jobId, reason);
+  cancel(selection: JobSelection, reason: string, force = false): BulkResult {
+    const result = this.select(
+      selection,
+      'an unfinished',
+      (job) => !isFinal(job.state) && (force || !job.cancelRequested),
+    );
+    if (!selection.dryRun) for (const jobId of result.jobIds) this.jobs.cancel(jobId, reason, force);
     return result;
   }
 

@@ -19,6 +19,12 @@ export interface TestJob {
   /** How many attempts have failed, and how many have snoozed, since the last new journal entry or manual retry. */
   failedAttempts: number;
   snoozes: number;
+  /** When the job's clean-up times out, in Unix milliseconds. Each wait that is skipped brings this time forward. */
+  cleanUpDueMs?: number | undefined;
+  /** Whether the latest attempt was started for cleaning up. */
+  attemptCleansUp?: boolean;
+  /** Whether the job was cancelled with `force`, which its child jobs and called jobs then are too. */
+  isForced?: boolean;
   /** Set for a job that a handler has called. */
   caller?: TestJob;
   /** Set for a step or an array task. */
@@ -47,6 +53,10 @@ export function hasStarted({ job, children }: TestJob): boolean {
 
 export function hasFinished({ job }: TestJob): boolean {
   return job.finishedAtMs !== undefined;
+}
+
+export function isCleaningUp({ job }: TestJob): boolean {
+  return job.cleanUp?.state === 'CLEAN_UP_STATE_RUNNING';
 }
 
 /**

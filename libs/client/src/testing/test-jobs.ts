@@ -1,14 +1,10 @@
 import type { LogReading } from '@synod/rpc';
 import {
-  NEEDS_PARTS_LABEL,
-  NEEDS_SECRETS_LABEL,
   readGetJobLogsResponse,
   services,
-  type WireAttemptInput,
   type WireAttemptReportInput,
   type WireGetJobLogsResponseInput,
   type WireJobSpec,
-  type WireJobSpecInput,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
 import { checkKeyFilter, invalid } from '../convert/checks.js';
@@ -26,26 +22,35 @@ import { AttemptEvents } from '../worker/core/attempt-events.js';
 import { AttemptRunner } from '../worker/core/runner.js';
 import type { Handler } from '../worker/handlers/context.js';
 import type { Safeguard } from '../worker/core/safeguard.js';
-import { checkChildJobs } from './check-workflow.js';
+import { recordEnd } from './attempt-ends.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
 import { SkippedTimeouts } from './journals/skipped-timeouts.js';
+import { abandoningCall } from './journals/test-calls.js';
+import {
+  beginCleanUp,
+  endCleanUp,
+  hasUndoneItsWork,
+  isCleanUpOverdue,
+  settleCleanUp,
+} from './journals/test-clean-up.js';
 import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
+import { receivedSpec } from './received-spec.js';
 import {
   hasFinished,
   hasStarted,
   inputsOf,
+  isCleaningUp,
   isRunnable,
-  maxTriesOf,
   pendingEnd,
   triesLeftOf,
   type FinalState,
   type Firing,
   type TestJob,
 } from './test-job.js';
+import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
-import { snoozeOutcome, suspensionOutcome } from './test-snooze.js';
 import { testTime } from './test-time.js';
 
 const SWEEP_INTERVAL_MS = 100;
@@ -63,20 +68,27 @@ export interface TestJobsOptions {
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
   readonly events = new AttemptEvents(testTime);
+  readonly messages = new TestMessages({
+    find: (jobId) => this.find(jobId),
+    withKeyOf: (spec) => this.withKeyOf(spec),
+    add: (spec) => this.find(this.add(spec)),
+    begin: (jobId) => this.begin(jobId),
+    resumeIfDue: (found) => this.journals.resumeIfDue(found),
+  });
   private readonly jobs = new Map<string, TestJob>();
   private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
   private readonly parents = new TestParents({
     add: (spec) => this.find(this.add(spec)),
     start: (jobId) => this.start(jobId),
-    cancel: (jobId, reason) => this.cancel(jobId, reason),
+    cancel: (jobId, reason, force) => this.cancel(jobId, reason, force),
     finish: (jobId, state) => this.finish(jobId, state),
   });
   private readonly journals = new TestJournals({
     lookUp: (jobId) => this.lookUp(jobId),
     add: (spec) => this.find(this.add(receivedSpec(spec))),
     start: (jobId) => this.start(jobId),
-    cancel: (jobId, reason) => this.cancel(jobId, reason),
+    cancel: (jobId, reason, force) => this.cancel(jobId, reason, force),
     stepStored: (fencingToken) => {
       if (this.options.interruptSteps) this.runner.interrupt(fencingToken);
     },
@@ -103,6 +115,8 @@ export class TestJobs {
       onDoubt: () => undefined,
       journal: {
         submitMiddleware: options.submitMiddleware,
+        timers: testTime,
+        skipsDelays: true,
         write: (write, onAnswer) => this.journals.write(write, onAnswer),
       },
     });
@@ -156,16 +170,44 @@ export class TestJobs {
     return newestFirst.filter(({ place, children }) => (childJobs ? children : place) === undefined);
   }
 
-  cancel(jobId: string, reason: string): boolean {
+  /** Returns whether the job had already finished. */
+  cancel(jobId: string, reason: string, force = false): boolean {
     const found = this.find(jobId);
-    const { job } = found;
+    const { spec, job, children } = found;
     if (hasFinished(found)) return true;
-    Object.assign(job, { cancelRequested: true, cancelReason: reason });
-    const attempt = job.attempts.at(-1);
-    if (found.children !== undefined) this.parents.advance(found);
-    else if (attempt?.state !== 'ATTEMPT_STATE_RUNNING') this.finish(job.jobId, 'JOB_STATE_CANCELLED');
-    else this.runner.cancel({ jobId: job.jobId, ...attempt });
+    if (job.cancelRequested && !force) return false;
+    Object.assign(job, { cancelRequested: true, cancelReason: job.cancelReason || reason });
+    found.isForced = force;
+    if (force) {
+      endCleanUp(found, 'CLEAN_UP_STATE_ABORTED');
+    } else if (Number(spec.cleanUpTimeoutMs) > 0 && job.attempts.length > 0) {
+      beginCleanUp(found);
+      this.journals.cancelWaits(found);
+    }
+    if (children === undefined) this.stop(found);
+    else this.parents.advance(found);
     return false;
+  }
+
+  /** Stops the running attempt of a cancelled job. Without one, the job starts to clean up, or finishes. */
+  private stop(found: TestJob): void {
+    const { jobId, attempts } = found.job;
+    const attempt = attempts.at(-1);
+    if (attempt?.state === 'ATTEMPT_STATE_RUNNING')
+      this.runner.cancel({ jobId, ...attempt }, { force: found.isForced === true });
+    else if (isCleaningUp(found)) this.start(jobId);
+    else this.finish(jobId, 'JOB_STATE_CANCELLED');
+  }
+
+  private timeOutCleanUp(found: TestJob): void {
+    endCleanUp(found, 'CLEAN_UP_STATE_TIMED_OUT');
+    this.stop(found);
+    this.timeouts.checkSoon();
+  }
+
+  private sweep(): void {
+    this.runner.sweep();
+    for (const found of this.jobs.values()) if (isCleanUpOverdue(found)) this.timeOutCleanUp(found);
   }
 
   /** `request.jobId` is the id of a handler job, followed by the name of the signal. */
@@ -193,19 +235,22 @@ export class TestJobs {
     }
     const plan = planRetry(found, cut);
     const called = plan.retriedJobIds.map((childId) => this.find(childId));
+    const abandonedBy = abandoningCall(found);
     if (!dryRun) {
       plan.apply();
-      Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0 });
-      Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '' });
+      Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
+      Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
+      if (plan.summary?.resumesCleanUp) beginCleanUp(found);
       job.revision = Number(job.revision) + 1;
       for (const child of called) this.resumeCalledJob(child);
       this.start(job.jobId);
     }
-    return { revision: Number(job.revision), scheduleChanged: false, journal: plan.summary };
+    return { revision: Number(job.revision), scheduleChanged: false, journal: plan.summary, abandonedBy };
   }
 
   private resumeCalledJob(child: TestJob): void {
-    if (child.job.state === 'JOB_STATE_SUCCEEDED') this.journals.reportToCaller(child);
+    const keepsOutcome = child.job.state === 'JOB_STATE_SUCCEEDED' || hasUndoneItsWork(child);
+    if (keepsOutcome) this.journals.reportToCaller(child);
     else if (hasFinished(child)) this.retry(child.job.jobId, {}, false);
   }
 
@@ -364,12 +409,16 @@ export class TestJobs {
     const { spec, job, journal, failedAttempts } = found;
     // A called job can cancel its caller, which also cancels the call's jobs that have not started yet.
     if (hasFinished(found)) return;
+    if (isCleanUpOverdue(found)) return this.timeOutCleanUp(found);
+    journal.waitsFor = undefined;
+    delete job.waitReason;
+    found.attemptCleansUp = isCleaningUp(found);
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;
     const state = 'ATTEMPT_STATE_RUNNING';
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: testTime.wallMs() });
-    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
+    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.sweep());
     this.runner.assign({
       jobId,
       attempt,
@@ -384,6 +433,9 @@ export class TestJobs {
       acceptsRetryAdvice: true,
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
+      journalVersion: 2,
+      assignedAtMs: String(testTime.wallMs()),
+      cleansUp: found.attemptCleansUp,
       journalScope: journal.scope,
       journal: journal.binding.map((entry) => ({ ...entry, children: [...entry.children] })),
     });
@@ -391,25 +443,15 @@ export class TestJobs {
 
   private reported({ jobId = '', fencingToken, startedAtMs, finishedAtMs, end }: WireAttemptReportInput): void {
     const found = this.find(jobId);
-    const { spec, job } = found;
-    const attempt = job.attempts.at(-1);
+    const attempt = found.job.attempts.at(-1);
     if (!end || attempt === undefined) return;
-    const { outcome, retryAdvice, suspendedOn, ...rest } = end;
-    Object.assign(attempt, { ...rest, state: outcome, startedAtMs, finishedAtMs });
+    Object.assign(attempt, { startedAtMs, finishedAtMs });
     this.runner.acknowledged(String(fencingToken));
     this.attemptEnded();
-    if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));
-    if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
-    if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
-      job.snoozedAttempts = (job.snoozedAttempts ?? 0) + 1;
-      return suspendedOn === undefined ? this.start(jobId) : this.journals.suspend(found, suspendedOn);
-    }
-    if (outcome === 'ATTEMPT_STATE_SUCCEEDED') return this.finish(jobId, 'JOB_STATE_SUCCEEDED');
-    if (outcome === 'ATTEMPT_STATE_CANCELLED') return this.finish(jobId, 'JOB_STATE_CANCELLED');
-    found.failedAttempts += 1;
-    if (retryAdvice?.isFinal) this.finish(jobId, 'JOB_STATE_FAILED');
-    else if (retryAdvice?.isRequested || isTriedAgain(spec, attempt, found.failedAttempts)) this.start(jobId);
-    else this.finish(jobId, 'JOB_STATE_FAILED');
+    const next = recordEnd(found, attempt, end);
+    if (next === 'start') this.start(jobId);
+    else if (next === 'suspend') this.journals.suspend(found, end.suspendedOn ?? '');
+    else this.finish(jobId, next);
   }
 
   private attemptEnded(): void {
@@ -420,8 +462,9 @@ export class TestJobs {
     this.stopSweep = undefined;
   }
 
-  private finish(jobId: string, state: FinalState): void {
+  private finish(jobId: string, reached: FinalState): void {
     const found = this.find(jobId);
+    const state = settleCleanUp(found, reached);
     const { spec, job, end, place } = found;
     Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined });
     end();
@@ -438,25 +481,6 @@ export class TestJobs {
   }
 }
 
-/**
- * Returns a spec as a coordinator would store it.
- * @throws SynodClientError `unimplemented` or `invalidArgument`
- */
-function receivedSpec(given: WireJobSpecInput): WireJobSpec {
-  const { SubmitJob } = methods();
-  const spec = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given })).spec as WireJobSpec;
-  if (spec.wait) throw invalid('wait', 'is only for the steps of a workflow: make it a named step');
-  checkChildJobs(spec);
-  const steps = spec.workflow?.steps.map(({ job }) => job as WireJobSpec) ?? [];
-  for (const { workerLabels } of [spec, ...steps]) {
-    delete workerLabels[NEEDS_SECRETS_LABEL];
-    delete workerLabels[NEEDS_PARTS_LABEL];
-  }
-  for (const step of steps) step.queue ||= spec.queue || 'default';
-  spec.queue ||= steps[0]?.queue ?? '';
-  return spec;
-}
-
 function recordOf(found: TestJob): Job {
   const journal = found.journal.shown(found.spec.handler?.secretPayload === true);
   const stored = { ...found.job, journal, parts: found.children === undefined ? null : partsOf(found) };
@@ -466,11 +490,6 @@ function recordOf(found: TestJob): Job {
 
 function awaitsSignal({ job, children = [] }: TestJob): boolean {
   return job.waitReason === 'WAIT_REASON_SIGNAL' || children.some(awaitsSignal);
-}
-
-function isTriedAgain(spec: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {
-  if (tries >= maxTriesOf(spec)) return false;
-  return !spec.retry?.notRetriedErrors.includes(state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
 }
 
 async function changed(reading: LogReading): Promise<void> {

@@ -10,7 +10,7 @@ export interface ChildJobs {
   add(spec: WireJobSpec): TestJob;
   /** Starts an attempt of a handler job. */
   start(jobId: string): void;
-  cancel(jobId: string, reason: string): void;
+  cancel(jobId: string, reason: string, force?: boolean): void;
   finish(jobId: string, state: FinalState): void;
 }
 
@@ -65,9 +65,14 @@ export class TestParents {
     const hasFailed = children.filter((child) => stateOf(child) === 'failed').length >= maxFailed;
     const isStopping = job.cancelRequested === true || hasFailed;
     for (const child of children) {
-      if (hasFinished(child) || child.job.cancelRequested) continue;
+      const isCancelled = parent.isForced ? child.isForced : child.job.cancelRequested;
+      if (hasFinished(child) || isCancelled) continue;
       if (isStopping && !child.place?.step?.always) {
-        this.jobs.cancel(child.job.jobId, `${job.jobId} ${hasFailed ? 'has failed' : 'was cancelled'}`);
+        this.jobs.cancel(
+          child.job.jobId,
+          `${job.jobId} ${hasFailed ? 'has failed' : 'was cancelled'}`,
+          parent.isForced,
+        );
       } else if (!hasStarted(child) && running < maxRunning) {
         running += 1;
         this.startIfDue(child);

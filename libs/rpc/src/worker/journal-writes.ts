@@ -18,7 +18,7 @@ interface PendingWrite {
  * their original order and with their original sequence numbers.
  *
  * A write is never held back, because it has to reach the coordinator before its attempt's final report. The outbox is
- * still bounded: an attempt has at most one write for each entry that its journal may hold.
+ * still bounded: an attempt has at most two writes for each entry that its journal may hold.
  */
 export class JournalOutbox {
   /** The unanswered writes by sequence number, in order. */
@@ -80,9 +80,9 @@ export class JournalOutbox {
 }
 
 /** Returns an upper bound for a write's size. A call's jobs are not measured, so a call gets a batch of its own. */
-function sizeOf({ step, signal, call }: WireJournalWriteInput): number {
+function sizeOf({ step, signal, call, receive }: WireJournalWriteInput): number {
   if (call) return MAX_BATCH_BYTES;
-  const texts = [step?.value, step?.error?.message, step?.error?.details, signal?.prompt];
+  const texts = [step?.value, step?.error?.message, step?.error?.details, signal?.prompt, ...(receive?.topics ?? [])];
   const characters = texts.reduce((sum, text) => sum + (text?.length ?? 0), 0);
   return WRITE_OVERHEAD_BYTES + MAX_BYTES_PER_CHARACTER * characters;
 }

@@ -19,7 +19,7 @@ class Scene {
   breakStream: () => void = () => undefined;
   receive: (message: object) => void = () => undefined;
 
-  constructor() {
+  constructor(hello = {}) {
     const coordinators = new CoordinatorAddresses();
     coordinators.set('options', ['one', 'two', 'three']);
     const nothing = (): undefined => undefined;
@@ -35,7 +35,7 @@ class Scene {
         leaderSeeker: { follow: () => Promise.resolve('three') },
         connect: (address) => ({ session: () => this.open(address), close: nothing }),
       },
-      { hello: () => ({}), welcomed: nothing, received: nothing, closed: nothing },
+      { hello: () => hello, welcomed: nothing, received: nothing, closed: nothing },
     );
     this.session.start();
     this.clock.advance(1);
@@ -137,4 +137,14 @@ describe('the journal writes of a worker', () => {
     expect(sizesOf(Array.from({ length: 11 }, () => ({ step: { value: '€'.repeat(65_000) } })))).toEqual([10, 1]);
     expect(sizesOf([{}, { call: {} }, {}])).toEqual([1, 1, 1]);
   });
+});
+
+it('a worker with attempts has caught up only when a message after the Welcome is acknowledged', async () => {
+  const scene = new Scene({ held: [{ jobId: 'j1' }] });
+  expect(await scene.welcome()).toEqual([{ reports: { sequence: 1, reports: [] } }]);
+  expect(scene.session.isCaughtUp).toBe(false);
+  scene.receive({ reportsAcknowledged: { sequences: ['1'], leaderHint: 'LEADER_HINT_UNSPECIFIED' } });
+  expect(scene.session.isCaughtUp).toBe(true);
+  scene.breakStream();
+  expect(scene.session.isCaughtUp).toBe(false);
 });

@@ -120,6 +120,10 @@ export class WorkerSession {
    * Once the coordinator acknowledges that batch, the worker knows that the request is committed to the replicated log.
    */
   #drainSequence = 0;
+  /** Whether the worker had attempts when it opened the current session, and so may have missed their cancellations. */
+  #heldAttempts = false;
+  /** The sequence number of the empty batch of reports that follows a Welcome, until that batch is acknowledged. */
+  #catchUpSequence: number | undefined;
   #drained: (() => void)[] = [];
   /** Why the worker temporarily can't take work, or undefined if it can. */
   #unhealthyReason: string | undefined;
@@ -145,6 +149,11 @@ export class WorkerSession {
   /** True if a coordinator has accepted the worker's session and is still connected. */
   get isOpen(): boolean {
     return this.#open;
+  }
+
+  /** True if the session is open, and the cancellations that follow its Welcome have arrived. Needs a journal outbox. */
+  get isCaughtUp(): boolean {
+    return this.#open && this.#catchUpSequence === undefined;
   }
 
   start(): void {
@@ -281,7 +290,9 @@ export class WorkerSession {
       if (this.#stream === stream) this.#closed(this.#givenUp === undefined ? failure : this.#givenUp.cause, address);
     });
     const assistsCopies = this.owner.outputToCopy !== undefined;
-    stream.write({ hello: { assistsCopies, ...this.owner.hello(), ...this.modules.followed.served } });
+    const hello = this.owner.hello();
+    this.#heldAttempts = (hello.held?.length ?? 0) > 0;
+    stream.write({ hello: { assistsCopies, ...hello, ...this.modules.followed.served } });
   }
 
   #giveUp(cause: unknown): void {
@@ -326,8 +337,17 @@ export class WorkerSession {
     if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);
     else this.#sendHealth();
+    this.#catchUp();
     this.owner.welcomed(welcome, address);
     this.flush();
+  }
+
+  /** Sends an empty batch of reports. Its acknowledgement arrives after everything that was sent with the Welcome. */
+  #catchUp(): void {
+    this.#catchUpSequence = undefined;
+    if (!this.#heldAttempts || this.modules.journalOutbox === undefined) return;
+    this.#catchUpSequence = this.modules.outbox.barrier();
+    this.#stream?.write({ reports: { sequence: this.#catchUpSequence, reports: [] } });
   }
 
   /**
@@ -365,6 +385,7 @@ export class WorkerSession {
     if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') void this.#followHint(leaderHint, address);
     for (const sequence of sequences) {
       this.modules.outbox.acknowledged(Number(sequence));
+      if (Number(sequence) === this.#catchUpSequence) this.#catchUpSequence = undefined;
       if (Number(sequence) === this.#drainSequence) for (const decided of this.#drained.splice(0)) decided();
     }
     this.#endSilence();

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { WireCalledJob, WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
+import { clientError } from '../../errors.js';
 import type { JournalRetry } from '../../generated/api-types.js';
 import type { TestJob } from '../test-job.js';
 import { pendingChild } from './test-calls.js';
@@ -20,17 +21,24 @@ export interface JournalRetryPlan {
   apply(): void;
 }
 
-/** @throws SynodClientError `invalidArgument` */
+/** @throws SynodClientError `invalidArgument` or `failedPrecondition` */
 export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false }: JournalCut): JournalRetryPlan {
   const { entries, binding } = journal;
   if (fresh && fromEntry !== undefined) throw invalid('fromEntry', 'excludes `fresh`: give one of them');
   const isCut = fresh || fromEntry !== undefined || job.state === 'JOB_STATE_SUCCEEDED';
   const cutAt = fromEntry === undefined ? 0 : entries.findIndex(({ name }) => name === fromEntry);
   if (cutAt < 0) throw invalid('fromEntry', `names no entry in the journal of job ${job.jobId}`);
-  const last = entries.at(-1);
-  const reopened = !isCut && last !== undefined && isUnsuccessfulWait(last) ? last : undefined;
-  const kept = (isCut ? entries.slice(0, cutAt) : entries).filter((entry) => entry !== reopened);
-  const retriedJobIds = reopened?.children.filter((child) => !hasResult(child)).map(({ jobId }) => jobId) ?? [];
+  const uncut = isCut ? entries.slice(0, cutAt) : entries;
+  const resumesCleanUp = uncut.some(({ cancelled, caught }) => cancelled && (caught || isCut));
+  if (resumesCleanUp && !isCut && job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED') {
+    const message = `job ${job.jobId} has cleaned up after its cancellation: retry it with \`fresh\` or \`fromEntry\``;
+    throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
+  }
+  const reopened = isCut ? [] : entries.filter((entry) => mayReopen(entry) && !(resumesCleanUp && entry.cancelled));
+  const kept = uncut.filter((entry) => !reopened.includes(entry));
+  const calledJobs = reopened.flatMap(({ children }) => children);
+  const retriedJobIds = calledJobs.filter((child) => !hasResult(child)).map(({ jobId }) => jobId);
+  const returned = fresh || fromEntry !== undefined ? entries.slice(cutAt).flatMap(({ messages }) => messages) : [];
   const keptNames = new Set(binding.filter((entry) => kept.includes(entry)).map(({ name }) => name));
   const summary = {
     kept: [...keptNames],
@@ -39,12 +47,16 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
     restartedChildren: 0,
     retriedCalledJobs: retriedJobIds.length,
     recreatedCalledJobs: 0,
+    keptFailures: kept.filter(({ state }) => state === 'JOURNAL_ENTRY_STATE_FAILED').map(({ name }) => name),
+    ...(returned.length > 0 && { returnedMessages: returned.length }),
+    ...(resumesCleanUp && { resumesCleanUp }),
   };
 
   function apply(): void {
-    // A reopened wait for a signal is removed, and starts again when the handler reaches it. A reopened call keeps its
+    // A reopened step or wait is removed, and starts again when the handler reaches it. A reopened call keeps its
     // entry, which holds the ids of the called jobs.
-    journal.entries = reopened !== undefined && reopened.children.length > 0 ? [...kept, reopenedCall(reopened)] : kept;
+    journal.entries = [...kept, ...reopened.filter(({ children }) => children.length > 0).map(reopenedCall)];
+    journal.mailbox.unshift(...returned);
     if (isCut) journal.scope = randomUUID();
     if (isCut && fromEntry === undefined) journal.keptSignals.clear();
   }
@@ -52,16 +64,20 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
   return { summary: entries.length === 0 ? undefined : summary, retriedJobIds, apply };
 }
 
-function isUnsuccessfulWait(entry: WireJournalEntry): boolean {
-  if (entry.kind === 'JOURNAL_ENTRY_KIND_STEP') return false;
-  return isWaiting(entry) || entry.state === 'JOURNAL_ENTRY_STATE_FAILED';
+/** Whether an entry has not succeeded, and the handler has not gone on from it. */
+function mayReopen(entry: WireJournalEntry): boolean {
+  // A step without options is stored as failed only once the handler has gone on.
+  if (entry.kind === 'JOURNAL_ENTRY_KIND_STEP' && !entry.tries && !entry.cancelled) return false;
+  return isWaiting(entry) || (entry.state === 'JOURNAL_ENTRY_STATE_FAILED' && !entry.caught);
 }
 
 function hasResult({ state, error }: WireCalledJob): boolean {
   return state === 'JOB_STATE_SUCCEEDED' && error === null;
 }
 
-function reopenedCall({ finishedAtMs: _, ...call }: WireJournalEntry): WireJournalEntry {
-  const children = call.children.map((child) => (hasResult(child) ? child : pendingChild(child.jobId)));
+function reopenedCall({ finishedAtMs: _, cancelled: _cancelled, ...call }: WireJournalEntry): WireJournalEntry {
+  const children = call.children.map((child) =>
+    hasResult(child) ? child : { ...child, ...pendingChild(child.jobId) },
+  );
   return { ...call, state: 'JOURNAL_ENTRY_STATE_WAITING', error: null, children };
 }

@@ -18,8 +18,8 @@ interface Waiter {
 }
 
 /**
- * Lets a wait for a signal time out when nothing else can happen: somebody waits for a job that depends on it, and no
- * handler runs that could still send the signal. So a test that signals before it waits never sees a timeout.
+ * Lets a wait for a signal or a message time out when nothing else can happen: somebody waits for a job that depends on it, and no
+ * handler runs that could still send one. So a test that sends before it waits never sees a timeout.
  */
 export class SkippedTimeouts {
   private readonly waiters = new Set<Waiter>();
@@ -49,14 +49,15 @@ export class SkippedTimeouts {
     const waitingJobIds = new Set([...this.waiters].map(({ waitingJobId }) => waitingJobId));
     if (this.modules.runningJobIds().some((jobId) => !waitingJobIds.has(jobId))) return;
     const needed = new Set([...this.waiters].map(({ awaited }) => awaited));
-    let first: { readonly found: TestJob; readonly wait: WireJournalEntry } | undefined;
+    let first: { readonly found: TestJob; readonly wait: WireJournalEntry; readonly dueMs: number } | undefined;
     for (const found of needed) {
       if (hasFinished(found)) continue;
       for (const other of this.modules.dependenciesOf(found)) needed.add(other);
       const { journal } = found;
       const wait = journal.waitsFor === undefined ? undefined : journal.find(journal.waitsFor);
-      if (wait?.untilMs === undefined) continue;
-      if (first === undefined || Number(wait.untilMs) < Number(first.wait.untilMs)) first = { found, wait };
+      if (wait === undefined) continue;
+      const dueMs = Math.min(Number(wait.untilMs ?? Infinity), found.cleanUpDueMs ?? Infinity);
+      if (dueMs < (first?.dueMs ?? Infinity)) first = { found, wait, dueMs };
     }
     if (first !== undefined) this.modules.timeOut(first.found, first.wait);
   }

@@ -1,5 +1,6 @@
 import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES } from '@synod/wire';
 import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
+import type { RetryResult } from '../../generated/api-types.js';
 import { validStart } from '../../values/text-of.js';
 import type { TestJob } from '../test-job.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
@@ -13,6 +14,16 @@ export function pendingChild(jobId: string): WireCalledJob {
 
 export function isPending({ state }: WireCalledJob): boolean {
   return state === 'JOB_STATE_UNSPECIFIED';
+}
+
+/** Returns the call that has created a job, if the caller will never get another outcome of that job. */
+export function abandoningCall({ caller, job }: TestJob): RetryResult['abandonedBy'] {
+  if (caller === undefined) return undefined;
+  const { name = '', index = 0 } = job.calledBy ?? {};
+  const call = caller.journal.find(name);
+  const child = call?.children[index];
+  const isAwaited = child?.jobId === job.jobId && !call?.caught && (isPending(child) || child.error !== null);
+  return isAwaited ? undefined : { jobId: caller.job.jobId, name, index };
 }
 
 /** Says why a cluster would refuse a new call. Returns undefined if it would not. */
@@ -43,7 +54,7 @@ function problemOfSpec({ array, broadcast, onFailure, uniqueKey }: WireJobSpec):
 /** Records the outcome of a finished job in its caller's entry, and finishes that entry after its last job. */
 export function recordOutcome(caller: TestJob, call: WireJournalEntry, index: number, finished: TestJob): void {
   const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, JOURNAL_MAX_BYTES - caller.journal.bytes);
-  call.children[index] = outcomeOf(finished, roomBytes, call.children.length);
+  call.children[index] = { ...call.children[index], ...outcomeOf(finished, roomBytes, call.children.length) };
   if (call.children.some(isPending)) return;
   const failures = call.children.filter(({ error }) => error !== null);
   const [first] = failures;

@@ -1,6 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
-import type { WireCalledJob, WireJournalEntry, WireJournalError, WireJournalInput } from '@synod/wire';
+import type {
+  WireCalledJob,
+  WireJournalEntry,
+  WireJournalError,
+  WireJournalInput,
+  WireMailboxMessage,
+} from '@synod/wire';
 import { testTime } from '../test-time.js';
 
 /** The room that a cluster reserves for a called job's outcome, and for the error of a call. */
@@ -14,6 +20,9 @@ export class TestJournal {
   entries: WireJournalEntry[] = [];
   /** The signals that have come before the handler waited for them. */
   readonly keptSignals = new Map<string, WireJournalEntry>();
+  /** The unread messages, oldest first. */
+  mailbox: WireMailboxMessage[] = [];
+  restarts = 0;
   /** The name of the entry that the job is suspended on. */
   waitsFor: string | undefined;
 
@@ -30,11 +39,11 @@ export class TestJournal {
     return this.entries.find((entry) => entry.name === name && entry.state !== 'JOURNAL_ENTRY_STATE_INTERRUPTED');
   }
 
-  /** Appends an entry, in place of an interrupted step with its name. Returns why it doesn't fit, if it doesn't. */
+  /** Appends an entry, in place of any entry with its name. Returns why it doesn't fit, if it doesn't. */
   add(entry: WireJournalEntry): string | undefined {
     const entries = [...this.entries.filter(({ name }) => name !== entry.name), entry];
     if (entries.length > JOURNAL_MAX_ENTRIES) {
-      return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${JOURNAL_MAX_ENTRIES} steps and waits: do more in each step, or continue in another job`;
+      return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${JOURNAL_MAX_ENTRIES} steps and waits: do more in each step, or call restart`;
     }
     const bytes = entries.reduce((sum, other) => sum + entryBytes(other), 0);
     if (bytes > JOURNAL_MAX_BYTES) {
@@ -44,11 +53,25 @@ export class TestJournal {
     return undefined;
   }
 
+  restart(): void {
+    this.entries = [];
+    this.scope = randomUUID();
+    this.restarts += 1;
+  }
+
   /** Returns the journal as a job's record shows it, or null if it is empty. */
   shown(hidden: boolean): WireJournalInput | null {
-    const entries = [...this.entries, ...this.keptSignals.values()];
-    if (entries.length === 0) return null;
-    return { entries: hidden ? entries.map(withoutValues) : entries, waitsFor: this.waitsFor, hidden };
+    const entries = [...this.entries.map(withoutFingerprints), ...this.keptSignals.values()];
+    const { mailbox, restarts } = this;
+    if (entries.length === 0 && mailbox.length === 0 && restarts === 0) return null;
+    return {
+      entries: hidden ? entries.map(withoutValues) : entries,
+      waitsFor: this.waitsFor,
+      hidden,
+      unreadMessages: hidden ? mailbox.map(withoutData) : mailbox,
+      unreadCount: mailbox.length || undefined,
+      restarts: restarts || undefined,
+    };
   }
 }
 
@@ -64,6 +87,8 @@ export function newEntry(
     prompt: '',
     signal: null,
     children: [],
+    topics: [],
+    messages: [],
     ...fields,
   };
 }
@@ -83,10 +108,20 @@ export function journalError(type: string, message: string): WireJournalError {
   return { type, message, details: '' };
 }
 
-function entryBytes({ name, value, state, error, prompt, signal, children }: WireJournalEntry): number {
+/** Records that the job's cancellation has hit a step or a wait. */
+export function cancelEntry(entry: WireJournalEntry): void {
+  finishEntry(entry, journalError('JobCancelled', 'the job was cancelled'));
+  entry.cancelled = true;
+}
+
+export function bytesOfMessages(messages: readonly WireMailboxMessage[]): number {
+  return messages.reduce((sum, { topic, data }) => sum + Buffer.byteLength(topic) + Buffer.byteLength(data), 0);
+}
+
+function entryBytes({ name, value, state, error, prompt, signal, children, messages }: WireJournalEntry): number {
   const reserveBytes = children.length > 0 && state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? CALL_RESERVE_BYTES : 0;
   const textBytes = Buffer.byteLength(name + value + prompt + (signal?.reason ?? ''));
-  const ownBytes = textBytes + Math.max(reserveBytes, errorBytes(error));
+  const ownBytes = textBytes + bytesOfMessages(messages) + Math.max(reserveBytes, errorBytes(error));
   return children.reduce((sum, child) => sum + calledJobBytes(child), ownBytes);
 }
 
@@ -102,5 +137,13 @@ function errorBytes(error: WireJournalError | null): number {
 function withoutValues(entry: WireJournalEntry): WireJournalEntry {
   const typeOnly = (error: WireJournalError | null) => error && journalError(error.type, '');
   const children = entry.children.map((child) => ({ ...child, result: Buffer.alloc(0), error: typeOnly(child.error) }));
-  return { ...entry, value: '', error: typeOnly(entry.error), children };
+  return { ...entry, value: '', error: typeOnly(entry.error), children, messages: entry.messages.map(withoutData) };
+}
+
+function withoutData(message: WireMailboxMessage): WireMailboxMessage {
+  return { ...message, data: '' };
+}
+
+function withoutFingerprints(entry: WireJournalEntry): WireJournalEntry {
+  return { ...entry, children: entry.children.map(({ fingerprint: _, ...child }) => child) };
 }

@@ -6,14 +6,26 @@ import type {
   WireJournalOutcome,
   WireJournalWrite,
   WireJournalWriteInput,
+  WireWaitReason,
 } from '@synod/wire';
 import type { SignalResult } from '../../generated/api-types.js';
 import type { SignalRequest } from '../../signals.js';
 import { hasFinished, triesLeftOf, type TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
+import { recordCancellation, recordSignalWait, recordStep, type Written } from './record-entries.js';
 import { isPending, pendingChild, problemOfCall, recordOutcome } from './test-calls.js';
-import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
-import { deliverSignal, giveSignal } from './test-signals.js';
+import { chargeSkippedWait, isCleanUpOverdue } from './test-clean-up.js';
+import { cancelEntry, finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
+import { messagesFor, recordReceive } from './test-mailbox.js';
+import { giveSignal } from './test-signals.js';
+
+/** The waits that a test client doesn't skip. */
+const WAIT_REASONS: Readonly<Record<string, WireWaitReason>> = {
+  JOURNAL_ENTRY_KIND_SIGNAL: 'WAIT_REASON_SIGNAL',
+  JOURNAL_ENTRY_KIND_RECEIVE: 'WAIT_REASON_MESSAGE',
+  JOURNAL_ENTRY_KIND_CALL: 'WAIT_REASON_CALL',
+  JOURNAL_ENTRY_KIND_CALL_ALL: 'WAIT_REASON_CALL',
+};
 
 /** What journals need from the store of jobs. */
 export interface JournalJobs {
@@ -21,7 +33,7 @@ export interface JournalJobs {
   add(spec: WireJobSpec): TestJob;
   /** Starts an attempt of a handler job. */
   start(jobId: string): void;
-  cancel(jobId: string, reason: string): void;
+  cancel(jobId: string, reason: string, force?: boolean): void;
   /** Called after a step's outcome is stored, and before the attempt gets the answer. */
   stepStored(fencingToken: string): void;
 }
@@ -38,8 +50,9 @@ export class TestJournals {
     if (found === undefined || attempt?.fencingToken !== fencingToken || attempt.state !== 'ATTEMPT_STATE_RUNNING') {
       return onAnswer(answerOf('JOURNAL_OUTCOME_STALE'));
     }
-    const isNew = found.journal.find(write.name) === undefined;
-    const refusal = isNew ? this.record(found, write) : undefined;
+    const known = found.journal.find(write.name);
+    const isNew = known === undefined;
+    const refusal = this.record(found, write, known);
     if (refusal !== undefined) return onAnswer({ ...answerOf('JOURNAL_OUTCOME_REFUSED'), message: refusal });
     const entry = found.journal.find(write.name);
     if (isNew && entry !== undefined) Object.assign(found, { failedAttempts: 0, snoozes: 0 });
@@ -54,15 +67,16 @@ export class TestJournals {
     if (isNew) for (const child of entry?.children ?? []) this.jobs.start(child.jobId);
   }
 
-  /** Makes a job wait for the entry `name`, or starts its next attempt if that wait is over. A sleep ends at once. */
+  /** Makes a job wait for the entry `name`, or starts its next attempt if that wait is over. Delays are skipped. */
   suspend(found: TestJob, name: string): void {
     const { job, journal } = found;
     const wait = journal.find(name) as WireJournalEntry;
-    if (wait.kind === 'JOURNAL_ENTRY_KIND_SLEEP') finishEntry(wait);
-    if (!isWaiting(wait)) return this.jobs.start(job.jobId);
     journal.waitsFor = name;
     job.state = 'JOB_STATE_WAITING';
-    job.waitReason = wait.kind === 'JOURNAL_ENTRY_KIND_SIGNAL' ? 'WAIT_REASON_SIGNAL' : 'WAIT_REASON_CALL';
+    const reason = WAIT_REASONS[wait.kind];
+    if (reason === undefined) return this.timeOut(found, wait);
+    job.waitReason = reason;
+    this.resumeIfDue(found);
   }
 
   signal(found: TestJob, name: string, request: SignalRequest): SignalResult {
@@ -71,18 +85,26 @@ export class TestJournals {
     return result;
   }
 
-  /** Ends the wait for a signal that a job is suspended on, as if its timeout had passed. */
+  /** Ends the wait that a job is suspended on, as if its time, or the job's time for cleaning up, had passed. */
   timeOut(found: TestJob, wait: WireJournalEntry): void {
-    const timeoutMs = Number(wait.untilMs) - Number(wait.startedAtMs);
-    finishEntry(wait, journalError('SignalTimedOut', `the signal "${wait.name}" did not come within ${timeoutMs} ms`));
-    this.resumeIfDue(found);
+    chargeSkippedWait(found, wait);
+    if (!isCleanUpOverdue(found)) expire(wait);
+    this.jobs.start(found.job.jobId);
+  }
+
+  /** Marks the open waits of a job that begins to clean up as cancelled, and cancels the jobs that it has called. */
+  cancelWaits(found: TestJob): void {
+    for (const wait of found.journal.entries.filter(isWaiting)) cancelEntry(wait);
+    for (const child of this.awaitedChildren(found)) {
+      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} was cancelled`);
+    }
   }
 
   /** Cancels the jobs that a finished job has called, and reports to the job's own caller. */
   jobFinished(found: TestJob): void {
     found.journal.waitsFor = undefined;
     for (const child of this.awaitedChildren(found)) {
-      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} has ended`);
+      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} has ended`, found.isForced);
     }
     this.reportToCaller(found);
   }
@@ -93,7 +115,7 @@ export class TestJournals {
     const { name = '', index = 0 } = job.calledBy ?? {};
     const call = caller.journal.find(name);
     const child = call?.children[index];
-    if (call === undefined || child?.jobId !== job.jobId || !isPending(child)) return;
+    if (call === undefined || call.cancelled || child?.jobId !== job.jobId || !isPending(child)) return;
     recordOutcome(caller, call, index, found);
     this.resumeIfDue(caller);
   }
@@ -104,17 +126,20 @@ export class TestJournals {
     return pending.flatMap(({ jobId }) => this.jobs.lookUp(jobId) ?? []);
   }
 
-  private resumeIfDue({ job, journal }: TestJob): void {
+  resumeIfDue({ job, journal }: TestJob): void {
     const wait = journal.waitsFor === undefined ? undefined : journal.find(journal.waitsFor);
-    if (wait === undefined || isWaiting(wait)) return;
-    journal.waitsFor = undefined;
-    delete job.waitReason;
+    if (wait === undefined || (isWaiting(wait) && messagesFor(journal, wait).length === 0)) return;
     this.jobs.start(job.jobId);
   }
 
-  /** Stores a new entry. Returns why it is refused, if it is. */
-  private record(found: TestJob, write: WireJournalWrite): string | undefined {
+  /** Applies a write. `known` is the entry that has its name. Returns why the write is refused, if it is. */
+  private record(found: TestJob, write: WireJournalWrite, known: WireJournalEntry | undefined): string | undefined {
+    if (write.caught && known !== undefined) known.caught = true;
+    if (write.caught || (known !== undefined && !isWaiting(known))) return undefined;
+    if (write.cancelled) return recordCancellation(found, write.name, write.cancelled);
     if (write.step) return recordStep(found, write.name, write.step);
+    if (write.receive) return recordReceive(found, write.name, write.receive);
+    if (known !== undefined) return undefined;
     if (write.signal) return recordSignalWait(found, write.name, write.signal);
     if (write.call) return this.recordCall(found, write.name, write.call);
     const untilMs = String(testTime.wallMs() + Number(write.sleepMs));
@@ -122,7 +147,11 @@ export class TestJournals {
     return found.journal.add(newEntry({ name: write.name, kind: 'JOURNAL_ENTRY_KIND_SLEEP', attempt, untilMs }));
   }
 
-  private recordCall(caller: TestJob, name: string, { specs, isList }: Written<'call'>): string | undefined {
+  private recordCall(
+    caller: TestJob,
+    name: string,
+    { specs, isList, fingerprints }: Written<'call'>,
+  ): string | undefined {
     const kind = isList ? 'JOURNAL_ENTRY_KIND_CALL_ALL' : 'JOURNAL_ENTRY_KIND_CALL';
     const children = specs.map(() => pendingChild(''));
     const call = newEntry({ name, kind, attempt: caller.job.attempts.length, children });
@@ -132,39 +161,22 @@ export class TestJournals {
       const child = this.jobs.add({ ...spec, queue: spec.queue || caller.spec.queue });
       child.caller = caller;
       child.job.calledBy = { jobId: caller.job.jobId, name, index };
-      children[index] = pendingChild(child.job.jobId);
+      children[index] = { ...pendingChild(child.job.jobId), fingerprint: fingerprints[index] ?? '' };
     }
     return undefined;
   }
 }
 
-type Written<Field extends keyof WireJournalWrite> = NonNullable<WireJournalWrite[Field]>;
-
-function recordStep({ job, journal }: TestJob, name: string, step: Written<'step'>): string | undefined {
-  const { value, error, isCaught, durationMs } = step;
-  const startedAtMs = String(testTime.wallMs() - Number(durationMs));
-  const entry = newEntry({ name, kind: 'JOURNAL_ENTRY_KIND_STEP', attempt: job.attempts.length, startedAtMs, value });
-  finishEntry(entry, error);
-  if (error === null || isCaught) return journal.add(entry);
-  // An interrupted step is only for display, so it is left out if it doesn't fit.
-  journal.add({ ...entry, state: 'JOURNAL_ENTRY_STATE_INTERRUPTED' });
-  return undefined;
-}
-
-function recordSignalWait({ job, journal }: TestJob, name: string, signal: Written<'signal'>): string | undefined {
-  const wait = newEntry({
-    name,
-    kind: 'JOURNAL_ENTRY_KIND_SIGNAL',
-    attempt: job.attempts.length,
-    prompt: signal.prompt,
-  });
-  if (signal.timeoutMs !== '0') wait.untilMs = String(Number(wait.startedAtMs) + Number(signal.timeoutMs));
-  const refusal = journal.add(wait);
-  const kept = journal.keptSignals.get(name);
-  if (refusal !== undefined || kept === undefined) return refusal;
-  journal.keptSignals.delete(name);
-  deliverSignal(wait, kept);
-  return undefined;
+/** Changes a waiting entry as the end of its time does. */
+function expire(wait: WireJournalEntry): void {
+  if (wait.kind === 'JOURNAL_ENTRY_KIND_STEP') {
+    delete wait.untilMs;
+  } else if (wait.kind === 'JOURNAL_ENTRY_KIND_SIGNAL') {
+    const timeoutMs = Number(wait.untilMs) - Number(wait.startedAtMs);
+    finishEntry(wait, journalError('SignalTimedOut', `the signal "${wait.name}" did not come within ${timeoutMs} ms`));
+  } else {
+    finishEntry(wait);
+  }
 }
 
 /** Converts a write to protobuf bytes and back, so that it looks exactly like one that a coordinator receives. */

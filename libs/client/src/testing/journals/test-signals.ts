@@ -1,11 +1,11 @@
-import { JOURNAL_MAX_BYTES, JOURNAL_VALUE_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
+import { JOURNAL_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
 import { clientError, type SynodClientError } from '../../errors.js';
 import type { SignalResult } from '../../generated/api-types.js';
 import type { SignalRequest } from '../../signals.js';
-import { unlessThrown } from '../../values/text-of.js';
 import { isSignalName } from '../../worker/durable/entry-names.js';
-import { hasFinished, type TestJob } from '../test-job.js';
+import { hasFinished, isCleaningUp, type TestJob } from '../test-job.js';
+import { checkData } from '../test-messages.js';
 import { testTime } from '../test-time.js';
 import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
 
@@ -23,7 +23,7 @@ export function giveSignal(found: TestJob, name: string, request: SignalRequest)
   if (found.signalKeys.has(request.idempotencyKey)) return resultOf(found, name, 'repeated');
   const wait = journal.find(name);
   const earlier = wait?.signal ? wait : journal.keptSignals.get(name);
-  if (hasFinished(found) || job.cancelRequested) throw tooLate(`job ${job.jobId} has ended`);
+  if (hasFinished(found) || (job.cancelRequested && !isCleaningUp(found))) throw tooLate(`job ${job.jobId} has ended`);
   if (wait !== undefined && wait.kind !== 'JOURNAL_ENTRY_KIND_SIGNAL') {
     throw clientError('failedPrecondition', `"${name}" is not a wait for a signal in job ${job.jobId}: check the name`);
   }
@@ -55,10 +55,7 @@ export function deliverSignal(wait: WireJournalEntry, { value, signal }: WireJou
 
 function checkSignal(name: string, { data }: SignalRequest): void {
   if (!isSignalName(name)) throw invalid('jobId', 'must end with the name of a signal, as in ID.approve');
-  const isJson = data === '' || unlessThrown((): unknown => JSON.parse(data)) !== undefined;
-  if (!isJson || Buffer.byteLength(data) > JOURNAL_VALUE_MAX_BYTES) {
-    throw invalid('data', `must be JSON of at most ${JOURNAL_VALUE_MAX_BYTES} bytes`);
-  }
+  checkData(data);
 }
 
 function checkRoom(jobId: string, kept: readonly WireJournalEntry[]): void {

@@ -86,7 +86,8 @@ function outcomeOf(attempt: HeldAttempt, end: WireAttemptEndInput): AttemptOutco
   const { outcome } = end;
   // The cluster fails an at-most-once job that asks to snooze.
   if (isSnooze(end)) return attempt.isAtMostOnce ? 'failed' : 'snoozed';
-  if (outcome === 'ATTEMPT_STATE_SUCCEEDED') return 'succeeded';
+  if (outcome === 'ATTEMPT_STATE_SUCCEEDED')
+    return attempt.cleansUp && attempt.durableRun?.cancellation.wasThrown ? 'cancelled' : 'succeeded';
   if (outcome === 'ATTEMPT_STATE_TIMED_OUT') return 'timedOut';
   if (outcome === 'ATTEMPT_STATE_CANCELLED') return 'cancelled';
   return outcome === 'ATTEMPT_STATE_LOST' ? 'lost' : 'failed';

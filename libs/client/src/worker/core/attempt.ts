@@ -8,13 +8,14 @@ import { checkFraction, progressLine } from '../../progress-line.js';
 import type { WebhookDelivery } from '../../schedule-types.js';
 import type { JobSpec } from '../../types.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
+import { warnOnce } from '../../warnings.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
 import type { HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
-import type { DurableStepError } from '../durable/errors.js';
-import type { DurableMethods } from '../durable/methods.js';
+import { JobCancelled, type DurableStepError } from '../durable/errors.js';
+import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
 import { parseEarlierResults } from '../handlers/earlier-results.js';
 import type { LogOutput } from './log-output.js';
@@ -91,6 +92,10 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   snoozeMs: number | undefined;
   /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
   suspendedOn: string | undefined;
+  /** The payload with which the handler has asked to restart. Set together with {@link snoozeMs}. */
+  restartPayload: Uint8Array | undefined;
+  /** Whether the attempt was cancelled without a grace period. */
+  isForced = false;
   /** The misuse of durable steps that fails the job. */
   misuse: DurableStepError | undefined;
   /** Set once the handler has used a durable step or wait. */
@@ -137,6 +142,10 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   get acceptsRetryAdvice(): boolean {
     return this.assignment.acceptsRetryAdvice;
+  }
+
+  get cleansUp(): boolean {
+    return this.assignment.cleansUp;
   }
 
   get isAtMostOnce(): boolean {
@@ -246,6 +255,12 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     };
   }
 
+  warn(message: string): void {
+    this.writeLogLine(`warning: ${message}`);
+    // A test client has no output of its own, and a worker's output may be turned off.
+    if (this.modules.logOutput === undefined) warnOnce('SYNOD_DURABLE_STEPS', message, `Job ${this.jobId}: ${message}`);
+  }
+
   private writeLogLine(text: string): void {
     this.appendToLog(text);
     if (this.modules.logOutput === undefined) return;
@@ -298,6 +313,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       if (endCause === 'cancelled') return false;
       if (endCause === undefined && this.misuse !== undefined) return false;
       if (endCause !== undefined || this.snoozeMs !== undefined) return !this.isAtMostOnce;
+      if (this.cleansUp && error instanceof JobCancelled) return false;
       return retries.willRetry(error);
     };
   }
@@ -322,7 +338,16 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     return (name, jobs) => this.durable().callAll(name, jobs) as Promise<never>;
   }
 
-  private durable(): DurableRun {
+  get receive(): LoopMethods['receive'] {
+    return (name, options) => this.durable().receive(name, options) as Promise<never>;
+  }
+
+  get restart(): LoopMethods['restart'] {
+    return (payload) => this.durable().restart(payload);
+  }
+
+  /** Returns the attempt's {@link durableRun}, and creates it on first use. */
+  durable(): DurableRun {
     this.durableRun ??= this.modules.createDurableRun(this, this.assignment);
     return this.durableRun;
   }
@@ -359,7 +384,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   /** Stops waiting for the handler and its steps, which may still be running. */
   abandon(): void {
-    this.durableRun?.abandonSteps();
+    this.durableRun?.state.abandonSteps();
     this.leaveMiddleware?.();
     this.stopWaiting?.();
   }
@@ -376,6 +401,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     if (this.endCause !== undefined || this.ended) return;
     this.endCause = cause;
     this.endAskedAtMs = nowMs;
+    if (cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
     this.abort(REASONS[cause]);
   }
 
@@ -384,6 +410,6 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     if (this.abortReason !== undefined) return;
     this.abortReason = reason;
     if (this.controller !== undefined) abortInAttempt(this, this.controller, reason);
-    this.durableRun?.wake();
+    this.durableRun?.state.wake();
   }
 }

@@ -2,6 +2,7 @@ import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } f
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
 import { validStart } from '../../values/text-of.js';
 import type { EndCause, HeldAttempt } from './attempt.js';
+import { JobCancelled } from '../durable/errors.js';
 import { replayAdvice } from '../durable/step-errors.js';
 import { resultBytes } from './result-bytes.js';
 import type { HandlerResult } from '../handlers/context.js';
@@ -24,6 +25,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
+  if (attempt.durableRun?.cancellation.hasHitSteps) return endOfCause('cancelled');
   try {
     const bytes = resultBytes(result, attempt.handlerName);
     if (bytes === undefined) return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
@@ -44,12 +46,19 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   const { retryRequest } = attempt;
+  if (attempt.cleansUp && retryRequest === undefined && isJobCancelled(attempt, error))
+    return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
   const failure = retryRequest ? (retryRequest.cause ?? retryRequest) : error;
   const end = endOfThrown(failure);
   const advice = replayAdvice(attempt.jobId, failure);
   if (advice !== undefined) addNote(end, advice);
   attempt.retries.advise(end, error);
   return end;
+}
+
+/** Whether the handler has ended by throwing its cancellation again, which finishes the clean-up. */
+function isJobCancelled({ hasHandlerEnded, durableRun }: HeldAttempt, error: unknown): boolean {
+  return hasHandlerEnded && durableRun?.cancellation.wasThrown === true && error instanceof JobCancelled;
 }
 
 /** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
@@ -71,8 +80,9 @@ function endOfThrown(thrown: unknown): WireAttemptEndInput {
 }
 
 /** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
-function endAfterSnooze({ endCause, suspendedOn }: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
+function endAfterSnooze({ endCause, suspendedOn, restartPayload }: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
   if (endCause !== undefined && endCause !== 'evicted') return endOfCause(endCause);
+  if (restartPayload !== undefined) return { outcome: 'ATTEMPT_STATE_FAILED', restart: { payload: restartPayload } };
   return suspendedOn === undefined ? endOfSnooze(snoozeMs) : endOfSuspension(suspendedOn);
 }
 

@@ -153,7 +153,7 @@ export class AttemptRunner {
     // The handler's running steps can still change the outcome.
     attempt.hasHandlerEnded = true;
     attempt.stopWaiting = undefined;
-    if (attempt.durableRun !== undefined) await attempt.durableRun.settle();
+    if (attempt.durableRun !== undefined) await attempt.durableRun.state.settle();
     let end = thrown === undefined ? endOfResult(attempt, result) : endOfError(attempt, thrown.error);
 
     attempt.handlerState = 'returned';
@@ -209,12 +209,13 @@ export class AttemptRunner {
   /**
    * Whether a running attempt may start a durable step. After a long silence, such as a freeze of the process, another
    * attempt may have finished that step already. A new session then shows whether this attempt is still valid.
+   * Without a session, the job may have been cancelled unnoticed.
    */
   private confirmOwnership(attempt: HeldAttempt): boolean {
     const { clock, lease } = this.modules;
     this.catchUp();
     if (this.inDoubt) return false;
-    if (lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) return true;
+    if (lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) return this.modules.journal?.isInSession?.() ?? true;
     this.stopUnsure();
     this.doubt();
     return false;
@@ -238,9 +239,12 @@ export class AttemptRunner {
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     if (attempt.ended) return;
     attempt.replayLog?.endReplay();
-    attempt.durableRun?.flushErrors(end.outcome === 'ATTEMPT_STATE_SUCCEEDED');
+    if (attempt.durableRun !== undefined || attempt.replayLog !== undefined) {
+      // A handler that ends its clean-up by throwing `JobCancelled` is reported as a success, but has caught nothing.
+      attempt.durable().finish(end.outcome === 'ATTEMPT_STATE_SUCCEEDED' && attempt.error === undefined);
+    }
     attempt.ended = true;
-    attempt.durableRun?.wake();
+    attempt.durableRun?.state.wake();
     if (end.outcome === 'ATTEMPT_STATE_LOST') this.modules.warnings?.lost(attempt, end.message ?? '');
     else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
@@ -280,8 +284,10 @@ export class AttemptRunner {
   }
 
   /** Asks an attempt to stop because its job was cancelled. An unknown attempt has already finished, and is ignored. */
-  cancel(ref: WireAttemptRefInput): void {
-    this.askToEnd(this.held.get(String(ref.fencingToken)), 'cancelled');
+  cancel(ref: WireAttemptRefInput, { force = false } = {}): void {
+    const attempt = this.held.get(String(ref.fencingToken));
+    if (attempt !== undefined && force) attempt.isForced = true;
+    this.askToEnd(attempt, 'cancelled');
   }
 
   /**
@@ -317,7 +323,7 @@ export class AttemptRunner {
 
   /** Ends an attempt before its next durable step returns, so that the job runs again at once. For test clients. */
   interrupt(fencingToken: string): void {
-    this.held.get(fencingToken)?.durableRun?.exitWith({ kind: 'snoozed', delayMs: 0 });
+    this.held.get(fencingToken)?.durableRun?.state.exitWith({ kind: 'snoozed', delayMs: 0 });
   }
 
   /** Forgets an attempt whose final report the cluster has acknowledged. */
@@ -373,17 +379,17 @@ export class AttemptRunner {
 
   private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
     // A step may be waiting for `confirmOwnership`.
-    attempt.durableRun?.wake();
+    attempt.durableRun?.state.wake();
     if (attempt.endCause === undefined) {
       if (hasTimedOut(attempt, nowMs)) this.askToEnd(attempt, 'timedOut');
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToEnd(attempt, 'leaseLapsed');
       return;
     }
     if (attempt.endCause === 'uncaughtError') return;
-    if (nowMs - (attempt.endAskedAtMs ?? nowMs) < attempt.killGraceMs) return;
+    if (!attempt.isForced && nowMs - (attempt.endAskedAtMs ?? nowMs) < attempt.killGraceMs) return;
     attempt.handlerState = 'overdue';
     this.modules.queue?.markOverdue(attempt);
-    this.modules.warnings?.overdue(attempt);
+    if (!attempt.isForced) this.modules.warnings?.overdue(attempt);
     // A cancelled or timed-out attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
     if (isLoss(attempt.endCause)) return this.modules.events?.emit(attempt, endOfCause(attempt.endCause));

@@ -52,6 +52,8 @@ export interface GuardedAttempt {
   readonly safeguards: readonly Safeguard[];
   /** Writes a line to the attempt's log. */
   readonly log: (text: string) => void;
+  /** Writes a warning to the attempt's log and to the worker's output, even during a replay. */
+  warn(message: string): void;
   /**
    * Fails the attempt with an error that its handler can't catch, and aborts its signal. The handler may be waiting for
    * the very callback that has thrown, so the worker waits for it only for the grace period. Returns false if the

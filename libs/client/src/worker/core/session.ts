@@ -167,6 +167,7 @@ export class Session {
       logOutput: options.logOutput,
       journal: {
         submitMiddleware: options.submitMiddleware,
+        isInSession: () => this.stream.isCaughtUp,
         write: (write, onAnswer) => {
           this.journalOutbox.add(write, onAnswer);
           this.stream.flush();
@@ -288,7 +289,7 @@ export class Session {
       capacity: this.availability.advertiseCapacity(),
       runsExec: false,
       runsParts: true,
-      features: ['params', 'webhooks', 'journals', ...(extraSlots ? ['moreHandlers'] : [])],
+      features: ['params', 'webhooks', 'journals', 'journalsV2', ...(extraSlots ? ['moreHandlers'] : [])],
       resources: this.options.resources && withoutUnset(this.options.resources),
       handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.options.handlers.keys()].sort()),
       version: VERSION,
@@ -321,7 +322,10 @@ export class Session {
       for (const it of assignments.assignments) this.runner.assign(it);
       this.heartbeats.assigned();
     }
-    if (cancellations) for (const ref of cancellations.attempts) this.runner.cancel(ref);
+    if (cancellations) {
+      for (const ref of cancellations.withoutGrace) this.runner.cancel(ref, { force: true });
+      for (const ref of cancellations.attempts) this.runner.cancel(ref);
+    }
     if (evictions) for (const ref of evictions.attempts) this.runner.evict(ref);
   }
 

@@ -1,7 +1,8 @@
 import { AsyncResource } from 'node:async_hooks';
-import type { Clock } from '@synod/base';
+import type { Clock, Timers } from '@synod/base';
 import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import { systemTime } from '../../system-time.js';
 import type { HeldAttempt } from '../core/attempt.js';
 import { DurableRun } from './durable-run.js';
 import type { EntryWrite, Exit } from './host.js';
@@ -12,6 +13,12 @@ export interface JournalWriter {
   write(write: Omit<WireJournalWriteInput, 'sequence'>, onAnswer: (answer: WireJournalAnswer) => void): void;
   /** Runs around the creation of called jobs. */
   readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+  /** Whether the worker has an open session, and has got the cancellations that it had missed. Defaults to true. */
+  isInSession?(): boolean;
+  /** The timers for the timeouts and back-offs of steps. Defaults to the system's. */
+  readonly timers?: Timers;
+  /** Whether a step's next try starts without its delay. */
+  readonly skipsDelays?: boolean;
 }
 
 export interface AttemptRunsModules {
@@ -37,11 +44,19 @@ export class AttemptRuns {
   create(attempt: HeldAttempt, assignment: WireAssignment): DurableRun {
     const { clock, journal } = this.modules;
     const { workerContext } = this;
+    const { journalVersion, cleansUp } = assignment;
+    const cleanUpTimeoutMs = Number(assignment.spec?.cleanUpTimeoutMs ?? 0);
     return new DurableRun({
       handlerName: attempt.handlerName,
       hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
       journal: assignment.journal,
       journalScope: journal === undefined ? '' : assignment.journalScope,
+      journalVersion,
+      payload: attempt.payload,
+      cleanUpTimeoutMs,
+      cleansUp,
+      timers: journal?.timers ?? systemTime,
+      skipsDelays: journal?.skipsDelays === true,
       isAtMostOnce: attempt.isAtMostOnce,
       killGraceMs: attempt.killGraceMs,
       safeguards: attempt.safeguards,
@@ -53,6 +68,11 @@ export class AttemptRuns {
       // A handler that returns after a cancellation still succeeds.
       isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
+      isCancelled: () => attempt.endCause === 'cancelled',
+      leavesCleanUpToNextAttempt: () => journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.isForced,
+      clusterTimeMs: () =>
+        Number(assignment.assignedAtMs ?? attempt.startedAtMs) + clock.monotonicMs() - attempt.startedMonotonicMs,
+      warn: (message) => attempt.warn(message),
       monotonicMs: () => clock.monotonicMs(),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
       leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
@@ -77,6 +97,9 @@ export class AttemptRuns {
     } else if (exit.kind === 'suspended' && isUndecided) {
       attempt.snoozeMs = 0;
       attempt.suspendedOn = exit.waitName;
+    } else if (exit.kind === 'restarted' && isUndecided) {
+      attempt.snoozeMs = 0;
+      attempt.restartPayload = exit.payload;
     } else if (exit.kind === 'snoozed' && isUndecided) {
       attempt.snoozeMs = exit.delayMs;
       if (exit.reason !== undefined) attempt.log(exit.reason);

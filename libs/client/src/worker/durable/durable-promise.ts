@@ -22,6 +22,11 @@ export class DurablePromise<Value> extends Promise<Value> {
     return super.then(onFulfilled, onRejected);
   }
 
+  /** Keeps a rejection from being reported as unhandled. The promise doesn't count as awaited. */
+  allowUnhandled(): void {
+    void super.then(undefined, () => undefined);
+  }
+
   /** Notes that this promise will never settle. The steps that await it would never end, so they are abandoned. */
   halt(): void {
     this.isHalted = true;

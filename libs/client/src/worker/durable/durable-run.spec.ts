@@ -9,9 +9,9 @@ import type { Handler, HandlerContext, RetryMethods } from '../handlers/context.
 import { currentAttempt } from '../core/attempt-scope.js';
 import { AttemptRunner } from '../core/runner.js';
 import { HeldUpWaits } from '../safeguards/held-up-waits/held-up-waits.js';
-import type { DurableMethods } from './methods.js';
+import type { DurableMethods, LoopMethods } from './methods.js';
 
-type Context = HandlerContext & RetryMethods & DurableMethods;
+type Context = HandlerContext & RetryMethods & DurableMethods & LoopMethods;
 
 const REF = { jobId: 'j1', attempt: 1, fencingToken: '1' };
 
@@ -28,6 +28,7 @@ class Bench {
   readonly runner: AttemptRunner;
   end: WireAttemptEndInput | undefined;
   isSure = true;
+  isInSession = true;
   doubts = 0;
   onReport = (): void => undefined;
   private readonly answers = new Map<string, (answer: WireJournalAnswer) => void>();
@@ -46,6 +47,8 @@ class Bench {
         this.doubts += 1;
       },
       journal: {
+        timers: this.clock,
+        isInSession: () => this.isInSession,
         write: (write, onAnswer) => {
           this.writes.push(write);
           this.answers.set(write.name ?? '', onAnswer);
@@ -53,7 +56,14 @@ class Bench {
       },
     });
     const spec = { handler: { handler: 'work' }, mode: 'EXECUTION_MODE_AT_LEAST_ONCE' };
-    const defaults = { spec, journal: [], journalScope: 'scope', triesLeft: 1, acceptsRetryAdvice: true };
+    const defaults = {
+      spec,
+      journal: [],
+      journalScope: 'scope',
+      journalVersion: 2,
+      triesLeft: 1,
+      acceptsRetryAdvice: true,
+    };
     this.runner.assign({ ...REF, ...defaults, notRetriedErrors: [], ...fields } as unknown as WireAssignment);
   }
 
@@ -167,7 +177,7 @@ it('a wait that a step has held up for 30 s is logged and warned of once, and go
   await bench.pass(1);
   await bench.pass(60_000);
   const line = expect.stringMatching(/"nap".+ 30 s by the running step "stuck".+must not await a wait/) as string;
-  expect(bench.logLines).toEqual([line]);
+  expect(bench.logLines).toEqual([line, expect.stringContaining('"nap" falls due')]);
   expect(warn.mock.calls).toEqual([[line, { type: 'SynodWarning', code: 'SYNOD_WAIT_HELD_UP' }]]);
   warn.mockRestore();
 
@@ -336,4 +346,80 @@ it('a step that is given options fails its job before it runs, instead of ignori
   await new Promise<void>((resolve) => (bench.onReport = resolve));
   expect(bench.end).toMatchObject({ errorType: 'DurableStepError' });
   expect(charge).not.toHaveBeenCalled();
+});
+
+it('no step starts while the session is closed', async () => {
+  const bench = new Bench(({ step }) => step('first', () => 1).then(() => step('second', () => 2)));
+  bench.isInSession = false;
+  await bench.answer('first');
+  expect(bench.names).toEqual(['first']);
+  bench.isInSession = true;
+  await bench.pass(100);
+  expect(bench.names).toEqual(['first', 'second']);
+});
+
+it('after a failed wait, a step starts only when the cluster has recorded that the handler goes on', async () => {
+  const refund = jest.fn();
+  const failed = newEntry({
+    name: 'approve',
+    kind: 'JOURNAL_ENTRY_KIND_SIGNAL',
+    attempt: 1,
+    state: 'JOURNAL_ENTRY_STATE_FAILED',
+  });
+  const bench = new Bench(({ waitForSignal, step }) => waitForSignal('approve').catch(() => step('refund', refund)), {
+    journal: [failed],
+  });
+  await turns();
+  expect(bench.writes).toMatchObject([{ name: 'approve', caught: true }]);
+  expect(refund).not.toHaveBeenCalled();
+  await bench.answer('approve');
+  expect(refund).toHaveBeenCalled();
+});
+
+it('a short back-off is spent on the worker, and a long one suspends the job once no other step runs', async () => {
+  const other = gate();
+  const retry = { jitterPercent: 0 };
+  const bench = new Bench(({ step }) =>
+    Promise.all([step('charge', decline, { retry }), step('other', () => other.opened)]),
+  );
+  await bench.answer('charge');
+  await bench.pass(999);
+  expect(bench.writes).toMatchObject([{ step: { tries: 1, retryInMs: 1_000 } }]);
+  await bench.pass(1);
+  await bench.answer('charge');
+  expect(bench.writes[1]).toMatchObject({ step: { tries: 2, retryInMs: 2_000 } });
+  expect(bench.end).toBeUndefined();
+  other.open();
+  await bench.answer('other');
+  expect(bench.end?.suspendedOn).toBe('charge');
+});
+
+it('a try that has timed out ends only when its function has returned', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step }) => step('ask', () => slow.opened, { timeoutMs: 100, retry: {} }));
+  await bench.pass(5_000);
+  expect(bench.writes).toEqual([]);
+  slow.open();
+  await turns();
+  expect(bench.writes).toMatchObject([{ step: { tries: 1, error: { type: 'timedOut' } } }]);
+});
+
+it('a sleep that falls due while a step holds it up is logged once', async () => {
+  const bench = new Bench(({ step, sleep }) => Promise.race([step('ask', () => gate().opened), sleep('limit', 500)]));
+  await bench.pass(499);
+  expect(bench.logLines).toEqual([]);
+  await bench.pass(1);
+  await bench.pass(100);
+  expect(bench.logLines).toEqual([expect.stringContaining('the sleep "limit" falls due')]);
+});
+
+it.each<[string, (context: Context) => unknown]>([
+  ['receive', ({ receive }) => receive('next')],
+  ['restart', ({ restart }) => restart()],
+  ['a step with options', ({ step }) => step('charge', decline, { retry: {} })],
+])('%s fails the job on a cluster below feature level 14', async (_what, handler) => {
+  const bench = new Bench(handler, { journalVersion: 0 });
+  await turns();
+  expect(bench.end?.message).toContain('feature level 14');
+  expect(bench.writes).toEqual([]);
 });

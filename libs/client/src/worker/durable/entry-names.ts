@@ -4,12 +4,16 @@ import { DurableStepError } from './errors.js';
 import type { DurableMethods } from './methods.js';
 import { detailsOf } from './step-errors.js';
 
-export type Method = keyof DurableMethods;
+const MAX_LISTED_NAMES = 5;
+
+/** The durable methods that record an entry. */
+export type Method = keyof DurableMethods | 'receive';
 
 export const ENTRY_KINDS: Readonly<Record<Method, WireJournalEntryKind>> = {
   step: 'JOURNAL_ENTRY_KIND_STEP',
   sleep: 'JOURNAL_ENTRY_KIND_SLEEP',
   waitForSignal: 'JOURNAL_ENTRY_KIND_SIGNAL',
+  receive: 'JOURNAL_ENTRY_KIND_RECEIVE',
   call: 'JOURNAL_ENTRY_KIND_CALL',
   callAll: 'JOURNAL_ENTRY_KIND_CALL_ALL',
 };
@@ -34,6 +38,11 @@ export class EntryNames {
     this.entryCount = journal.length;
   }
 
+  /** The names of the stored entries that the handler has not asked for. */
+  get unused(): string[] {
+    return [...this.stored.keys()].filter((name) => !this.used.has(name));
+  }
+
   /**
    * Marks a name as used, and returns its entry if the journal has one.
    * @throws DurableStepError
@@ -47,8 +56,7 @@ export class EntryNames {
     }
     this.used.add(name);
     const stored = this.stored.get(name);
-    if (stored === undefined) this.countNewEntry(name);
-    else checkKind(method, stored.entry);
+    if (stored !== undefined) checkKind(method, stored.entry);
     return stored;
   }
 
@@ -63,13 +71,25 @@ export class EntryNames {
     return previous === undefined ? index : previous + (index + 1) / (JOURNAL_MAX_ENTRIES + 1);
   }
 
-  private countNewEntry(name: string): void {
+  /** @throws DurableStepError if the journal is full */
+  countNewEntry(name: string): void {
     this.entryCount += 1;
     if (this.entryCount <= JOURNAL_MAX_ENTRIES) return;
     throw new DurableStepError(
-      `the journal has no room for "${name}", because a job has at most ${JOURNAL_MAX_ENTRIES} steps and waits: move some into called jobs`,
+      `the journal has no room for "${name}", because a job has at most ${JOURNAL_MAX_ENTRIES} steps and waits: call restart(payload) in a long loop, or move some into called jobs`,
     );
   }
+}
+
+export function isOver({ state }: WireJournalEntry): boolean {
+  return state === 'JOURNAL_ENTRY_STATE_SUCCEEDED' || state === 'JOURNAL_ENTRY_STATE_FAILED';
+}
+
+/** Quotes the first few names for a message, and counts the others. */
+export function listNames(names: readonly string[]): string {
+  const listed = names.slice(0, MAX_LISTED_NAMES).map((name) => `"${name}"`);
+  const others = names.length > listed.length ? ` and ${names.length - listed.length} more` : '';
+  return listed.join(', ') + others;
 }
 
 export function isSignalName(name: string): boolean {

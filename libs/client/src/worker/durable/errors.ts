@@ -9,6 +9,41 @@ export class DurableStepError extends UnrecoverableError {
   override readonly name = 'DurableStepError';
 }
 
+/**
+ * Thrown by a step with `retry` or `timeoutMs` after its last try. It has the message of that try's error, and is the
+ * same in every replay.
+ */
+export class StepFailed extends Error {
+  override readonly name = 'StepFailed';
+  readonly stepName: string;
+  /** The name of the last try's error, or `timedOut`. */
+  readonly errorName: string;
+  /** The error's small JSON fields, such as `code` or `status`, without those that may hold credentials. */
+  readonly data: Readonly<Record<string, unknown>>;
+  /** How many tries the step has had. */
+  readonly tries: number;
+
+  constructor(message: string, facts: Pick<StepFailed, 'stepName' | 'errorName' | 'data' | 'tries'>) {
+    super(message);
+    this.stepName = facts.stepName;
+    this.errorName = facts.errorName;
+    this.data = facts.data;
+    this.tries = facts.tries;
+  }
+}
+
+/**
+ * Thrown by the current step or wait of a job with `cleanUpTimeoutMs` when the job is cancelled. The handler may then run
+ * further steps. A step that throws this error may have done its work.
+ */
+export class JobCancelled extends Error {
+  override readonly name = 'JobCancelled';
+
+  constructor(message = 'the job was cancelled') {
+    super(message);
+  }
+}
+
 /** Thrown by `context.waitForSignal` if the signal was a rejection. */
 export class SignalRejected extends Error {
   override readonly name = 'SignalRejected';

@@ -1,3 +1,4 @@
+import type { Timers } from '@synod/base';
 import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import type { Safeguard } from '../core/safeguard.js';
@@ -12,18 +13,29 @@ export type EntryWrite = Omit<WireJournalWriteInput, 'sequence' | 'attempt'>;
 export type Exit =
   | { readonly kind: 'suspended'; readonly waitName: string }
   | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
+  | { readonly kind: 'restarted'; readonly payload: Uint8Array }
   | { readonly kind: 'failed'; readonly error: DurableStepError }
   /** The attempt's outcome was decided elsewhere: it was told to stop, or has asked for a snooze or a retry. */
   | { readonly kind: 'stopped' };
 
 /**
- * What a {@link DurableRun} needs from its attempt. Call {@link DurableRun.wake} whenever one of these methods may
+ * What a {@link DurableRun} needs from its attempt. Call {@link RunState.wake} whenever one of these methods may
  * return a different value.
  */
 export interface DurableHost extends StepOwner {
   readonly journal: readonly WireJournalEntry[];
   /** Empty if the cluster keeps no journals. */
   readonly journalScope: string;
+  /** 2 if the cluster knows step retries, messages, restarts and cleaning up. */
+  readonly journalVersion: number;
+  readonly payload: Uint8Array;
+  /** The job's option, or 0 if it has none. */
+  readonly cleanUpTimeoutMs: number;
+  /** Whether the job was cancelled, and this attempt is for cleaning up. */
+  readonly cleansUp: boolean;
+  readonly timers: Timers;
+  /** Whether a step's next try starts without its delay, as in a test client. */
+  readonly skipsDelays: boolean;
   readonly isAtMostOnce: boolean;
   readonly killGraceMs: number;
   readonly safeguards: readonly Safeguard[];
@@ -37,7 +49,14 @@ export interface DurableHost extends StepOwner {
   isGivenUp(): boolean;
   /** Whether the attempt is certainly still its job's current one. */
   confirmOwnership(): boolean;
+  /** Whether the attempt was told to stop because of a cancellation. */
+  isCancelled(): boolean;
+  /** Whether another attempt cleans up if this attempt is cancelled. */
+  leavesCleanUpToNextAttempt(): boolean;
   monotonicMs(): number;
+  /** A lower bound for the cluster's time, in Unix milliseconds. Known only if the journal has entries. */
+  clusterTimeMs(): number;
+  warn(message: string): void;
   /** Sends a write, before any later report on the attempt. Calls `onAnswer` at most once. */
   write(write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void;
   /** Called at most once, when no step runs any more. The handler's pending calls never settle. */

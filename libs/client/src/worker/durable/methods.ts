@@ -1,3 +1,4 @@
+import type { RetryPolicy } from '../../generated/api-types.js';
 import type { HandlerJob } from '../../types.js';
 
 /** What the function of a step receives. */
@@ -7,8 +8,31 @@ export interface StepContext {
    * systems that the step calls.
    */
   readonly key: string;
-  /** The attempt's signal. */
+  /** Aborts with the attempt's signal, and when the step's `timeoutMs` has passed. */
   readonly signal: AbortSignal;
+}
+
+/** With either option, a step throws {@link StepFailed} after its last try. */
+export interface DurableStepOptions {
+  /** How the step is tried again, with the defaults of a job's retry policy. Without it, the step has one try. */
+  readonly retry?: Omit<RetryPolicy, 'notRetriedExitCodes'> | undefined;
+  /** How long one try may take. Then the step's signal aborts, and the try fails as soon as the function has ended. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** A message that `client.send` has sent to a job. */
+export interface Message<Data = unknown> {
+  readonly topic: string;
+  readonly data: Data;
+}
+
+export interface ReceiveOptions {
+  /** The topics to receive, at most 16. Messages with other topics stay in the mailbox. Defaults to all topics. */
+  readonly topics?: readonly string[] | undefined;
+  /** The most messages to take, up to 1,000. The job waits only for the first. Defaults to 1. */
+  readonly max?: number | undefined;
+  /** How long to wait, at most 366 days. With 0, the job doesn't wait. By default, there is no limit. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export interface SignalWaitOptions {
@@ -56,7 +80,7 @@ export type CallResults<Jobs extends readonly HandlerJob[]> = {
  *
  * While the job waits, or after the attempt was told to stop, the promises of these methods never settle. So the
  * handler's `catch` and `finally` blocks don't run. The same holds for a misuse, which fails the job with a
- * {@link DurableStepError}.
+ * {@link DurableStepError}. Only a cancelled job with `cleanUpTimeoutMs` gets an exception, {@link JobCancelled}.
  *
  * Workers always set these methods. They are optional in {@link HandlerContext} only so that a test can build a context
  * without them. A function that needs them takes `HandlerContext & DurableMethods`.
@@ -66,10 +90,16 @@ export interface DurableMethods {
    * Runs `run` unless the journal has its outcome. Resolves when the cluster has stored the result, with the value that
    * the stored JSON holds. A step that is interrupted runs again, with the same `key`.
    *
-   * If `run` throws and the handler goes on to another step or wait, later attempts get an equal error: it passes the
+   * With `options`, the step is tried by its own policy, and rejects with {@link StepFailed} after its last try.
+   *
+   * Without them, it rejects with what `run` throws. If the handler goes on, later attempts get an equal error: it passes the
    * same `instanceof` tests, and has the same small JSON fields. Reading another of its fields fails the job.
    */
-  readonly step: <Result>(name: string, run: (step: StepContext) => Result) => Promise<AsJson<Awaited<Result>>>;
+  readonly step: <Result>(
+    name: string,
+    run: (step: StepContext) => Result,
+    options?: DurableStepOptions,
+  ) => Promise<AsJson<Awaited<Result>>>;
   /** Suspends the job for `durationMs`, at most 366 days. A suspended job holds no worker. */
   readonly sleep: (name: string, durationMs: number) => Promise<void>;
   /**
@@ -84,4 +114,21 @@ export interface DurableMethods {
   readonly call: <Result>(name: string, job: HandlerJob<Result>) => Promise<Result>;
   /** Like `call`, for jobs that run in parallel. It waits until all have finished, even if some fail. */
   readonly callAll: <const Jobs extends readonly HandlerJob[]>(name: string, jobs: Jobs) => Promise<CallResults<Jobs>>;
+}
+
+/**
+ * The durable methods for jobs that handle messages or run in rounds. The rules of {@link DurableMethods} apply. They
+ * have their own type, so that a test's stand-in for `DurableMethods` need not have them.
+ */
+export interface LoopMethods<Payload = unknown> {
+  /**
+   * Takes the oldest messages from the job's mailbox, and suspends the job while there are none. Resolves with an empty
+   * list at the timeout. The type `Received` is not checked at run time.
+   */
+  readonly receive: <Received extends Message = Message>(name: string, options?: ReceiveOptions) => Promise<Received[]>;
+  /**
+   * Leaves the handler, and runs the job again with an empty journal and new keys for its steps. The job keeps its id,
+   * its unique key and its unread messages. Without `payload`, it also keeps its payload. The promise never settles.
+   */
+  restart(this: void, payload?: Payload): Promise<never>;
 }

@@ -17,6 +17,11 @@ export class ReplayOrder {
     return !this.isRunning;
   }
 
+  /** Whether a branch of the handler still waits for a stored outcome. */
+  get hasPending(): boolean {
+    return this.pending.length > 0;
+  }
+
   turnOf(stored: StoredEntry): Promise<void> {
     const turn = new Promise<void>((resume) => this.pending.push({ stored, resume }));
     if (!this.isRunning) void this.run();

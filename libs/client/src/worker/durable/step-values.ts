@@ -1,6 +1,7 @@
-import { JOURNAL_VALUE_MAX_BYTES } from '@synod/wire';
-import { warnOfField } from '../../values/field-warnings.js';
-import { writeJson, type WrittenJson } from '../../values/write-json.js';
+import { types } from 'node:util';
+import { JOURNAL_VALUE_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
+import { placeInHandler, warnOfField } from '../../values/field-warnings.js';
+import { jsonText, writeJson, type WrittenJson } from '../../values/write-json.js';
 import { DurableStepError } from './errors.js';
 
 export interface StepOwner {
@@ -36,5 +37,28 @@ function writeResult(name: string, value: unknown, isSecret: boolean): WrittenJs
   } catch (error) {
     const problem = isSecret ? "result can't be written as JSON" : (error as Error).message;
     throw new DurableStepError(`the step "${name}" has run, but its ${problem}`);
+  }
+}
+
+/**
+ * Encodes the argument of `restart`. Bytes stay unchanged, and other values become JSON.
+ * @throws DurableStepError if JSON can't hold the value, or if it is too large
+ */
+export function encodeRestartPayload(payload: unknown, owner: StepOwner): Uint8Array {
+  const bytes = Buffer.from(types.isUint8Array(payload) ? payload : writePayload(payload, owner));
+  if (bytes.length <= PAYLOAD_MAX_BYTES) return bytes;
+  throw new DurableStepError(
+    `the payload of restart has ${bytes.length} bytes, more than ${PAYLOAD_MAX_BYTES}: store it and pass where`,
+  );
+}
+
+function writePayload(payload: unknown, { handlerName, hasSecretPayload }: StepOwner): string {
+  try {
+    return hasSecretPayload
+      ? writeJson(payload, 'payload').text
+      : jsonText(payload, placeInHandler('payload', handlerName));
+  } catch (error) {
+    const problem = hasSecretPayload ? "payload can't be written as JSON" : (error as Error).message;
+    throw new DurableStepError(`the job can't restart, because its ${problem}`);
   }
 }

@@ -1,14 +1,28 @@
 import { inspect } from 'node:util';
-import { CALLED_JOBS_MAX, DELAY_MAX_MS, messageBytes } from '@synod/wire';
-import type { WireCalledJob, WireCallInput, WireJournalEntry, WireSignalWaitInput } from '@synod/wire';
+import {
+  CALLED_JOBS_MAX,
+  DELAY_MAX_MS,
+  MAILBOX_MAX_MESSAGES,
+  messageBytes,
+  RECEIVE_TOPICS_MAX,
+  TOPIC_MAX_CHARACTERS,
+} from '@synod/wire';
+import type {
+  WireCalledJob,
+  WireCallInput,
+  WireJournalEntry,
+  WireReceiveInput,
+  WireSignalWaitInput,
+} from '@synod/wire';
 import { specToWire } from '../../convert/spec.js';
 import type { JobState } from '../../generated/api-types.js';
 import { parseResult } from '../../job-result.js';
+import { isTopic } from '../../messages.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { isObject } from '../../values/plain.js';
 import { isWellFormed } from '../../values/text-of.js';
 import { CallFailed, DurableStepError, SignalRejected, SignalTimedOut, type CallOutcome } from './errors.js';
-import type { SignalWaitOptions } from './methods.js';
+import type { ReceiveOptions, SignalWaitOptions } from './methods.js';
 import { decodeValue } from './step-values.js';
 
 const PROMPT_MAX_CHARACTERS = 1_000;
@@ -30,16 +44,44 @@ export function checkedDurationMs(what: string, durationMs: number): number {
   throw new DurableStepError(`${what} must be a number of milliseconds, up to 366 days, not ${given}`);
 }
 
+/**
+ * Refuses unknown options, because a misspelt timeout would let the job wait for ever.
+ * @throws DurableStepError
+ */
+export function checkOptionNames(owner: string, options: unknown, known: readonly string[]): void {
+  if (!isObject(options) || Array.isArray(options)) {
+    throw new DurableStepError(`the options of ${owner} must be like { ${known[0]} }`);
+  }
+  const unknownName = Object.keys(options).find((name) => !known.includes(name));
+  if (unknownName === undefined) return;
+  throw new DurableStepError(`${owner} has the unknown option ${unknownName}: use ${known.join(' or ')}`);
+}
+
+/** @throws DurableStepError */
+export function receiveOf(name: string, options: ReceiveOptions = {}): WireReceiveInput {
+  checkOptionNames(`the receive "${name}"`, options, ['topics', 'max', 'timeoutMs']);
+  const { topics, max = 1, timeoutMs } = options;
+  if (topics !== undefined && !isTopicList(topics)) {
+    throw new DurableStepError(
+      `the topics of "${name}" must be a list of 1 to ${RECEIVE_TOPICS_MAX} names with 1 to ${TOPIC_MAX_CHARACTERS} printable characters: leave the option out to receive all topics`,
+    );
+  }
+  if (!Number.isInteger(max) || max < 1 || max > MAILBOX_MAX_MESSAGES) {
+    throw new DurableStepError(`the option max of "${name}" must be a whole number from 1 to ${MAILBOX_MAX_MESSAGES}`);
+  }
+  const receive = { topics: [...new Set(topics)], max };
+  if (timeoutMs === undefined) return receive;
+  return { ...receive, timeoutMs: checkedDurationMs(`the timeout of "${name}"`, timeoutMs) };
+}
+
+function isTopicList(topics: unknown): boolean {
+  return Array.isArray(topics) && topics.length > 0 && topics.length <= RECEIVE_TOPICS_MAX && topics.every(isTopic);
+}
+
 /** @throws DurableStepError */
 export function signalWaitOf(name: string, options: SignalWaitOptions = {}): WireSignalWaitInput {
-  const given: unknown = options;
-  if (!isObject(given)) throw new DurableStepError(`the options of the wait "${name}" must be like { timeoutMs }`);
-  const { timeoutMs, prompt = '', ...unknown } = options;
-  // A misspelt timeout would let the job wait for ever.
-  const [unknownName] = Object.keys(unknown);
-  if (unknownName !== undefined) {
-    throw new DurableStepError(`the wait "${name}" has the unknown option ${unknownName}: use timeoutMs or prompt`);
-  }
+  checkOptionNames(`the wait "${name}"`, options, ['timeoutMs', 'prompt']);
+  const { timeoutMs, prompt = '' } = options;
   if (typeof prompt !== 'string' || prompt.length > PROMPT_MAX_CHARACTERS || !isWellFormed(prompt)) {
     throw new DurableStepError(`the prompt of "${name}" must be a text of at most ${PROMPT_MAX_CHARACTERS} characters`);
   }

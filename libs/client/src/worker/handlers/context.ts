@@ -1,6 +1,6 @@
 import type { WebhookDelivery } from '../../schedule-types.js';
 import type { JobSpec } from '../../types.js';
-import type { DurableMethods } from '../durable/methods.js';
+import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 
 /** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
 export type Handler = (context: HandlerContext) => HandlerResult;
@@ -18,7 +18,7 @@ export interface NamedHandler {
  * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
  * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods}.
  */
-export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods> {
+export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods>, Partial<LoopMethods> {
   readonly jobId: string;
   /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
   readonly attempt: number;
@@ -115,7 +115,10 @@ const TRY_FIELDS = ['failures', 'isLastTry'] as const;
 /** The key of a function that returns a context's source. A hidden property would take much longer to create. */
 const SOURCE = Symbol('source');
 
-type Context<Payload> = Omit<HandlerContext, 'payload'> & RetryMethods & DurableMethods & { readonly payload: Payload };
+type Context<Payload> = Omit<HandlerContext, 'payload'> &
+  RetryMethods &
+  DurableMethods &
+  LoopMethods & { readonly payload: Payload };
 
 /** All contexts share these getters, which keeps creating a context cheap. */
 const LAZY_PROPERTIES = LAZY_FIELDS.map(propertyFromSource);
@@ -165,6 +168,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
     waitForSignal: source.waitForSignal as DurableMethods['waitForSignal'],
     call: source.call as DurableMethods['call'],
     callAll: source.callAll as DurableMethods['callAll'],
+    receive: source.receive as LoopMethods['receive'],
+    restart: source.restart as LoopMethods['restart'],
     [SOURCE]: () => source,
   };
   for (const { name, descriptor } of LAZY_PROPERTIES) Object.defineProperty(context, name, descriptor);

@@ -6,7 +6,7 @@ import { placeInHandler, type Place } from '../../values/field-warnings.js';
 import { warnOfDroppedFields, warnOfLastingChanges } from '../../values/schema-losses.js';
 import { jsonText, warnOfChanges, writeJson } from '../../values/write-json.js';
 import type { Handler, NamedHandler, RetryMethods } from './context.js';
-import type { DurableMethods } from '../durable/methods.js';
+import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { isPromiseLike, whenResolved } from '../../promises.js';
 import { issuesText, type PayloadSchema } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
@@ -35,7 +35,9 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
   ): HandlerJob<Result>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
   handler(
-    run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => Result | PromiseLike<Result>,
+    run: (
+      context: Omit<TypedContext<Payload>, 'restart'> & RetryMethods & DurableMethods & LoopMethods<Input>,
+    ) => Result | PromiseLike<Result>,
   ): NamedHandler;
 }
 
@@ -64,9 +66,12 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
       return Object.assign(mergedOptions(defaults, options), { handler });
     },
     handler(implementation) {
-      const run = typedHandler(schema, (context) =>
-        whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result)),
-      );
+      const run = typedHandler(schema, (context) => {
+        const { restart } = context;
+        context.restart = (payload) =>
+          restart(payload === undefined ? undefined : checkedPayload(name, schema, payload));
+        return whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result));
+      });
       jsonHandlers.add(run);
       return { name, run };
     },

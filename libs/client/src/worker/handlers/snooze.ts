@@ -1,13 +1,13 @@
 import { inspect } from 'node:util';
 import { DELAY_MAX_MS, type WireAttemptEndInput } from '@synod/wire';
 
-/** Thrown by `context.snooze` to leave the handler. A middleware also gets it when a durable wait suspends the job. */
+/** Thrown by `context.snooze` to leave the handler. A middleware also gets it when the job is suspended or restarts. */
 export class Snoozed extends Error {
   override readonly name = 'Snoozed';
 
   constructor(
     readonly delayMs: number,
-    /** The name of the sleep, signal or call that the job waits for. `delayMs` is then 0. */
+    /** The name of the wait or step that the job waits for. `delayMs` is then 0. */
     readonly suspendedOn?: string | undefined,
   ) {
     super(suspendedOn === undefined ? `the job is snoozed for ${delayMs} ms` : `the job waits for "${suspendedOn}"`);
@@ -37,7 +37,7 @@ export function endOfSuspension(suspendedOn: string): WireAttemptEndInput {
   return { outcome: 'ATTEMPT_STATE_FAILED', suspendedOn };
 }
 
-/** Whether the outcome is a snooze or a suspension, which the protocol writes as failures. */
-export function isSnooze({ snoozeMs, suspendedOn }: WireAttemptEndInput): boolean {
-  return snoozeMs !== undefined || suspendedOn !== undefined;
+/** Whether the outcome is a snooze, a suspension or a restart, which the protocol writes as failures. */
+export function isSnooze({ snoozeMs, suspendedOn, restart }: WireAttemptEndInput): boolean {
+  return snoozeMs !== undefined || suspendedOn !== undefined || restart !== undefined;
 }

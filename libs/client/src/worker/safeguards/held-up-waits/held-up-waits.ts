@@ -1,9 +1,9 @@
 import type { Clock } from '@synod/base';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
+import { listNames } from '../../durable/entry-names.js';
 import { warnAs } from '../warning.js';
 
 const WARN_AFTER_MS = 30_000;
-const MAX_NAMED_STEPS = 5;
 
 /**
  * Warns once when running steps have delayed a wait for a long time. A step that awaits that wait never ends, but it
@@ -30,7 +30,5 @@ export class HeldUpWaits implements Safeguard {
 }
 
 function describeSteps(names: readonly string[]): string {
-  const listed = names.slice(0, MAX_NAMED_STEPS).map((name) => `"${name}"`);
-  const others = names.length > listed.length ? ` and ${names.length - listed.length} more` : '';
-  return `the running ${names.length === 1 ? 'step' : 'steps'} ${listed.join(', ')}${others}`;
+  return `the running ${names.length === 1 ? 'step' : 'steps'} ${listNames(names)}`;
 }

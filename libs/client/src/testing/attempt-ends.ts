@@ -1,0 +1,49 @@
+import type { WireAttemptEndInput, WireAttemptInput, WireJobSpec } from '@synod/wire';
+import { hasMissedMessages } from './journals/test-mailbox.js';
+import { isCleaningUp, maxTriesOf, type FinalState, type TestJob } from './test-job.js';
+import { restartOutcome, snoozeOutcome, suspensionOutcome } from './test-snooze.js';
+
+/** What a job does after an attempt. */
+type Next = FinalState | 'start' | 'suspend';
+
+/** Records how an attempt has ended, by the rules of a cluster, and returns what its job does next. */
+export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAttemptEndInput): Next {
+  const { spec, job, journal } = found;
+  const { outcome, retryAdvice, suspendedOn, restart, ...rest } = end;
+  const hasSucceeded = outcome === 'ATTEMPT_STATE_SUCCEEDED';
+  Object.assign(attempt, rest, { state: outcome });
+  if (job.cleanUp && !hasSucceeded) {
+    if (!isCleaningUp(found)) return 'JOB_STATE_CANCELLED';
+    if (!found.attemptCleansUp)
+      return journal.entries.length > 0 || journal.restarts > 0 ? 'start' : 'JOB_STATE_CANCELLED';
+  }
+  const mustReadOn = hasSucceeded && spec.uniqueKey !== '' && !job.cancelRequested && hasMissedMessages(journal);
+  const restarts = Boolean(restart) || mustReadOn;
+  if (restarts) Object.assign(attempt, restartOutcome(journal.restarts));
+  if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));
+  if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
+  if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
+    job.snoozedAttempts = (job.snoozedAttempts ?? 0) + 1;
+    if (restarts) restartJob(found, restart?.payload);
+    return suspendedOn === undefined ? 'start' : 'suspend';
+  }
+  if (attempt.state === 'ATTEMPT_STATE_SUCCEEDED') return 'JOB_STATE_SUCCEEDED';
+  if (attempt.state === 'ATTEMPT_STATE_CANCELLED') return 'JOB_STATE_CANCELLED';
+  found.failedAttempts += 1;
+  if (retryAdvice?.isFinal) return 'JOB_STATE_FAILED';
+  return retryAdvice?.isRequested || isTriedAgain(spec, attempt, found.failedAttempts) ? 'start' : 'JOB_STATE_FAILED';
+}
+
+function restartJob(found: TestJob, payload: Uint8Array | string | undefined): void {
+  const { spec, journal } = found;
+  journal.restart();
+  Object.assign(found, { failedAttempts: 0, snoozes: 0 });
+  if (payload === undefined || !spec.handler) return;
+  found.spec = { ...spec, handler: { ...spec.handler, payload: Buffer.from(payload) } };
+  found.job.spec = found.spec;
+}
+
+function isTriedAgain(spec: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {
+  if (tries >= maxTriesOf(spec)) return false;
+  return !spec.retry?.notRetriedErrors.includes(state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
+}

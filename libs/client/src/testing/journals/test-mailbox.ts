@@ -1,0 +1,63 @@
+import { JOURNAL_MAX_BYTES, MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
+import type { WireJournalEntry, WireMailboxMessage, WireReceive } from '@synod/wire';
+import { clientError } from '../../errors.js';
+import type { OutgoingMessage } from '../../messages.js';
+import type { TestJob } from '../test-job.js';
+import { testTime } from '../test-time.js';
+import { bytesOfMessages, finishEntry, newEntry, type TestJournal } from './test-journal.js';
+
+const RECEIVE = 'JOURNAL_ENTRY_KIND_RECEIVE';
+
+/** @throws SynodClientError `resourceExhausted` */
+export function appendMessage({ job, journal }: TestJob, { topic, data }: OutgoingMessage): void {
+  const mailbox = [...journal.mailbox, { topic, data, sentAtMs: String(testTime.wallMs()) }];
+  if (mailbox.length > MAILBOX_MAX_MESSAGES || bytesOfMessages(mailbox) > MAILBOX_MAX_BYTES) {
+    const message = `the mailbox of job ${job.jobId} is full: send the message again when the job has received some`;
+    throw clientError('resourceExhausted', message, { reason: 'MAILBOX_FULL' });
+  }
+  journal.mailbox = mailbox;
+}
+
+/** Lists the unread messages that an entry asks for. Only a `receive` asks for any. */
+export function messagesFor({ mailbox }: TestJournal, { kind, topics }: WireJournalEntry): WireMailboxMessage[] {
+  return kind === RECEIVE ? mailbox.filter(({ topic }) => topics.length === 0 || topics.includes(topic)) : [];
+}
+
+/** Whether the journal's last `receive` would now return something. */
+export function hasMissedMessages(journal: TestJournal): boolean {
+  const last = journal.entries.findLast(({ kind }) => kind === RECEIVE);
+  return last !== undefined && messagesFor(journal, last).length > 0;
+}
+
+/** Begins or repeats a `receive`, and moves messages into its entry. Returns why it is refused, if it is. */
+export function recordReceive(
+  { job, journal }: TestJob,
+  name: string,
+  { topics, max, timeoutMs }: WireReceive,
+): string | undefined {
+  let wait = journal.find(name);
+  if (wait === undefined) {
+    wait = newEntry({ name, kind: RECEIVE, attempt: job.attempts.length, topics });
+    if (timeoutMs !== undefined) wait.untilMs = String(Number(wait.startedAtMs) + Number(timeoutMs));
+    const refusal = journal.add(wait);
+    if (refusal !== undefined) return refusal;
+  }
+  const roomBytes = JOURNAL_MAX_BYTES - journal.bytes;
+  const taken = firstWithin(messagesFor(journal, wait).slice(0, max), roomBytes / 2);
+  if (bytesOfMessages(taken) > roomBytes) {
+    return `the next message for "${name}" doesn't fit into the job's journal: call restart before the journal is full`;
+  }
+  wait.messages = taken;
+  journal.mailbox = journal.mailbox.filter((message) => !taken.includes(message));
+  if (taken.length > 0 || timeoutMs === '0') finishEntry(wait);
+  return undefined;
+}
+
+/** Returns the first message, and as many further messages as keep the total within `maxBytes`. */
+function firstWithin(messages: readonly WireMailboxMessage[], maxBytes: number): WireMailboxMessage[] {
+  let bytes = 0;
+  return messages.filter((message, index) => {
+    bytes += bytesOfMessages([message]);
+    return index === 0 || bytes <= maxBytes;
+  });
+}

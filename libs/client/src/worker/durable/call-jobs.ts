@@ -1,0 +1,54 @@
+import type { WireJournalAnswer } from '@synod/wire';
+import { submitWithMiddleware } from '../../middleware/submissions.js';
+import type { HandlerJob, JobSpec } from '../../types.js';
+import { fingerprintOf, inStoredOrder, matchJobs } from './call-matching.js';
+import type { StoredEntry } from './entry-names.js';
+import type { RunState } from './run-state.js';
+import type { WaitRunner } from './wait-runner.js';
+import { callOf, callResults, checkCalledJobs } from './waits.js';
+
+interface Call {
+  readonly name: string;
+  readonly stored: StoredEntry | undefined;
+  readonly jobs: readonly HandlerJob[];
+  readonly isList: boolean;
+}
+
+/** Performs `call` or `callAll`. Resolves with the results in the order of `jobs`. */
+export async function callJobs(
+  run: RunState,
+  waits: WaitRunner,
+  { name, stored, jobs, isList }: Call,
+): Promise<unknown[]> {
+  run.checked(() => checkCalledJobs(name, jobs, stored?.entry));
+  if (jobs.length === 0) return [];
+  const { submitMiddleware, journalVersion } = run.host;
+  const listed = jobs.map(fingerprintOf);
+  const match = matchJobs(listed, stored?.entry.children ?? []);
+  if (match.changedJobs > 0) {
+    run.host.warn(
+      `the call "${name}" differs from its record in the handler or payload of ${match.changedJobs} of its ${jobs.length} jobs, which get the results of the recorded jobs by position: compute the payloads in a step`,
+    );
+  }
+  const specs = inStoredOrder(jobs, match);
+  const fingerprints = journalVersion >= 2 ? inStoredOrder(listed, match) : [];
+
+  function send(given: readonly JobSpec[]): Promise<WireJournalAnswer | undefined> {
+    const call = run.checked(() => callOf(name, given, isList));
+    return run.send({ name, call: { ...call, fingerprints } });
+  }
+
+  function start(): Promise<WireJournalAnswer | undefined> {
+    if (submitMiddleware === undefined) return send(specs);
+    // The jobs are checked first, so that the middleware never sees a misuse.
+    run.checked(() => callOf(name, specs, isList));
+    return submitWithMiddleware(submitMiddleware, { specs, send, jobIdsOf });
+  }
+
+  const entry = await waits.perform({ name, stored, start });
+  return callResults({ ...entry, children: match.storedIndexes.flatMap((index) => entry.children[index] ?? []) });
+}
+
+function jobIdsOf(answer: WireJournalAnswer | undefined): string[] {
+  return answer?.entry?.children.map(({ jobId }) => jobId) ?? [];
+}

@@ -1,0 +1,88 @@
+import { collectWarnings } from '../../values/warnings.spec-support.js';
+import { JobCancelled } from './errors.js';
+import { clientOf, program, suspended, unavailable, untilAborted, type Program } from './programs.spec-support.js';
+
+const warnings = collectWarnings();
+const booking = program.job(null, { cleanUpTimeoutMs: 3_600_000 });
+
+/** Cancels a booking while it waits, so that `cleanUp` runs. */
+async function cancelled(cleanUp: Program) {
+  const client = clientOf(async (context) => {
+    await context.callAll('none', []);
+    await context.receive('confirm').catch(() => cleanUp(context));
+  });
+  const { jobId } = await client.submit(booking);
+  await suspended(client, jobId);
+  await client.cancel(jobId);
+  return { client, jobId };
+}
+
+it.each([false, true])(
+  'running steps throw JobCancelled, and are undone once, with interruptSteps %s',
+  async (interruptSteps) => {
+    const undo = jest.fn();
+    const run: Program = async ({ step, sleep }) => {
+      try {
+        const bookings = [step('hotel', untilAborted), step('car', untilAborted, { retry: {} })];
+        for (const booked of bookings) await booked;
+      } catch (error) {
+        await step('undo', ({ signal }) => void undo(error, signal.aborted));
+        await sleep('settle', 1_000);
+        throw error;
+      }
+    };
+    const client = clientOf(run, { interruptSteps });
+    const { jobId } = await client.submit(booking);
+    await client.cancel(jobId);
+    expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'finished' } });
+    expect(undo.mock.calls).toEqual([[expect.any(JobCancelled), false]]);
+    expect(warnings).toEqual([]);
+    await expect(client.retry(jobId)).rejects.toMatchObject({ code: 'failedPrecondition' });
+  },
+);
+
+it.each<[string, Program]>([
+  ['step', ({ step }) => step('next', unavailable)],
+  ['restart', ({ restart }) => restart()],
+])('a cancellation between two calls hits the next %s', async (_method, next) => {
+  const client = clientOf(async (context): Promise<unknown> => {
+    await context.step('first', () => 1);
+    await client.cancel(context.jobId);
+    return next(context);
+  });
+  const job = await client.wait((await client.submit(booking)).jobId);
+  expect(job).toMatchObject({ state: 'cancelled', cleanUp: { state: 'finished' } });
+});
+
+it('a retry resumes a clean-up that has failed', async () => {
+  const undo = jest.fn().mockImplementationOnce(unavailable);
+  const { client, jobId } = await cancelled(({ step }) => step('undo', undo));
+  expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'failed' } });
+  expect((await client.retry(jobId)).journal?.resumesCleanUp).toBe(true);
+  expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'finished' } });
+});
+
+it.each<[string, Program]>([
+  ['sleep', ({ sleep }) => sleep('day', 86_400_000)],
+  ['signal', ({ waitForSignal }) => waitForSignal('never')],
+])('a clean-up times out while it waits too long for a %s', async (_wait, cleanUp) => {
+  const { client, jobId } = await cancelled(cleanUp);
+  expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'timedOut' } });
+});
+
+it('only a forced cancellation ends a clean-up', async () => {
+  const { client, jobId } = await cancelled(({ waitForSignal }) => waitForSignal('never'));
+  await suspended(client, jobId);
+  await client.cancel(jobId);
+  expect((await client.get(jobId)).state).toBe('waiting');
+  await client.cancel(jobId, { force: true });
+  expect(await client.get(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'aborted' } });
+});
+
+it('without cleanUpTimeoutMs, a step after the cancellation is refused with a warning', async () => {
+  const client = clientOf(({ step }) => step('book', untilAborted).then(() => step('undo', unavailable)));
+  const { jobId } = await client.submit(program.job());
+  await client.cancel(jobId);
+  expect((await client.wait(jobId)).state).toBe('cancelled');
+  expect(warnings).toEqual([expect.stringContaining('"undo" was refused')]);
+});

@@ -1,0 +1,168 @@
+import type { WireJournalAnswer } from '@synod/wire';
+import { textOf } from '../../values/text-of.js';
+import type { RunningStep } from '../core/attempt-scope.js';
+import type { DurablePromise } from './durable-promise.js';
+import { DurableStepError } from './errors.js';
+import type { DurableHost, EntryWrite, Exit } from './host.js';
+import { ReplayOrder } from './replay-order.js';
+
+/** How long a job snoozes if the cluster has no room for the jobs that it calls. */
+const NO_ROOM_SNOOZE_MS = 5_000;
+
+/** Unwinds a durable call whose caller must not go on. It never reaches the handler. */
+export class Halt extends Error {}
+
+/**
+ * Tracks the durable calls of one attempt that are under way, and whether the handler may go on.
+ *
+ * A handler that must not go on is never sent an exception, because its `catch` and `finally` blocks would take the
+ * exception for a failure and compensate. Its pending calls just never settle, which this folder calls leaving the
+ * handler. Once the running steps have stored their outcomes, the host is told to end the attempt without the handler.
+ */
+export class RunState {
+  /** The steps whose functions run, or whose outcomes are being stored. */
+  readonly steps = new Set<RunningStep>();
+  /** How many steps the handler has called that can't start yet. */
+  deferredSteps = 0;
+  /** When the next try of each step that waits for one is due, by the step's name, on the monotonic clock. */
+  readonly backOffs = new Map<string, number>();
+  readonly waits: { readonly name: string; readonly promise: DurablePromise<unknown> }[] = [];
+  readonly replayOrder = new ReplayOrder(() => this.wake());
+  /** The step or wait whose result the handler got last. */
+  lastResultName = '';
+  outlivingStepName: string | undefined;
+  private exit: Exit | undefined;
+  private hasLeft = false;
+  /** When the running steps are abandoned, on the monotonic clock. Set once the job has failed for good. */
+  private abandonStepsAtMs = Infinity;
+  private sleepers: (() => void)[] = [];
+
+  constructor(readonly host: DurableHost) {}
+
+  get runningStepNames(): string[] {
+    return Array.from(this.steps, ({ name }) => name);
+  }
+
+  /** Wakes all pending calls, so that they check the attempt's state again. */
+  wake(): void {
+    for (const resume of this.sleepers.splice(0)) resume();
+  }
+
+  /**
+   * Leaves the handler as soon as its running steps have ended. The first exit counts, except that a failure overrides
+   * every other kind of exit. After a failure, the steps have only the grace period to end.
+   */
+  exitWith(exit: Exit): void {
+    const isFirst = this.exit === undefined;
+    const isFirstFailure = exit.kind === 'failed' && this.exit?.kind !== 'failed';
+    if (isFirst || isFirstFailure) this.exit = exit;
+    if (isFirstFailure) this.abandonStepsAtMs = this.host.monotonicMs() + this.host.killGraceMs;
+    this.wake();
+    if (isFirst) void this.settle();
+  }
+
+  /**
+   * Waits until no step runs, and then passes the exit to the host, if there is one. Await this after the handler has
+   * ended.
+   */
+  async settle(): Promise<void> {
+    if (!this.host.isStopping()) this.failIfUnawaited();
+    this.outlivingStepName ??= [...this.runningStepNames, ...this.backOffs.keys()][0];
+    this.wake();
+    do {
+      await (this.steps.size === 0 ? undefined : this.nextWake());
+      if (this.host.monotonicMs() >= this.abandonStepsAtMs) this.abandonSteps();
+    } while (this.steps.size > 0);
+    if (this.exit === undefined || this.hasLeft) return;
+    this.hasLeft = true;
+    this.host.leave(this.exit);
+  }
+
+  /** Stops waiting for the functions of the running steps. Their outcomes are not stored. */
+  abandonSteps(): void {
+    for (const step of this.steps) step.abandon();
+  }
+
+  /** Records `name` as the last entry whose result the handler got, and returns the result. */
+  resultOf<Value>(name: string, result: Value): Value {
+    this.lastResultName = name;
+    return result;
+  }
+
+  get unawaitedWaitName(): string | undefined {
+    return this.waits.find(({ promise }) => !promise.isAwaited)?.name;
+  }
+
+  /** Without `await`, a handler would go on as if its wait were over. */
+  failIfUnawaited(): void {
+    const name = this.unawaitedWaitName;
+    if (name === undefined || this.exit !== undefined) return;
+    const message = `"${textOf(name)}" is not awaited: put \`await\` before each wait. A signal that comes before its wait is kept`;
+    this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
+  }
+
+  /** Fails the job unless the cluster knows step retries, messages and restarts. */
+  requireVersion2(what: string): void {
+    if (this.host.journalVersion < 2) this.fail(`${what} needs feature level 14: upgrade all coordinators`);
+  }
+
+  /** Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. */
+  async send(write: EntryWrite): Promise<WireJournalAnswer | undefined> {
+    const received: { answer?: WireJournalAnswer } = {};
+    this.host.write(write, (answer) => {
+      received.answer = answer;
+      // The exit is set at once, so that no other branch of the handler starts a step meanwhile.
+      const exit = exitAfter(answer);
+      if (exit !== undefined) this.exitWith(exit);
+      this.wake();
+    });
+    while (received.answer === undefined && !this.host.isGivenUp()) await this.nextWake();
+    return received.answer;
+  }
+
+  checkAccepted(answer: WireJournalAnswer | undefined): WireJournalAnswer {
+    if (answer === undefined) return this.halt({ kind: 'stopped' });
+    this.haltAfterExit();
+    return answer;
+  }
+
+  nextWake(): Promise<void> {
+    return new Promise((resume) => this.sleepers.push(resume));
+  }
+
+  /** Returns the result of `check`, or fails the job with its error. */
+  checked<Value>(check: () => Value): Value {
+    try {
+      return check();
+    } catch (error) {
+      if (error instanceof DurableStepError) this.halt({ kind: 'failed', error });
+      throw error;
+    }
+  }
+
+  haltUnlessActive(): void {
+    this.haltAfterExit();
+    if (this.host.hasHandlerEnded()) throw new Halt();
+    if (this.host.isStopping()) this.halt({ kind: 'stopped' });
+  }
+
+  haltAfterExit(): void {
+    if (this.exit !== undefined) throw new Halt();
+  }
+
+  fail(message: string): never {
+    return this.halt({ kind: 'failed', error: new DurableStepError(message) });
+  }
+
+  halt(exit: Exit): never {
+    this.exitWith(exit);
+    throw new Halt();
+  }
+}
+
+function exitAfter({ outcome, message }: WireJournalAnswer): Exit | undefined {
+  if (outcome === 'JOURNAL_OUTCOME_ACCEPTED') return undefined;
+  if (outcome === 'JOURNAL_OUTCOME_STALE') return { kind: 'stopped' };
+  if (outcome === 'JOURNAL_OUTCOME_NO_ROOM') return { kind: 'snoozed', delayMs: NO_ROOM_SNOOZE_MS, reason: message };
+  return { kind: 'failed', error: new DurableStepError(message || 'the cluster has refused a write to the journal') };
+}

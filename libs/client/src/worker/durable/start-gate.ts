@@ -1,0 +1,89 @@
+import type { WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
+import type { EntryWrite } from './host.js';
+import { nextTurn } from './next-turn.js';
+import type { RunState } from './run-state.js';
+
+/** How many turns of the event loop the error of a step without options gets to end the handler, before it counts as caught. */
+const TURNS_FOR_AN_ERROR = 3;
+
+/**
+ * Decides when a new step, try or wait may start: once the replay is over, the attempt is certainly its job's current
+ * one, and the journal shows every failure that the handler has gone on from. Otherwise a later attempt might charge a
+ * card after its refund.
+ *
+ * The failure of a wait or of a step with options is already stored, and only gets the mark `caught`. The error of a
+ * step without options is held at first, because that step must run again if its error ends the attempt.
+ */
+export class StartGate {
+  /** Whether the handler has been thrown a failure that the journal holds. */
+  hasThrownFailure = false;
+  private readonly heldErrors = new Map<string, WireStepOutcomeInput>();
+  /** The names of the failed entries that the handler has been thrown, and that are not yet marked as caught. */
+  private readonly unmarkedFailures: string[] = [];
+  /** How many caught errors were sent and are not yet answered. */
+  private unansweredErrors = 0;
+
+  constructor(private readonly run: RunState) {}
+
+  holdError(name: string, outcome: WireStepOutcomeInput): void {
+    this.heldErrors.set(name, outcome);
+  }
+
+  /** Call this when the handler is thrown the failure of a stored entry. */
+  failureThrown({ name, caught }: Pick<WireJournalEntry, 'name' | 'caught'>): void {
+    this.hasThrownFailure = true;
+    if (!caught && this.run.host.journalVersion >= 2) this.unmarkedFailures.push(name);
+  }
+
+  /** Whether something new may start now. If not, await {@link prepare} and ask again. */
+  isOpen(): boolean {
+    this.run.haltUnlessActive();
+    if (this.heldErrors.size > 0 || this.unmarkedFailures.length > 0 || this.unansweredErrors > 0) return false;
+    if (!this.run.replayOrder.isIdle) return false;
+    const isOwner = this.run.host.confirmOwnership();
+    // The host may have learned only now that the attempt must stop.
+    this.run.haltUnlessActive();
+    return isOwner;
+  }
+
+  async prepare(): Promise<void> {
+    if (this.unmarkedFailures.length > 0 && this.run.replayOrder.isIdle) {
+      await Promise.all(this.unmarkedFailures.splice(0).map((name) => this.store({ name, caught: true })));
+      return;
+    }
+    if (this.heldErrors.size === 0) return this.run.nextWake();
+    // Under `Promise.all`, one branch goes on while the error of another is on its way to end the handler.
+    const names = [...this.heldErrors.keys()];
+    for (let turn = 0; turn < TURNS_FOR_AN_ERROR; turn += 1) await nextTurn();
+    this.run.haltUnlessActive();
+    await Promise.all(names.map((name) => this.storeAsCaught(name)));
+  }
+
+  /** Sends what is still held, without waiting for answers. Call this before the attempt is reported. */
+  flush(hasSucceeded: boolean): void {
+    const { host } = this.run;
+    for (const [name, outcome] of this.heldErrors) {
+      host.write({ name, step: { isCaught: hasSucceeded, ...outcome } }, () => undefined);
+    }
+    this.heldErrors.clear();
+    if (!hasSucceeded) return;
+    for (const name of this.unmarkedFailures.splice(0)) host.write({ name, caught: true }, () => undefined);
+  }
+
+  private async storeAsCaught(name: string): Promise<void> {
+    const outcome = this.heldErrors.get(name);
+    if (outcome === undefined) return;
+    this.heldErrors.delete(name);
+    await this.store({ name, step: { isCaught: true, ...outcome } });
+  }
+
+  private async store(write: EntryWrite): Promise<void> {
+    this.unansweredErrors += 1;
+    try {
+      this.run.checkAccepted(await this.run.send(write));
+    } finally {
+      this.unansweredErrors -= 1;
+      this.run.wake();
+    }
+  }
+}
