@@ -1,5 +1,6 @@
 // All mutants (deliberate bugs), sorted by the pitfall that they test. Harmless edits (controls) come first: if a test
 // fails on one of those, no other result can be trusted.
+import { CLEAN_UP_MUTANTS } from './catalogue/clean-ups.mjs';
 import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
 import { DURABLE_STEP_MUTANTS } from './catalogue/durable-steps.mjs';
@@ -8,6 +9,7 @@ import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
+import { MESSAGE_MUTANTS } from './catalogue/messages.mjs';
 import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
@@ -69,5 +71,7 @@ export const MUTANTS = Object.freeze([
     ...LONE_JOB_MUTANTS,
     ...PARAMETER_MUTANTS,
     ...DURABLE_STEP_MUTANTS,
+    ...MESSAGE_MUTANTS,
+    ...CLEAN_UP_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

@@ -35,4 +35,6 @@ export const PITFALLS = Object.freeze({
   P30: 'a named secret reaches a queue that it is not granted to',
   P31: 'a change of keys makes a named secret unreadable',
   P32: 'a durable step runs again after its result was acknowledged, a replaced holder goes on, or a wait ends wrongly',
+  P33: 'a message is lost, received twice or received out of order',
+  P34: 'a clean-up outlasts its deadline, or a retry resumes work that was undone',
 });

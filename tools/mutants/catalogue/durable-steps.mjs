@@ -5,7 +5,8 @@ import { ALL_FEATURES, DURABLE_STEPS, tests } from '../places.mjs';
 const jobs = (file) => `libs/jobs/src/${file}`;
 const worker = (file) => `libs/client/src/worker/${file}`;
 const WRITE_JOURNAL = jobs('features/journals/write-journal.ts');
-const DURABLE_RUN = worker('durable/durable-run.ts');
+const RUN_STATE = worker('durable/run-state.ts');
+const START_GATE = worker('durable/start-gate.ts');
 
 const JOBS_QUIET = [tests('libs/jobs', 'snooze.spec')];
 const WORKER_QUIET = [tests('libs/client', 'worker/durable/methods.spec')];
@@ -32,17 +33,13 @@ export const DURABLE_STEP_MUTANTS = [
     // A replaced holder usually gets a cancellation or a new session before the answer, so those are ignored too.
     edits: [
       edit(
-        DURABLE_RUN,
+        RUN_STATE,
         'if (exit !== undefined) this.exitWith(exit);',
         "if (exit?.kind === 'stopped') this.goesOn = true; else if (exit !== undefined) this.exitWith(exit);",
       ),
-      edit(DURABLE_RUN, '&& !this.host.isGivenUp()', ''),
-      edit(
-        DURABLE_RUN,
-        'private haltUnlessActive(): void {',
-        'private haltUnlessActive(): void { if (this.goesOn) return;',
-      ),
-      edit(DURABLE_RUN, 'const isOwner = this.host', 'const isOwner = this.goesOn || this.host'),
+      edit(RUN_STATE, '&& !this.host.isGivenUp()', ''),
+      edit(RUN_STATE, 'haltUnlessActive(): void {', 'haltUnlessActive(): void { if (this.goesOn) return;'),
+      edit(START_GATE, 'const isOwner = this.run.host', 'const isOwner = this.run.goesOn || this.run.host'),
     ],
     dies: [ALL_FEATURES],
     quiet: WORKER_QUIET,
@@ -63,9 +60,9 @@ export const DURABLE_STEP_MUTANTS = [
     quietBecause: 'every write arrives',
     edits: [
       edit(
-        DURABLE_RUN,
-        'this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));',
-        'void this.send({ name, step: { durationMs: durationMs(), value } });',
+        worker('durable/step-runner.ts'),
+        'run.checkAccepted(await run.send({ name, step: { ...facts, value } }));',
+        'void run.send({ name, step: { ...facts, value } });',
       ),
     ],
     dies: [DURABLE_STEPS],
@@ -75,7 +72,7 @@ export const DURABLE_STEP_MUTANTS = [
     id: 'p32-thawed-holder-starts-step',
     title: 'a holder starts a step after a long silence, without asking whether it was replaced',
     quietBecause: 'no worker is frozen or cut off',
-    edits: [edit(DURABLE_RUN, 'const isOwner = this.host.confirmOwnership();', 'const isOwner = true;')],
+    edits: [edit(START_GATE, 'const isOwner = this.run.host.confirmOwnership();', 'const isOwner = true;')],
     dies: [tests('libs/client', 'durable-run.spec'), DURABLE_STEPS],
     quiet: WORKER_QUIET,
   }),
@@ -83,7 +80,7 @@ export const DURABLE_STEP_MUTANTS = [
     id: 'p32-caught-error-not-stored',
     title: 'a handler goes on after a caught error that is not stored',
     quietBecause: 'no step throws',
-    edits: [edit(DURABLE_RUN, 'this.heldErrors.size > 0 || this.unansweredErrors > 0', 'this.unansweredErrors > 0')],
+    edits: [edit(START_GATE, 'this.heldErrors.size > 0 ||', '')],
     dies: [DURABLE_STEPS],
     quiet: WORKER_QUIET,
   }),
@@ -120,7 +117,7 @@ export const DURABLE_STEP_MUTANTS = [
     edits: [
       edit(
         jobs('features/calls/cancel-called-jobs.ts'),
-        "if (state !== 'waiting') continue;",
+        "if (state !== 'waiting' && !cancelled) continue;",
         "if (state === 'waiting') continue;",
       ),
     ],
@@ -131,7 +128,7 @@ export const DURABLE_STEP_MUTANTS = [
     id: 'p32-wake-up-lost',
     title: 'a job is suspended on a wait that has ended since its worker saw it',
     quietBecause: 'no wait ends between its write and the end of its attempt',
-    edits: [edit(jobs('life-cycle/suspend.ts'), "findEntry(job.journal, name)?.state === 'waiting'", 'true')],
+    edits: [edit(jobs('life-cycle/suspend.ts'), 'mustWait(job.journal, name)', 'true')],
     dies: [DURABLE_STEPS],
     quiet: JOBS_QUIET,
   }),
@@ -153,7 +150,7 @@ export const DURABLE_STEP_MUTANTS = [
     id: 'p32-old-worker-gets-journal',
     title: 'a worker without the feature journals gets a job that has one',
     quietBecause: 'all workers are new',
-    edits: [edit(jobs('model/records/journal-needs.ts'), 'return hasEntries(job.journal) ?', 'return false ?')],
+    edits: [edit(jobs('model/records/journal-needs.ts'), 'return entries.length > 0 ?', 'return false ?')],
     dies: [DURABLE_STEPS],
     quiet: JOBS_QUIET,
   }),

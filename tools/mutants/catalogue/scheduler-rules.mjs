@@ -78,7 +78,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         jobs('life-cycle/transitions.ts'),
-        "if (job.cancelRequested || mode === 'atMostOnce' ||",
+        "if (job.isAttemptCancelled || mode === 'atMostOnce' ||",
         "if (mode === 'atMostOnce' ||",
       ),
     ],

@@ -27,7 +27,7 @@ export const SNOOZE_MUTANTS = [
     id: 'p21-snooze-ignores-cancel',
     title: 'a job that is being cancelled snoozes',
     quietBecause: 'no job snoozes',
-    edits: [edit(SNOOZE, 'if (job.cancelRequested)', 'if (false)')],
+    edits: [edit(SNOOZE, 'if (job.isAttemptCancelled)', 'if (false)')],
     dies,
     quiet,
   }),

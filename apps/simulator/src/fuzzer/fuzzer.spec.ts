@@ -63,6 +63,7 @@ it('a declared field counts as missing until a command has it', () => {
   expect(fields.missing().filter((path) => path.startsWith('cancelJob'))).toEqual([
     'cancelJob.ifRevision',
     'cancelJob.part',
+    'cancelJob.force',
   ]);
 });
 

@@ -42,6 +42,17 @@ export function capableWorker(workerId: string) {
     runsParts: true,
     handlers: [...HANDLERS],
     resources: { cpu: 2, gpu: 2 },
-    features: ['scripts', 'params', 'webhooks', 'prefetch', 'files', 'fetch', 'containers', 'snoozing', 'journals'],
+    features: [
+      'scripts',
+      'params',
+      'webhooks',
+      'prefetch',
+      'files',
+      'fetch',
+      'containers',
+      'snoozing',
+      'journals',
+      'journalsV2',
+    ],
   } satisfies WireHelloInput;
 }

@@ -414,11 +414,11 @@ export class SchedulerRun {
 
   private createHandlerWorkers(coordinators: readonly string[]): HandlerMachine[] {
     const { time, streams, plan } = this;
-    const observer = this.workload?.durable;
-    if (observer === undefined) return [];
+    const durable = this.workload?.durable;
+    if (durable === undefined) return [];
     const random = new SeededRandom(plan.seed ^ HANDLERS_SALT);
     const checked = (check: () => void): void => this.checked(check);
-    const modules = { time, random, streams, coordinators, observer, checked };
+    const modules = { time, random, streams, coordinators, ...durable, checked };
     return (plan.handlerWorkers ?? []).map((workerId) => new HandlerMachine(workerId, modules));
   }
 

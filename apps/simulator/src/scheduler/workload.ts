@@ -3,6 +3,7 @@ import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { MethodCodec } from './calls.js';
 import type { DurableObserver } from './durable/handler-machine.js';
+import type { Program } from './durable/program.js';
 import type { METHODS } from './methods.js';
 import type { JobProcess } from './process-table.js';
 
@@ -14,8 +15,8 @@ export interface Workload {
   learn(entry: LearnedEntry): void;
   /** Checks a job's process when it starts. */
   processStarted?(process: JobProcess): void;
-  /** Checks what the plan's `handlerWorkers` do. They run only if this is set. */
-  readonly durable?: DurableObserver;
+  /** What the plan's `handlerWorkers` run, and what checks them. They run only if this is set. */
+  readonly durable?: { readonly observer: DurableObserver; readonly programs: readonly Program[] };
   /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
   readonly abandonedJobs?: number;
 }

@@ -2,6 +2,7 @@ import type { ActionTypes } from './action-type.js';
 import { DEFINITION_ACTIONS } from './definitions.js';
 import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
+import { MESSAGE_ACTIONS } from './messages.js';
 import { OPERATOR_ACTIONS } from './operator.js';
 import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
@@ -10,6 +11,7 @@ import { WORKER_ACTIONS } from './workers.js';
 /** All types of action, by the name that scripts use. */
 export const ACTION_TYPES: ActionTypes = {
   ...JOB_ACTIONS,
+  ...MESSAGE_ACTIONS,
   ...WORKER_ACTIONS,
   ...SCHEDULE_ACTIONS,
   ...DEFINITION_ACTIONS,

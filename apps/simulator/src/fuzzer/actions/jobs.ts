@@ -38,6 +38,10 @@ export const JOB_ACTIONS: ActionTypes = {
     (situation) => ({ jobId: jobOrChild(situation, (job) => !isFinished(job)) }),
   ),
 
+  cancelWithCleanUp: rpcAction('cancelJob', ifAnyJob(mayCleanUp, 2), (situation) => ({
+    jobId: idOf(someJob(situation, mayCleanUp)),
+  })),
+
   retryJob: rpcAction('retryJob', ifAnyJob(isFinished, 5), (situation) => ({
     jobId: jobOrChild(situation, (job) => isFinished(job) || (job.state === 'waiting' && situation.dice.chance(0.3))),
   })),
@@ -67,8 +71,8 @@ export const JOB_ACTIONS: ActionTypes = {
     return { jobId: workflow === undefined ? idOf(workflow) : nameOfChild(situation, workflow) };
   }),
 
-  signalHandler: rpcAction('signalJob', ifAnyJob(takesSignals, 2), (situation) => {
-    const job = someJob(situation, takesSignals);
+  signalHandler: rpcAction('signalJob', ifAnyJob(hasUnfinishedHandlers, 2), (situation) => {
+    const job = someJob(situation, hasUnfinishedHandlers);
     const name = job?.journal?.waitsFor ?? situation.dice.pick(ENTRY_NAMES);
     return { jobId: `${job === undefined ? idOf(job) : nameOfChild(situation, job)}.${name}` };
   }),
@@ -82,8 +86,12 @@ function hasWaitStep(job: JobRecord): boolean {
   return !isFinished(job) && stepsOf(job.spec).some((step) => step.job.task.kind === 'wait');
 }
 
-function takesSignals(job: JobRecord): boolean {
+export function hasUnfinishedHandlers(job: JobRecord): boolean {
   return !isFinished(job) && hasHandlers(job.spec);
+}
+
+function mayCleanUp(job: JobRecord): boolean {
+  return !isFinished(job) && job.spec.cleanUpTimeoutMs !== undefined && job.attempts.length > 0;
 }
 
 function hasEndedWithJournal(job: JobRecord): boolean {
@@ -95,7 +103,7 @@ function isFinishedWorkflow(job: JobRecord): boolean {
 }
 
 /** Picks the id of a job, or the name of one of its children, which need not have a job. */
-function jobOrChild(situation: Situation, suits: (job: JobRecord) => boolean): string {
+export function jobOrChild(situation: Situation, suits: (job: JobRecord) => boolean): string {
   const job = someJob(situation, suits);
   return job !== undefined && situation.dice.chance(0.4) ? nameOfChild(situation, job) : idOf(job);
 }

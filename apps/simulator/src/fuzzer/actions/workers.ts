@@ -144,11 +144,11 @@ export const WORKER_ACTIONS: ActionTypes = {
   }),
 
   writeJournal: action({
-    weight: ifAnyJob(runsHandler, 12),
+    weight: ifAnyJob(runsHandler, 20),
     draw(situation) {
       const job = someJob(situation, runsHandler);
       const attempt: AttemptName = situation.dice.chance(0.95) ? { jobId: idOf(job) } : anyAttempt(situation);
-      const writes = situation.dice.list(1, 2, () => ({ ...drawMessage(situation, 'JournalWrite'), attempt }));
+      const writes = situation.dice.list(1, 2, () => ({ ...someWrite(situation, job), attempt }));
       return { workerId: job?.attempts.at(-1)?.workerId ?? WORKERS[0], request: { writes } };
     },
     async run(cluster, { workerId, request }) {
@@ -172,6 +172,20 @@ export const WORKER_ACTIONS: ActionTypes = {
     },
   }),
 };
+
+/** Draws a write. It often goes on with an entry of the job's journal, as a handler would. */
+function someWrite(situation: Situation, job: JobRecord | undefined): Message {
+  const { dice } = situation;
+  const entry = dice.chance(0.5) ? dice.pickIfAny(job?.journal?.entries ?? []) : undefined;
+  if (entry?.state === 'failed' && !entry.caught) return { name: entry.name, caught: true };
+  if (entry?.state === 'waiting' && entry.kind === 'receive') {
+    return { name: entry.name, receive: drawMessage(situation, 'Receive') };
+  }
+  if (entry?.state === 'waiting' && entry.tries !== undefined) {
+    return { name: entry.name, step: { ...drawMessage(situation, 'StepOutcome'), tries: entry.tries + 1 } };
+  }
+  return drawMessage(situation, 'JournalWrite');
+}
 
 /** Draws a report. An attempt whose journal has an open wait usually suspends itself, as a handler would. */
 function someReport(situation: Situation, name: AttemptName): Message & AttemptName {

@@ -23,8 +23,8 @@ const SUCCESS: AttemptEnd = {
 };
 
 /**
- * Ends a log. It lifts every pause and limit, and then runs all jobs, lets time pass and sends the signals that jobs
- * wait for. Throws if a job is left.
+ * Ends a log. It lifts every pause and limit, and then runs all jobs, lets time pass and sends the signals and
+ * messages that jobs wait for. Throws if a job is left.
  */
 export async function drain(cluster: Cluster): Promise<void> {
   cluster.step = { atMs: Math.max(cluster.step.atMs, cluster.machine.timeMs) };
@@ -76,7 +76,8 @@ async function makeProgress(cluster: Cluster): Promise<boolean> {
     (await assignReadyJobs(cluster)) ||
     (await cancelBroadcastWithoutWorker(cluster)) ||
     (await advanceTime(cluster, Infinity)) ||
-    (await sendSignal(cluster))
+    (await sendSignal(cluster)) ||
+    (await sendMessage(cluster))
   );
 }
 
@@ -154,6 +155,15 @@ async function sendSignal(cluster: Cluster): Promise<boolean> {
     }
   }
   return false;
+}
+
+async function sendMessage(cluster: Cluster): Promise<boolean> {
+  const job = unfinishedJobs(cluster).find(({ waitReason }) => waitReason === 'message');
+  if (job === undefined) return false;
+  const { jobId, journal } = job;
+  const topic = journal?.entries.find(({ name }) => name === journal.waitsFor)?.topics?.[0] ?? 'any';
+  await callRpc(cluster.rpcs, 'sendMessage', { jobId, topic });
+  return true;
 }
 
 function unfinishedJobs({ machine }: Cluster): readonly JobRecord[] {

@@ -1,24 +1,31 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@synod/base';
-import type { AppliedEntry, CheckedJobsStateMachine, CommandEnvelope, JobId, JobsOptions, JobsView } from '@synod/jobs';
+import type { AppliedEntry, CheckedJobsStateMachine, JobId, JobsOptions, JobsView } from '@synod/jobs';
 import { jobsInState } from '../world.js';
 import { checkBoundedWork } from './bounded-work.js';
+import { checkCleanUp } from './clean-ups.js';
+import type { JobChange, LogEntry } from './job-changes.js';
+import { checkMessages } from './messages.js';
 
 /** An entry that both replicas have just applied. */
-export interface CheckedEntry {
+export interface CheckedEntry extends LogEntry {
   readonly machine: CheckedJobsStateMachine;
   readonly options: Partial<JobsOptions>;
-  readonly commands: readonly CommandEnvelope[];
-  readonly applied: AppliedEntry;
   readonly levelBefore: number;
   /** Every job that `machine` has read, created or changed for the entry. */
   readonly usedJobIds: ReadonlySet<JobId>;
+  readonly handlerJobs: readonly JobChange[];
   readonly twin: CheckedJobsStateMachine;
   readonly appliedByTwin: AppliedEntry;
 }
 
 /** The checks that follow every entry. Each throws an `InvariantViolation`, whose name is the kind of the fault. */
-const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [checkInvariants, checkTwin, checkBoundedWork];
+const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
+  checkInvariants,
+  checkTwin,
+  checkBoundedWork,
+  checkHandlerJobs,
+];
 
 export function checkEntry(entry: CheckedEntry): void {
   for (const check of ENTRY_CHECKS) check(entry);
@@ -27,6 +34,13 @@ export function checkEntry(entry: CheckedEntry): void {
 /** Checks all invariants, which include that the incremental state hash equals one computed from scratch. */
 function checkInvariants({ machine }: CheckedEntry): void {
   machine.checkInvariants();
+}
+
+function checkHandlerJobs(entry: CheckedEntry): void {
+  for (const change of entry.handlerJobs) {
+    checkMessages(change, entry);
+    checkCleanUp(change, entry.machine);
+  }
 }
 
 function checkTwin({ machine, applied, twin, appliedByTwin }: CheckedEntry): void {

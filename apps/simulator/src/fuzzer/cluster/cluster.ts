@@ -12,6 +12,7 @@ import type {
   Omission,
 } from '@synod/jobs';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
+import { handlerJobChanges } from '../checks/job-changes.js';
 import type { Step } from '../script.js';
 import { COORDINATORS, START_MS } from '../world.js';
 import { proposalFor } from './assignments.js';
@@ -25,6 +26,7 @@ export type EntryListener = (commands: readonly CommandEnvelope[], applied: Appl
 
 interface Proposal {
   readonly bytes: Uint8Array;
+  readonly isResent: boolean;
   readonly resolve: (reply: CommandReply) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -72,13 +74,13 @@ export class Cluster {
   propose(command: Command): Promise<CommandReply> {
     const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command)));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
-    return this.enqueue(bytes);
+    return this.enqueue(bytes, false);
   }
 
   /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */
   async resend(age: number): Promise<void> {
     const bytes = this.sent[age];
-    if (bytes !== undefined) await this.enqueue(bytes);
+    if (bytes !== undefined) await this.enqueue(bytes, true);
   }
 
   /** Applies empty entries until the next entry has this slot. */
@@ -129,9 +131,9 @@ export class Cluster {
     };
   }
 
-  private enqueue(bytes: Uint8Array): Promise<CommandReply> {
+  private enqueue(bytes: Uint8Array, isResent: boolean): Promise<CommandReply> {
     if (this.proposals.length === 0) setImmediate(() => this.flush());
-    return new Promise((resolve, reject) => this.proposals.push({ bytes, resolve, reject }));
+    return new Promise((resolve, reject) => this.proposals.push({ bytes, isResent, resolve, reject }));
   }
 
   private flush(): void {
@@ -139,7 +141,7 @@ export class Cluster {
     this.proposals = [];
     try {
       this.throwIfFailed();
-      const { replies } = this.apply(proposals.map(({ bytes }) => bytes));
+      const { replies } = this.apply(proposals);
       for (const [index, reply] of replies.entries()) proposals[index]?.resolve(reply);
     } catch (error) {
       this.failure = { error };
@@ -148,21 +150,27 @@ export class Cluster {
   }
 
   /** Each replica decodes the entry itself, so that they share no objects. */
-  private apply(entry: readonly Uint8Array[]): AppliedEntry {
+  private apply(proposals: readonly Proposal[]): AppliedEntry {
+    const entry = proposals.map(({ bytes }) => bytes);
     const { machine, options } = this;
     const slot = machine.appliedSlot + 1;
     const commands = entry.map(decodeCommand);
     const levelBefore = machine.featureLevel;
     const { applied, jobIds: usedJobIds } = machine.measureWork(slot, commands);
     const twin = this.twin.machine;
+    // The twin and the history have not seen the entry yet.
+    const findBefore = (jobId: JobId) => twin.job(jobId) ?? this.history.find(jobId);
+    const handlerJobs = handlerJobChanges(usedJobIds, applied, machine, findBefore);
     const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     this.check?.({
       machine,
       options,
       commands,
+      isResent: proposals.map(({ isResent }) => isResent),
       applied,
       levelBefore,
       usedJobIds,
+      handlerJobs,
       twin,
       appliedByTwin,
     });

@@ -3,8 +3,8 @@ import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { Violation } from '../../common/violation.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 import { CallChecker } from './call-checker.js';
-import { OLD_HANDLER_WORKER } from './handler-faults.js';
 import type { DurableObserver } from './handler-machine.js';
+import { OLD_HANDLER_WORKER } from './handler-workers.js';
 import { JournalModel } from './journal-model.js';
 import type { DurableJob } from './journal-model.js';
 import type { Outcome } from './scripted-handler.js';
@@ -49,7 +49,7 @@ export class DurableChecks implements DurableObserver {
   }
 
   answered(write: WireJournalWriteInput, answer: WireJournalAnswer): void {
-    this.steps.answered(write, answer);
+    if (this.model.jobs.has(write.attempt?.jobId ?? '')) this.steps.answered(write, answer);
   }
 
   stepStarted(token: string, name: string, key: string): void {

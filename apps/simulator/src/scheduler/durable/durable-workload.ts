@@ -2,8 +2,11 @@ import { SeededRandom } from '@synod/testkit';
 import { ApiClient } from '../all-features/api-client.js';
 import type { SchedulerPlan } from '../plan.js';
 import type { CountEvent, Workload } from '../workload.js';
+import { Bookings } from './bookings/bookings.js';
 import { DurableChecks } from './durable-checks.js';
 import { JobOwner } from './job-owner.js';
+import type { JobOwnerModules } from './job-owner.js';
+import { Consumers } from './messages/consumers.js';
 
 const SALT = 0x57e95;
 const MEAN_PAUSE_MS = 650;
@@ -16,26 +19,38 @@ export function durableWorkload(
   event: CountEvent,
 ): Required<Pick<Workload, 'durable'>> & Workload {
   const checks = new DurableChecks(event);
+  const programs = [new Consumers(event), new Bookings(event)];
   let hasJournals = false;
   return {
-    durable: checks,
+    durable: { observer: checks, programs },
     learn: (entry) => {
       hasJournals ||= entry.envelopes.some(({ body }) => body.type === 'setFeatureLevel');
       checks.learn(entry);
+      for (const program of programs) program.learn(entry);
     },
     run: async (clients) => {
       const { wait, isStopped, untilFinished } = clients;
       const random = new SeededRandom(plan.seed ^ SALT);
       const api = new ApiClient({ ...clients, random }, event);
-      const modules = { api, random, wait, isStopped, model: checks.model };
-      const owners: Promise<void>[] = [];
-      while (!isStopped()) {
-        if (hasJournals) owners.push(new JobOwner(owners.length, modules).run());
-        await wait(random.between(0, 2 * MEAN_PAUSE_MS));
-      }
-      await Promise.all(owners);
+      const users = { api, random, wait, isStopped, untilFinished };
+      while (!hasJournals && !isStopped()) await wait(MEAN_PAUSE_MS);
+      await Promise.all([
+        runScriptedJobs({ ...users, model: checks.model }),
+        ...programs.map((program) => program.use(users)),
+      ]);
       await wait(FORGOTTEN_MS);
       await untilFinished([...checks.model.jobs.keys()]);
+      for (const program of programs) await program.finish(users);
     },
   };
+}
+
+async function runScriptedJobs(modules: JobOwnerModules): Promise<void> {
+  const { random, wait, isStopped } = modules;
+  const owners: Promise<void>[] = [];
+  while (!isStopped()) {
+    owners.push(new JobOwner(owners.length, modules).run());
+    await wait(random.between(0, 2 * MEAN_PAUSE_MS));
+  }
+  await Promise.all(owners);
 }

@@ -1,6 +1,7 @@
 import { SeededRandom } from '@synod/testkit';
 import type { Injection } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
+import { HANDLER_WORKERS } from './handler-workers.js';
 
 /** The faults of the workers that run handlers, with their descriptions. */
 export const HANDLER_FAULTS = {
@@ -13,10 +14,6 @@ export const HANDLER_FAULTS = {
 
 export type HandlerFault = keyof typeof HANDLER_FAULTS;
 
-/** The worker without the feature `journals`. */
-export const OLD_HANDLER_WORKER = 'h-old';
-
-const HANDLER_WORKERS = ['h1', 'h2', 'h3', OLD_HANDLER_WORKER];
 const SALT = 0xd07ab1e;
 
 export function isHandlerFault(kind: string): kind is HandlerFault {

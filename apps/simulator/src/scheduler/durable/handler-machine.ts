@@ -1,11 +1,15 @@
+import type { Handler } from '@synod/client';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { MachineClock, SimulatedProcess } from '../process.js';
 import type { Streams } from '../streams.js';
-import { OLD_HANDLER_WORKER } from './handler-faults.js';
 import { HandlerProcess } from './handler-process.js';
+import { featuresOf } from './handler-workers.js';
+import type { Program } from './program.js';
 import { oldHandler, scriptedHandler } from './scripted-handler.js';
 import type { HandlerObserver } from './scripted-handler.js';
+import { SCRIPTED_HANDLER } from './scripts.js';
+import { withoutFrames } from './without-frames.js';
 
 /** Learns what the handlers of a worker do, and what the cluster answers to their writes. */
 export interface DurableObserver extends HandlerObserver {
@@ -18,13 +22,14 @@ export interface HandlerMachineModules {
   readonly streams: Streams;
   readonly coordinators: readonly string[];
   readonly observer: DurableObserver;
+  readonly programs: readonly Program[];
   /** Runs a check and fails the run if it throws, without letting a handler catch the error. */
   readonly checked: (check: () => void) => void;
 }
 
 const MAX_DRIFT = 0.02;
 
-/** A machine on which a library worker runs the scripted handler. */
+/** A machine on which a library worker runs the scripted handler and those of the programs. */
 export class HandlerMachine {
   private running: { readonly process: SimulatedProcess; readonly worker: HandlerProcess } | undefined;
   private readonly clock: MachineClock;
@@ -39,7 +44,7 @@ export class HandlerMachine {
   }
 
   get hasJournals(): boolean {
-    return this.workerId !== OLD_HANDLER_WORKER;
+    return featuresOf(this.workerId).includes('journals');
   }
 
   get process(): SimulatedProcess | undefined {
@@ -56,15 +61,9 @@ export class HandlerMachine {
     const { workerId, hasJournals } = this;
     const { time, random, streams, coordinators, observer, checked } = this.modules;
     const process = new SimulatedProcess(workerId, this.clock, time);
-    const wait = (delayMs: number) => new Promise<void>((resolve) => process.after(delayMs, resolve));
-    const handlerObserver: HandlerObserver = {
-      stepStarted: (...facts) => checked(() => observer.stepStarted(...facts)),
-      ended: (...facts) => checked(() => observer.ended(...facts)),
-    };
-    const handler = hasJournals ? scriptedHandler(wait, handlerObserver) : oldHandler(wait);
     this.incarnation += 1;
     const worker = new HandlerProcess(
-      { workerId, incarnation: this.incarnation, hasJournals, handler },
+      { workerId, incarnation: this.incarnation, hasJournals, handlers: this.createHandlers(process) },
       {
         caller: { machine: workerId, process, streams },
         coordinators,
@@ -86,5 +85,22 @@ export class HandlerMachine {
     this.running.process.kill();
     this.modules.streams.processDied(this.running.process, true);
     this.running = undefined;
+  }
+
+  private createHandlers(process: SimulatedProcess): Map<string, Handler> {
+    const { observer, programs, checked } = this.modules;
+    const wait = (delayMs: number) => new Promise<void>((resolve) => process.after(delayMs, resolve));
+    const handlerObserver: HandlerObserver = {
+      stepStarted: (...facts) => checked(() => observer.stepStarted(...facts)),
+      ended: (...facts) => checked(() => observer.ended(...facts)),
+    };
+    const scripted = this.hasJournals ? scriptedHandler(wait, handlerObserver) : oldHandler(wait);
+    const handlers = new Map([[SCRIPTED_HANDLER, scripted]]);
+    for (const program of programs) {
+      if (!program.isOfferedByAllWorkers && !featuresOf(this.workerId).includes('journalsV2')) continue;
+      const handler = withoutFrames((context) => program.handle(context, { wait, checked }));
+      handlers.set(program.handlerName, handler);
+    }
+    return handlers;
   }
 }

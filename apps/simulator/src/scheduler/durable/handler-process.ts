@@ -20,13 +20,13 @@ import type {
 import { ClientCall } from '../calls.js';
 import type { Caller } from '../calls.js';
 import { METHODS } from '../methods.js';
-import { SCRIPTED_HANDLER } from './scripts.js';
+import { featuresOf } from './handler-workers.js';
 
 export interface HandlerProcessOptions {
   readonly workerId: string;
   readonly incarnation: number;
   readonly hasJournals: boolean;
-  readonly handler: Handler;
+  readonly handlers: ReadonlyMap<string, Handler>;
 }
 
 export interface HandlerProcessModules {
@@ -58,7 +58,7 @@ export class HandlerProcess {
     private readonly options: HandlerProcessOptions,
     private readonly modules: HandlerProcessModules,
   ) {
-    const { workerId, incarnation, handler } = options;
+    const { workerId, incarnation, handlers } = options;
     const { caller, random } = modules;
     const { clock } = caller.process;
     const coordinators = new CoordinatorAddresses();
@@ -66,10 +66,14 @@ export class HandlerProcess {
     const base = { clock, timers: caller.process, coordinators };
     const outbox = new ReportOutbox((token) => this.runner.acknowledged(token));
     const journalOutbox = new JournalOutbox();
-    this.runner = new AttemptRunner(new Map([[SCRIPTED_HANDLER, handler]]), {
+    this.runner = new AttemptRunner(new Map(handlers), {
       clock,
       lease: this.lease,
+      // Without an output, warnings would go to the simulator's own process.
+      logOutput: () => undefined,
       journal: {
+        timers: caller.process,
+        isInSession: () => this.session.isCaughtUp,
         write: (write, onAnswer) => {
           journalOutbox.add(write, (answer) => {
             modules.answered(write, answer);
@@ -146,7 +150,7 @@ export class HandlerProcess {
   }
 
   private hello(): WireHelloInput {
-    const { workerId, incarnation, hasJournals } = this.options;
+    const { workerId, incarnation, hasJournals, handlers } = this.options;
     this.helloSentAtMs = this.modules.caller.process.clock.monotonicMs();
     this.lease.helloSent(this.helloSentAtMs);
     return {
@@ -155,8 +159,8 @@ export class HandlerProcess {
       capacity: hasJournals ? CAPACITY : 1,
       runsExec: false,
       runsParts: true,
-      features: hasJournals ? ['journals'] : [],
-      handlers: [SCRIPTED_HANDLER],
+      features: [...featuresOf(workerId)],
+      handlers: [...handlers.keys()],
       version: 'simulated',
       host: workerId,
       held: this.runner.refs(),
@@ -175,6 +179,7 @@ export class HandlerProcess {
   private receive({ assignments, cancellations, evictions }: WireSessionResponse): void {
     for (const assignment of assignments?.assignments ?? []) this.runner.assign(assignment);
     if (assignments) this.heartbeats.assigned();
+    for (const ref of cancellations?.withoutGrace ?? []) this.runner.cancel(ref, { force: true });
     for (const ref of cancellations?.attempts ?? []) this.runner.cancel(ref);
     for (const ref of evictions?.attempts ?? []) this.runner.evict(ref);
   }

@@ -2,7 +2,7 @@ import { fencingTokenToString } from '@synod/contracts';
 import type { Command, JobEvent, JobState, JournalWrite } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
-import { decodeScript } from './scripts.js';
+import { decodeScript, SCRIPTED_HANDLER } from './scripts.js';
 import type { Script } from './scripts.js';
 
 const RULES = {
@@ -92,6 +92,7 @@ export class JournalModel {
     result: { readonly outcome: string } | undefined,
     { earliestMs, timeMs, events }: LearnedEntry,
   ): void {
+    if (!this.jobs.has(write.jobId)) return;
     const holder = this.holder(fencingTokenToString(write.fencingToken));
     const { job, token } = holder;
     const written = write.entry;
@@ -106,6 +107,7 @@ export class JournalModel {
     if (!isCurrent) throw new Violation(RULES.fenced, detail);
     if (result?.outcome === 'noRoom') return;
     if (result?.outcome !== 'accepted') throw new Violation(RULES.heard, detail);
+    if (written.kind === 'caught') return this.count('goingOnRecorded');
     // An error that has ended its attempt is no outcome, and its step runs again.
     if (written.kind === 'step' && written.error !== undefined && !written.isCaught) return;
     if (holder.accepted.has(written.name)) this.count('repeatedWriteAccepted');
@@ -119,7 +121,8 @@ export class JournalModel {
     if (!('jobId' in event)) return undefined;
     if (event.type === 'jobSubmitted') {
       const { task } = specOf(event.jobId);
-      if (task.kind === 'handler') this.add(event.jobId, decodeScript(Buffer.from(task.payload, 'base64')));
+      if (task.kind === 'handler' && task.handler === SCRIPTED_HANDLER)
+        this.add(event.jobId, decodeScript(Buffer.from(task.payload, 'base64')));
     }
     const job = this.jobs.get(event.jobId);
     if (job !== undefined) this.update(job, event);

@@ -1,6 +1,8 @@
-import type { DurableMethods, Handler, HandlerContext, HandlerJob } from '@synod/client';
+import type { Handler, HandlerJob } from '@synod/client';
+import type { DurableContext } from './program.js';
 import { decodeScript, encodeScript, jobSettings, SCRIPTED_HANDLER } from './scripts.js';
 import type { Operation, ScriptedCall, ScriptedStep } from './scripts.js';
+import { withoutFrames } from './without-frames.js';
 
 /** What a step or a wait has given to the handler. */
 export type Outcome = { readonly value: unknown } | { readonly error: string; readonly message: string };
@@ -18,28 +20,11 @@ const OLD_HANDLER_MS = 100;
 
 /** Creates the handler that carries out the script in its payload. Its result is the id of its job. */
 export function scriptedHandler(wait: Wait, observer: HandlerObserver): Handler {
-  return async (context) => {
-    // The runner always sets the durable methods.
-    const run = new ScriptRun(context as HandlerContext & DurableMethods, wait, observer);
-    try {
-      for (const operation of decodeScript(context.payload).operations) await run.perform(operation);
-    } catch (error) {
-      removeFrames(error);
-      throw error;
-    }
+  return withoutFrames(async (context) => {
+    const run = new ScriptRun(context, wait, observer);
+    for (const operation of decodeScript(context.payload).operations) await run.perform(operation);
     return { jobId: context.jobId };
-  };
-}
-
-/**
- * The worker reports a handler's stack to the cluster, where its size affects the run. The frames depend on where the
- * simulator is installed and on who has called it, so they must not get there.
- */
-function removeFrames(error: unknown): void {
-  if (!(error instanceof Error)) return;
-  error.stack = `${error.name}: ${error.message}`;
-  removeFrames(error.cause);
-  if (error instanceof AggregateError) error.errors.forEach(removeFrames);
+  });
 }
 
 /** Creates an earlier version of that handler, which knows no durable steps and leaves each job to the newer one. */
@@ -52,7 +37,7 @@ export function oldHandler(wait: Wait): Handler {
 
 class ScriptRun {
   constructor(
-    private readonly context: HandlerContext & DurableMethods,
+    private readonly context: DurableContext,
     private readonly wait: Wait,
     private readonly observer: HandlerObserver,
   ) {}

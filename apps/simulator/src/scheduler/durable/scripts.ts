@@ -73,8 +73,8 @@ function call(random: SeededRandom, depth: number): ScriptedCall {
   return { kind, name: 'children', children, isCaught: random.chance(0.5) };
 }
 
-/** The settings that submitted and called jobs share. */
-export function jobSettings({ maxAttempts }: Script) {
+/** The settings that all durable jobs share. */
+export function jobSettings({ maxAttempts }: Pick<Script, 'maxAttempts'>) {
   return { lostAfterMs: 3_000, killGraceMs: 200, maxLostAttempts: 20, retry: { maxAttempts, initialMs: 100 } };
 }
 

@@ -37,13 +37,13 @@ export class StepChecker {
     private readonly count: CountEvent,
   ) {}
 
-  answered({ attempt, name = '', step }: WireJournalWriteInput, { outcome }: WireJournalAnswer): void {
+  answered({ attempt, name = '', step, caught }: WireJournalWriteInput, { outcome }: WireJournalAnswer): void {
     const holder = this.model.holder(String(attempt?.fencingToken));
     const run = this.runOf(holder);
     if (outcome !== 'JOURNAL_OUTCOME_ACCEPTED') {
       run.isRejected = true;
       if (outcome === 'JOURNAL_OUTCOME_STALE') this.count(`staleWriteAnswered ${holder.job.script.mode}`);
-    } else if (!step?.error || step.isCaught) {
+    } else if (!caught && (!step?.error || step.isCaught)) {
       if (!holder.accepted.has(name)) throw new Violation(RULES.durable, describe(holder, name));
       run.acknowledged.add(name);
     }

@@ -1,0 +1,24 @@
+import { assert } from '@synod/base';
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { JobsView } from '@synod/jobs';
+import type { JobChange } from './job-changes.js';
+
+/** Checks that a clean-up keeps its deadline, that the cluster acts at the deadline, and that nothing starts afterwards. */
+export function checkCleanUp({ before, after, wasRetried }: JobChange, view: JobsView): void {
+  const cleanUp = after.journal?.cleanUp;
+  if (cleanUp === undefined) return;
+  const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
+  const earlier = wasRetried ? undefined : before?.journal?.cleanUp;
+  const latestMs = earlier?.deadlineMs ?? Infinity;
+  assert(cleanUp.deadlineMs <= latestMs, 'the deadline of a clean-up is never put off', detail);
+
+  if (cleanUp.state === 'running') {
+    assert(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
+    // No timer fires while a restored cluster is held.
+    const isWatched =
+      view.hold !== undefined || (view.nextDueMs ?? Infinity) <= Math.max(cleanUp.deadlineMs, view.timeMs);
+    assert(isWatched, 'a clean-up ends by its deadline', detail);
+  } else {
+    assert(after.state !== 'waiting' && after.state !== 'ready', 'no attempt follows the end of a clean-up', detail);
+  }
+}

@@ -1,0 +1,82 @@
+import { assert } from '@synod/base';
+import type { JobId, JobRecord, MailboxMessage } from '@synod/jobs';
+import type { JobChange, LogEntry } from './job-changes.js';
+
+// The fuzzer gives each message its own data, by which these checks recognize it. They ignore messages without data.
+
+type Message = Pick<MailboxMessage, 'topic' | 'data'>;
+
+/** Checks that an entry has neither repeated, lost nor reordered any message of a job. */
+export function checkMessages(change: JobChange, entry: LogEntry): void {
+  const { before, after } = change;
+  const offered = [...unreadBy(before), ...sentTo(after.jobId, entry)];
+  checkReceivedOnce(change);
+  checkNoneIsLost(change, offered, entry);
+  checkOrder(after, offered);
+}
+
+function checkReceivedOnce({ before, after, wasRetried }: JobChange): void {
+  const all = [...receivedBy(after), ...unreadBy(after)];
+  const distinct = new Set(all.map(({ data }) => data));
+  assert(distinct.size === all.length, 'each message is received once', () => describe(after, all));
+  const received = receivedBy(before);
+  const returned = unreadBy(after).filter((message) => includes(received, message));
+  assert(wasRetried || returned.length === 0, 'only a retry returns a message', () => describe(after, returned));
+}
+
+function checkNoneIsLost({ before, after, wasRetried }: JobChange, offered: readonly Message[], entry: LogEntry): void {
+  // A restart, or a retry after a success, drops the received messages, even those that the same entry has received.
+  const hasNewRound = wasRetried || before?.journal?.restarts !== after.journal?.restarts;
+  if (hasNewRound && hasReceive(after.jobId, entry)) return;
+  const expected = hasNewRound ? offered : [...receivedBy(before), ...offered];
+  const kept = [...receivedBy(after), ...unreadBy(after)];
+  const lost = expected.filter((message) => !includes(kept, message));
+  assert(lost.length === 0, 'no message is lost', () => describe(after, lost));
+}
+
+function checkOrder(job: JobRecord, offered: readonly Message[]): void {
+  const unread = unreadBy(job);
+  const isInOrder = (messages: readonly Message[]): boolean => {
+    const actual = messages.filter((message) => includes(offered, message));
+    const expected = offered.filter((message) => includes(messages, message));
+    return actual.every(({ data }, index) => data === expected[index]?.data);
+  };
+  assert(isInOrder(unread), 'a mailbox keeps its order', () => describe(job, unread));
+  for (const { topics, messages = [] } of job.journal?.entries ?? []) {
+    const left = unread.filter(({ topic }) => topics?.includes(topic) ?? true);
+    assert(isInOrder([...messages, ...left]), 'a receive takes the oldest messages', () => describe(job, messages));
+  }
+}
+
+function sentTo(jobId: JobId, { commands, isResent, applied }: LogEntry): readonly Message[] {
+  return commands.flatMap(({ body }, index) => {
+    const reply = applied.replies[index];
+    if (body.type !== 'sendMessage' || reply?.type !== 'messageSent' || reply.jobId !== jobId) return [];
+    return isResent[index] || reply.replayed || !hasData(body) ? [] : [body];
+  });
+}
+
+function hasReceive(jobId: JobId, { commands }: LogEntry): boolean {
+  const writes = commands.flatMap(({ body }) => (body.type === 'writeJournal' ? body.writes : []));
+  return writes.some((write) => write.jobId === jobId && write.entry.kind === 'receive');
+}
+
+function unreadBy(job: JobRecord | undefined): readonly Message[] {
+  return job?.journal?.mailbox?.filter(hasData) ?? [];
+}
+
+function receivedBy(job: JobRecord | undefined): readonly Message[] {
+  return job?.journal?.entries.flatMap(({ messages = [] }) => messages.filter(hasData)) ?? [];
+}
+
+function hasData({ data }: Message): boolean {
+  return data !== '';
+}
+
+function includes(messages: readonly Message[], { data }: Message): boolean {
+  return messages.some((message) => message.data === data);
+}
+
+function describe({ jobId }: JobRecord, messages: readonly Message[]): string {
+  return `${jobId}: ${messages.map(({ data }) => data).join(', ')}`;
+}

@@ -1,0 +1,55 @@
+// Deliberate bugs in cleaning up after a cancellation or a failed step (pitfall P34).
+import { edit, mutant } from '../mutant.mjs';
+import { DURABLE_STEPS, FUZZER, tests } from '../places.mjs';
+
+const jobs = (file) => `libs/jobs/src/${file}`;
+const CUT_JOURNAL = jobs('features/journal-retry/cut-journal.ts');
+
+const quiet = [tests('libs/jobs', 'snooze.spec')];
+
+export const CLEAN_UP_MUTANTS = [
+  mutant({
+    id: 'p34-sleep-outlasts-deadline',
+    title: 'a clean-up that sleeps has no timer for its deadline',
+    quietBecause: 'every clean-up ends in time',
+    edits: [
+      edit(
+        jobs('model/storage/job-entry.ts'),
+        'Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity)',
+        'this.waitsUntilMs || cleanUp.deadlineMs',
+      ),
+    ],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p34-second-cancel-extends-deadline',
+    title: 'each cancellation gives a clean-up its whole time again',
+    quietBecause: 'no job is cancelled twice',
+    edits: [
+      edit(
+        jobs('life-cycle/cancel.ts'),
+        'if (job.isCleaningUp && !withoutGrace) return;',
+        'if (job.isCleaningUp && !withoutGrace) return openCleanUp(state, entry, job);',
+      ),
+    ],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p34-retry-resumes-undone-work',
+    title: 'a plain retry goes on with the work that a clean-up has undone',
+    quietBecause: 'no cancelled job is retried',
+    edits: [edit(CUT_JOURNAL, 'const hasBegunUndoing =', 'const hasBegunUndoing = false &&')],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p34-retry-reopens-caught-step',
+    title: 'a plain retry tries a failed step again after the handler has compensated for it',
+    quietBecause: 'no job is retried after a compensation',
+    edits: [edit(CUT_JOURNAL, "entry.state !== 'failed' || entry.caught ||", "entry.state !== 'failed' ||")],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+];

@@ -1,0 +1,54 @@
+// Deliberate bugs in messages and restarts (pitfall P33).
+import { edit, mutant } from '../mutant.mjs';
+import { DURABLE_STEPS, FUZZER, tests } from '../places.mjs';
+
+const jobs = (file) => `libs/jobs/src/${file}`;
+const RECEIVE = jobs('features/messages/receive-messages.ts');
+const RESTART = jobs('life-cycle/restart.ts');
+
+const quiet = [tests('libs/jobs', 'snooze.spec')];
+
+export const MESSAGE_MUTANTS = [
+  mutant({
+    id: 'p33-resent-message-added',
+    title: 'only a message that creates its job has its idempotency key remembered',
+    quietBecause: 'no message is sent again',
+    edits: [
+      edit(jobs('features/messages/message-keys.ts'), "if (key === '') return;", "if (key === '' || !created) return;"),
+    ],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-late-message-lost',
+    title: 'a consumer succeeds although a message has come since its last receive',
+    quietBecause: 'no message arrives while its consumer ends',
+    edits: [edit(RESTART, 'return receive !== undefined && hasMessageFor(journal, receive);', 'return false;')],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-restart-empties-mailbox',
+    title: 'a restart drops the unread messages',
+    quietBecause: 'the mailbox is empty at each restart',
+    edits: [edit(RESTART, 'entries: [],', 'entries: [], mailbox: undefined,')],
+    dies: [FUZZER, DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-newest-message-first',
+    title: 'a receive takes the newest messages',
+    quietBecause: 'the handler keeps up with its senders',
+    edits: [edit(RECEIVE, '.slice(0, Math.max(1, write.max))', '.slice(-Math.max(1, write.max))')],
+    dies: [FUZZER, DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-repeated-receive-takes-more',
+    title: 'a receive that is written again replaces its messages with the next ones',
+    quietBecause: 'no write is repeated',
+    edits: [edit(RECEIVE, "if (stored !== undefined && stored.state !== 'waiting') return WRITE_ACCEPTED;", '')],
+    dies: [FUZZER, DURABLE_STEPS],
+    quiet,
+  }),
+];
