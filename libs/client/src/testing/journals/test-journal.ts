@@ -12,6 +12,8 @@ import { testTime } from '../test-time.js';
 /** The room that a cluster reserves for a called job's outcome, and for the error of a call. */
 export const CALLED_JOB_RESERVE_BYTES = 128;
 export const CALL_RESERVE_BYTES = 512;
+/** What a received message takes of a journal besides its topic and its data. */
+const MESSAGE_OVERHEAD_BYTES = 32;
 
 /** The journal of one job of a test client. */
 export class TestJournal {
@@ -118,10 +120,14 @@ export function bytesOfMessages(messages: readonly WireMailboxMessage[]): number
   return messages.reduce((sum, { topic, data }) => sum + Buffer.byteLength(topic) + Buffer.byteLength(data), 0);
 }
 
+export function receivedBytes(messages: readonly WireMailboxMessage[]): number {
+  return bytesOfMessages(messages) + messages.length * MESSAGE_OVERHEAD_BYTES;
+}
+
 function entryBytes({ name, value, state, error, prompt, signal, children, messages }: WireJournalEntry): number {
   const reserveBytes = children.length > 0 && state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? CALL_RESERVE_BYTES : 0;
   const textBytes = Buffer.byteLength(name + value + prompt + (signal?.reason ?? ''));
-  const ownBytes = textBytes + bytesOfMessages(messages) + Math.max(reserveBytes, errorBytes(error));
+  const ownBytes = textBytes + receivedBytes(messages) + Math.max(reserveBytes, errorBytes(error));
   return children.reduce((sum, child) => sum + calledJobBytes(child), ownBytes);
 }
 

@@ -4,7 +4,7 @@ import { clientError } from '../../errors.js';
 import type { OutgoingMessage } from '../../messages.js';
 import type { TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
-import { bytesOfMessages, finishEntry, newEntry, type TestJournal } from './test-journal.js';
+import { bytesOfMessages, finishEntry, newEntry, receivedBytes, type TestJournal } from './test-journal.js';
 
 const RECEIVE = 'JOURNAL_ENTRY_KIND_RECEIVE';
 
@@ -44,7 +44,7 @@ export function recordReceive(
   }
   const roomBytes = JOURNAL_MAX_BYTES - journal.bytes;
   const taken = firstWithin(messagesFor(journal, wait).slice(0, max), roomBytes / 2);
-  if (bytesOfMessages(taken) > roomBytes) {
+  if (receivedBytes(taken) > roomBytes) {
     return `the next message for "${name}" doesn't fit into the job's journal: call restart before the journal is full`;
   }
   wait.messages = taken;
@@ -57,7 +57,7 @@ export function recordReceive(
 function firstWithin(messages: readonly WireMailboxMessage[], maxBytes: number): WireMailboxMessage[] {
   let bytes = 0;
   return messages.filter((message, index) => {
-    bytes += bytesOfMessages([message]);
+    bytes += receivedBytes([message]);
     return index === 0 || bytes <= maxBytes;
   });
 }
