@@ -66,8 +66,8 @@ class RunningAttempt:
 class _Submission:
     specs: list[JobSpec]
     ids: list[JobId[Any]]
-    message: tuple[str, str, str] | None = None
-    """If the idempotency key belongs to a message, the job's id as it was given, the topic and the data."""
+    message: tuple[object, str, str] | None = None
+    """If the idempotency key belongs to a message, its recipient, topic and data."""
 
 
 class InMemoryJobs:
@@ -194,7 +194,7 @@ class InMemoryJobs:
             notify_listeners(running.context, record, is_retried=is_retried)
 
     def _earlier_use_of(
-        self, key: str | None, specs: list[JobSpec], message: tuple[str, str, str] | None = None
+        self, key: str | None, specs: list[JobSpec], message: tuple[object, str, str] | None = None
     ) -> _Submission | None:
         earlier = self._submissions.get(key or "")
         if earlier is None:

@@ -29,18 +29,19 @@ class InMemoryMailboxes(InMemoryJournals):
         if len(message.data.encode()) > limits.MAX_VALUE_BYTES:
             raise InvalidArgumentError.for_field("data", f"has more than {limits.MAX_VALUE_BYTES} bytes")
         to = snapshot(to)
-        specs = [] if isinstance(to, str) else [_checked_spec(to)]
-        content = (to if isinstance(to, str) else "", topic, message.data)
+        target = to if isinstance(to, str) else _checked_spec(to)
+        recipient = target if isinstance(target, str) else (target["queue"], target.get("unique_key"))
+        content = (recipient, topic, message.data)
         with self._lock:
             self.learn_tasks(to)
-            earlier = self._earlier_use_of(key, specs, content)
+            earlier = self._earlier_use_of(key, [], content)
             if earlier is not None:
                 [job_id] = earlier.ids
             else:
-                job_id = JobId(to, duplicate=True) if isinstance(to, str) else self._job_of_key(specs[0])
+                job_id = JobId(target, duplicate=True) if isinstance(target, str) else self._job_of_key(target)
                 self._append(self.get(job_id), message)
             if key:
-                self._submissions[key] = _Submission(specs, [job_id], content)
+                self._submissions[key] = _Submission([], [job_id], content)
         return SendResult(job_id=str(job_id), created=not job_id.duplicate, replayed=earlier is not None)
 
     def _job_of_key(self, spec: JobSpec) -> JobId[object]:

@@ -34,12 +34,8 @@ class InMemoryRetries(InMemoryWaits):
             if job.finished_at is None:
                 return self._retry_unfinished(job, options)
             plan = _plan_of(job, record, options)
-            if _is_undone(job, plan) and not options.get("from_entry"):
-                raise ConflictError(
-                    f"job {job_id} has cleaned up after its cancellation, so it can't resume: "
-                    "retry it with fresh=True or from_entry",
-                    reason="JOB_STATE_UNFIT",
-                )
+            if not options.get("from_entry") and not _starts_afresh(job, options):
+                self._refuse_if_undone(job)
             result = RetryResult(
                 revision=job.revision, journal=plan if record.entries else None, abandoned_by=self._abandoned_call(job)
             )
@@ -66,7 +62,7 @@ class InMemoryRetries(InMemoryWaits):
             record.scope = new_scope()
             messages = [message for name in plan.removed for message in record.entries.pop(name).messages]
             if plan.returned_messages:
-                record.mailbox[:0] = sorted(messages, key=lambda message: message.sent_at)
+                record.mailbox = sorted([*messages, *record.mailbox], key=lambda message: message.sent_at)
         else:
             for name in plan.removed:
                 self._reopen(record, record.entries[name])
@@ -99,12 +95,23 @@ class InMemoryRetries(InMemoryWaits):
         )
         for child in children:
             job = self._jobs.get(child.job_id)
-            if child.state != "unknown" or job is None or job.finished_at is None or job.called_by is None:
-                continue
-            if _is_undone(job, _plan_of(job, self._records.get(job.job_id, JournalRecord()), {})):
-                self._child_ended(job, job.called_by)
-            else:
+            if child.state == "unknown" and job is not None and job.finished_at is not None:
                 self.retry(job.job_id, {})
+
+    def _refuse_if_undone(self, job: Job) -> None:
+        """A plain retry must not resume work that the job, or a called job that would run again, has undone."""
+        record = self._records.get(job.job_id, JournalRecord())
+        plan = _plan_of(job, record, {})
+        if plan.resumes_clean_up and job.clean_up is not None and job.clean_up.state == "finished":
+            raise ConflictError(
+                f"job {job.job_id} has cleaned up after its cancellation, so it can't resume: "
+                "retry with fresh=True or from_entry",
+                reason="JOB_STATE_UNFIT",
+            )
+        for name in plan.removed:
+            for child in record.entries[name].children:
+                if child.state != "succeeded" and child.job_id in self._jobs:
+                    self._refuse_if_undone(self._jobs[child.job_id])
 
     def _abandoned_call(self, job: Job) -> CalledBy | None:
         """The call that has created the job, if the caller no longer waits for it."""
@@ -127,7 +134,7 @@ def _plan_of(job: Job, record: JournalRecord, options: RetryOptions) -> JournalR
     return JournalRetry(
         kept=[entry.name for entry in kept],
         removed=removed,
-        kept_failures=[entry.name for entry in kept if entry.state == "failed"],
+        kept_failures=[entry.name for entry in kept if entry.state == "failed" and not entry.cancelled],
         returned_messages=received if received and (from_entry or options.get("fresh")) else None,
         resumes_clean_up=any(entry.cancelled for entry in kept) or None,
     )
@@ -151,7 +158,3 @@ def _names_to_reopen(entries: list[JournalEntry]) -> list[str]:
 
 def _starts_afresh(job: Job, options: RetryOptions) -> bool:
     return bool(options.get("fresh")) or (job.state == "succeeded" and not options.get("from_entry"))
-
-
-def _is_undone(job: Job, plan: JournalRetry) -> bool:
-    return bool(plan.resumes_clean_up) and job.clean_up is not None and job.clean_up.state == "finished"
