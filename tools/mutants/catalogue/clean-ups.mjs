@@ -33,7 +33,7 @@ export const CLEAN_UP_MUTANTS = [
         'if (job.isCleaningUp && !withoutGrace) return openCleanUp(state, entry, job);',
       ),
     ],
-    dies: [FUZZER],
+    dies: [DURABLE_STEPS, FUZZER],
     quiet,
   }),
   mutant({

@@ -28,6 +28,20 @@ export const MESSAGE_MUTANTS = [
     quiet,
   }),
   mutant({
+    id: 'p33-restart-frees-key',
+    title: 'a job that has restarted no longer keeps the pending job of its key waiting',
+    quietBecause: 'no key has two jobs',
+    edits: [
+      edit(
+        jobs('model/tables/jobs/unique-keys.ts'),
+        'return started !== undefined && started.handle !== job.handle;',
+        'return started !== undefined && started.handle !== job.handle && !started.journal?.restarts;',
+      ),
+    ],
+    dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
     id: 'p33-restart-empties-mailbox',
     title: 'a restart drops the unread messages',
     quietBecause: 'the mailbox is empty at each restart',

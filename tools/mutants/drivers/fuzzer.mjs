@@ -5,7 +5,8 @@ import { runRandomLog } from '../../../apps/simulator/src/fuzzer/random-log.ts';
 async function runLogs(first, last) {
   for (let seed = first; seed <= last; seed += 1) {
     const { fault } = await runRandomLog(seed);
-    const failure = fault === undefined ? null : { invariant: fault.kind, detail: fault.detail };
+    const failure =
+      fault === undefined ? null : { invariant: fault.kind, detail: fault.detail.replace(/^InvariantViolation: /, '') };
     process.stdout.write(`${JSON.stringify({ seed, failure })}\n`);
     if (fault !== undefined) break;
   }

@@ -1,9 +1,9 @@
-import type { DurableMethods, HandlerContext } from '@synod/client';
+import type { DurableMethods, HandlerContext, LoopMethods } from '@synod/client';
 import type { SeededRandom } from '@synod/testkit';
 import type { ApiClient } from '../all-features/api-client.js';
 import type { LearnedEntry, WorkloadClients } from '../workload.js';
 
-export type DurableContext = HandlerContext & DurableMethods;
+export type DurableContext = HandlerContext & DurableMethods & LoopMethods;
 
 /** What a handler gets from the simulated process that runs it. */
 export interface ProgramHost {
