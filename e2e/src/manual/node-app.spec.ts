@@ -4,6 +4,7 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { resultOf, type Job } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
+import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { killOnExit, LocalCluster, Receivers, ROOT, runToEnd, until, untilPasses } from '../index.js';
@@ -64,10 +65,7 @@ function manifestIn(folder: string): Manifest {
 /** Installs the built client, and links the example's other dependencies from this checkout. Returns the app's folder. */
 async function install(): Promise<string> {
   const directory = createWorkDirectory('synod-node-app-');
-  const archive = join(ROOT, 'dist/packages', `synod-client-${manifestIn(ROOT).version}.tgz`);
-  const env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
-  const installed = await runToEnd('npm', ['install', '--no-audit', '--no-fund', archive], { cwd: directory, env });
-  expect(installed).toMatchObject({ status: 0 });
+  await installClient(directory);
   for (const [name, version] of Object.entries(manifestIn(OTHER_MONITORING ?? EXAMPLE).dependencies)) {
     const source = join(OTHER_MONITORING ?? ROOT, 'node_modules', name);
     const link = join(directory, 'node_modules', name);
