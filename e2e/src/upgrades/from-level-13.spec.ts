@@ -1,11 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import * as currentLibrary from '@synod/client';
 import { script } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { earlierApps, featureLevels, KEEP_JOBS, restartAgent, restartCoordinator } from '../harness/earlier.js';
+import {
+  earlierApps,
+  earlierLibrary,
+  featureLevels,
+  KEEP_JOBS,
+  restartAgent,
+  restartCoordinator,
+} from '../harness/earlier.js';
 import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
 import { Gate, LocalCluster, until, untilPasses } from '../index.js';
+import { DurableOrders } from './durable-orders.js';
 
 const released = earlierApps('9ffd00ed9b89baca6facb0f7b5d2821240898198');
 const RELEASED_LEVEL = 13;
@@ -15,11 +24,19 @@ const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: H
 
 const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: {} } }] } };
 
+const FINISHED_ORDER = {
+  result: [402, ['invoice', 'reserve'], 'expired', ['packed tea', 'packed milk'], 'no gift', null, 'approved', 'ship'],
+  effects: ['card', 'invoice', 'pack', 'pack', 'pack', 'reserve', 'ship'],
+};
+
 (released === undefined ? describe.skip : describe)('an upgrade from feature level 13', () => {
   let cluster: LocalCluster;
   /** A run that the release has given a unique key, and that waits for the turn of `activeRun`. */
   let keyedRun: string;
   let activeRun: string;
+  let orders: DurableOrders;
+  /** The orders that the release has left sleeping, by the version of the worker that will finish them. */
+  let sleeping: Record<'released' | 'current', string>;
 
   afterEach(() => {
     LoadUnderTest.abortAll();
@@ -43,6 +60,18 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
     await client.retry(keyedRun, { spec: { ...APPROVAL, uniqueKey: 'key' } });
   }
 
+  async function leaveOrdersSleeping(): Promise<void> {
+    orders = new DurableOrders(cluster);
+    await orders.withWorker(earlierLibrary(released ?? ''), async () => {
+      expect(await orders.finish(await orders.startUntilAsleep())).toEqual(FINISHED_ORDER);
+      sleeping = { released: await orders.startUntilAsleep(), current: await orders.startUntilAsleep() };
+    });
+    // Workers may be upgraded before the coordinators.
+    await orders.withWorker(currentLibrary, async () => {
+      expect(await orders.finish(await orders.startUntilAsleep())).toEqual(FINISHED_ORDER);
+    });
+  }
+
   async function expectEqualStatesAfterAWorkflow(): Promise<void> {
     const steps = [
       { name: 'first', job: { ...patient('true'), array: 3, delayMs: 10 } },
@@ -61,6 +90,7 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
     const { jobId } = await cluster.client.submit(patient(gate.waitCommand));
     await until('the job to run', async () => (await cluster.client.get(jobId)).state === 'running' || undefined);
     await storeRunWithUniqueKey();
+    await leaveOrdersSleeping();
     const load = await LoadUnderTest.start(cluster, { intervalMs: 200 });
 
     const last = await cluster.leader();
@@ -85,6 +115,14 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
     expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
     expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });
+
+  it.each(['released', 'current'] as const)(
+    'a job that the release left sleeping finishes with the same result on a %s worker, and repeats nothing',
+    async (version) => {
+      const library = version === 'current' ? currentLibrary : earlierLibrary(released ?? '');
+      expect(await orders.withWorker(library, () => orders.finish(sleeping[version]))).toEqual(FINISHED_ORDER);
+    },
+  );
 
   it('a schedule goes on after a duplicate has replaced a run that the release gave a unique key', async () => {
     const { client } = cluster;
