@@ -118,6 +118,12 @@ export class Fixture {
     return this.finished(await this.submit(spec));
   }
 
+  /** Runs a job. Messages are handled in order, so the worker has then handled everything that it received before. */
+  async roundTrip(): Promise<void> {
+    const { state } = await this.run(handlerJob('echo', {}));
+    if (state !== 'succeeded') throw new Error(`a job of the handler echo ended as ${state}`);
+  }
+
   /** Submits a job of the handler `hold`. */
   async submitHeld({ stubborn = false, ...options }: HoldOptions = {}): Promise<HeldJob> {
     const hold = await this.openHold();
@@ -179,7 +185,7 @@ export class Fixture {
     if (workers.some(({ workerId }) => workerId === this.workerId)) {
       await this.client.setWorkerScheduling(this.workerId, { scheduling: 'cordoned' });
     }
-    await Promise.all(this.jobIds.map((jobId) => this.client.cancel(jobId)));
+    await Promise.all(this.jobIds.map((jobId) => this.client.cancel(jobId, { force: true })));
   }
 
   private async openHold(): Promise<Hold> {

@@ -1,5 +1,6 @@
 import { BLOCKING_CASES } from './cases/blocking.spec-support.js';
 import { ISOLATION_CASES } from './cases/isolation.spec-support.js';
+import { JOURNAL_V2_CASES } from './cases/journals-v2.spec-support.js';
 import { JOURNAL_CASES } from './cases/journals.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
@@ -16,6 +17,7 @@ const GROUPS: Record<string, Record<string, ConformanceCase>> = {
   sessions: SESSION_CASES,
   leases: LEASE_CASES,
   journals: JOURNAL_CASES,
+  journalsV2: JOURNAL_V2_CASES,
 };
 
 /**

@@ -1,72 +1,19 @@
-import { createHash, randomUUID } from 'node:crypto';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { resultOf, type Job, type JobOptions } from '@synod/client';
+import { createHash } from 'node:crypto';
+import type { Job, JobOptions } from '@synod/client';
 import { until } from '../../harness/until.js';
-import { handlerJob } from '../fixture.js';
 import type { ConformanceCase, Fixture } from '../fixture.js';
 import type { Operation } from '../programs/durable.js';
 import type { Message } from '../relay.js';
+import { ScriptedJob } from '../scripted-job.js';
 
 const RETRIED: JobOptions = { retry: { maxAttempts: 3, initialMs: 1 } };
 const TWO_STEPS: readonly Operation[] = [{ step: 'first' }, { step: 'second' }];
 /** An attempt in this mode runs on after its lease. On a busy machine, it may be lost more than once. */
 const OUTLIVES_LEASE = { mode: 'atLeastOnce', lostAfterMs: 5_000, maxLostAttempts: 20 } as const;
-const PAUSE = 'between';
 
 const isWrite = ({ request }: Message) => request?.journalWrites;
 const isOfSession = ({ request, response }: Message) => request ?? response;
 const isAnswer = ({ response }: Message) => response?.journalAnswers;
-
-/** A job of the handler `durable`, and the file in which its steps note each of their runs. */
-class ScriptedJob {
-  private constructor(
-    private readonly fixture: Fixture,
-    readonly jobId: string,
-    private readonly file: string,
-  ) {}
-
-  static async submit(fixture: Fixture, script: readonly Operation[], options?: JobOptions): Promise<ScriptedJob> {
-    const file = join(fixture.testbed.cluster.directory, `steps-${randomUUID()}`);
-    writeFileSync(file, '');
-    return new ScriptedJob(fixture, await fixture.submit(handlerJob('durable', { file, script }, options)), file);
-  }
-
-  /** Submits a job that outlives its lease, and waits until it pauses between the steps `first` and `second`. */
-  static async pauseBetweenSteps(fixture: Fixture): Promise<ScriptedJob> {
-    const script = [{ step: 'first' }, { pause: PAUSE }, { step: 'second' }];
-    const job = await ScriptedJob.submit(fixture, script, OUTLIVES_LEASE);
-    await until('the pause', () => readFileSync(job.file, 'utf8').includes(`${PAUSE} paused`) || undefined);
-    return job;
-  }
-
-  resume(): void {
-    appendFileSync(this.file, `${PAUSE} resumed\n`);
-  }
-
-  /** One line `NAME KEY` for each run of a step so far. */
-  get lines(): string[] {
-    const lines = readFileSync(this.file, 'utf8').split('\n').slice(0, -1);
-    return lines.filter((line) => !line.startsWith(`${PAUSE} `));
-  }
-
-  get steps(): string[] {
-    return this.lines.map((line) => line.slice(0, line.lastIndexOf(' ')));
-  }
-
-  finished(): Promise<Job> {
-    return this.fixture.finished(this.jobId);
-  }
-
-  async result(): Promise<unknown> {
-    return resultOf(await this.finished());
-  }
-}
-
-/** Runs a job. Messages are handled in order, so the worker has then handled everything that it received before. */
-async function roundTrip(fixture: Fixture): Promise<void> {
-  expect((await fixture.run(handlerJob('echo', {}))).state).toBe('succeeded');
-}
 
 /** Runs two steps while the relay loses these messages, and then breaks the session. */
 async function runWhileLosing(fixture: Fixture, isLost: (message: Message) => unknown): Promise<void> {
@@ -74,7 +21,7 @@ async function runWhileLosing(fixture: Fixture, isLost: (message: Message) => un
   relay.drop(isLost);
   const job = await ScriptedJob.submit(fixture, TWO_STEPS);
   await relay.first('the message to lose', isLost);
-  await roundTrip(fixture);
+  await fixture.roundTrip();
   expect({ stepsWithoutAnswer: job.steps }).toEqual({ stepsWithoutAnswer: ['first'] });
   relay.breakSessions();
   relay.heal();
@@ -138,8 +85,8 @@ export const JOURNAL_CASES = {
       relay.drop(({ response }) => response?.cancellations);
       await fixture.client.cancel(job.jobId);
       message.deliver();
-      await roundTrip(fixture);
-      await roundTrip(fixture);
+      await fixture.roundTrip();
+      await fixture.roundTrip();
       expect({ stepsAfterStale: job.steps.slice(1) }).toEqual({ stepsAfterStale: [] });
     },
   },
@@ -148,7 +95,7 @@ export const JOURNAL_CASES = {
     claim: 'an attempt that was lost between two steps starts no further step, even if heartbeats work again',
     async check(fixture) {
       const { relay } = fixture;
-      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      const job = await ScriptedJob.pauseBetweenSteps(fixture, OUTLIVES_LEASE);
       relay.drop(() => true);
       await fixture.untilLost(job.jobId);
       relay.drop(isOfSession);
@@ -161,7 +108,7 @@ export const JOURNAL_CASES = {
   frozenBetweenSteps: {
     claim: 'an attempt that was lost while its worker was frozen between two steps starts no further step',
     async check(fixture) {
-      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      const job = await ScriptedJob.pauseBetweenSteps(fixture, OUTLIVES_LEASE);
       // Drop the session's messages, or the cluster could stop a faulty worker before it starts the next step.
       fixture.relay.drop(isOfSession);
       fixture.worker.signalAll('SIGSTOP');
@@ -179,7 +126,7 @@ export const JOURNAL_CASES = {
     claim: 'after a long silence between two steps, an attempt that a new session confirms goes on',
     async check(fixture) {
       const { relay } = fixture;
-      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      const job = await ScriptedJob.pauseBetweenSteps(fixture, OUTLIVES_LEASE);
       // The cluster still receives the heartbeats, so the job stays where it is.
       relay.drop(({ heartbeatResponse }) => heartbeatResponse);
       const doubtfulAtMs = performance.now() + OUTLIVES_LEASE.lostAfterMs;
@@ -189,6 +136,29 @@ export const JOURNAL_CASES = {
       job.resume();
       await hello;
       expect(await job.result()).toEqual([{ attempt: 1 }, null, { attempt: 1 }]);
+    },
+  },
+
+  closedSession: {
+    claim: 'no step starts while the session is closed, or afterwards if the job was cancelled meanwhile',
+    async check(fixture) {
+      const { relay } = fixture;
+      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      const reconnect = async () => {
+        const hello = relay.next('a new session', ({ request }) => request?.hello);
+        relay.breakSessions();
+        await hello;
+      };
+      relay.drop(isOfSession);
+      await reconnect();
+      await fixture.client.cancel(job.jobId);
+      job.resume();
+      // This gives a faulty worker the time to start its step.
+      await reconnect();
+      relay.heal();
+      relay.breakSessions();
+      expect((await job.finished()).state).toBe('cancelled');
+      expect({ stepsAfterCancellation: job.steps.slice(1) }).toEqual({ stepsAfterCancellation: [] });
     },
   },
 

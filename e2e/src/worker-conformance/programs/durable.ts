@@ -1,7 +1,14 @@
 // The handler `durable` of docs/internals/worker-conformance.md.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { defineHandler, type DurableMethods, type TypedContext } from '@synod/client';
+import {
+  defineHandler,
+  JobCancelled,
+  StepFailed,
+  type DurableMethods,
+  type LoopMethods,
+  type TypedContext,
+} from '@synod/client';
 import { ConformanceError } from './conformance-error.js';
 
 const POLL_INTERVAL_MS = 10;
@@ -11,14 +18,29 @@ interface StepOperation {
   readonly failsIn?: number;
   readonly meets?: string;
   readonly inside?: Operation;
+  readonly retry?: { readonly maxAttempts: number; readonly initialMs: number };
+  readonly timeoutMs?: number;
+}
+
+interface CancellableOperation {
+  readonly cancellable: Operation;
+  readonly cleanUp: readonly Operation[];
 }
 
 export type Operation =
   | StepOperation
+  | CancellableOperation
   | { readonly sleep: string; readonly ms: number }
   | { readonly signal: string; readonly timeoutMs?: number }
   | { readonly call: string; readonly handler: string; readonly payload: unknown }
   | { readonly callAll: string; readonly handler: string; readonly payloads: readonly unknown[] }
+  | {
+      readonly receive: string;
+      readonly topics?: readonly string[];
+      readonly max?: number;
+      readonly timeoutMs?: number;
+    }
+  | { readonly restart: readonly Operation[] }
   | { readonly all: readonly Operation[] }
   | { readonly try: Operation }
   | { readonly pause: string }
@@ -29,7 +51,7 @@ interface Payload {
   readonly script: readonly Operation[];
 }
 
-type Context = TypedContext<Payload> & DurableMethods;
+type Context = TypedContext<Payload> & DurableMethods & LoopMethods;
 
 export const durable = defineHandler<Payload>('durable').handler(async (context) => {
   const outcomes: unknown[] = [];
@@ -38,7 +60,13 @@ export const durable = defineHandler<Payload>('durable').handler(async (context)
 });
 
 async function perform(context: Context, operation: Operation): Promise<unknown> {
-  if ('step' in operation) return context.step(operation.step, ({ key }) => runStep(context, operation, key));
+  if ('step' in operation) return performStep(context, operation);
+  if ('cancellable' in operation) return performCancellable(context, operation);
+  if ('restart' in operation) return context.restart({ ...context.payload, script: operation.restart });
+  if ('receive' in operation) {
+    const { receive, ...options } = operation;
+    return context.receive(receive, options);
+  }
   if ('all' in operation) return Promise.all(operation.all.map((inner) => perform(context, inner)));
   if ('try' in operation) return perform(context, operation.try).catch(describeError);
   if ('call' in operation) return context.call(operation.call, defineHandler(operation.handler).job(operation.payload));
@@ -55,11 +83,32 @@ async function perform(context: Context, operation: Operation): Promise<unknown>
   return null;
 }
 
-async function runStep(context: Context, { step, failsIn, meets, inside }: StepOperation, key: string) {
+async function performCancellable(context: Context, { cancellable, cleanUp }: CancellableOperation): Promise<unknown> {
+  try {
+    return await perform(context, cancellable);
+  } catch (error) {
+    if (error instanceof JobCancelled) {
+      for (const operation of cleanUp) await perform(context, operation);
+    }
+    throw error;
+  }
+}
+
+function performStep(context: Context, operation: StepOperation): Promise<unknown> {
+  const { step, retry, timeoutMs } = operation;
+  return context.step(step, ({ key, signal }) => runStep(context, operation, key, signal), { retry, timeoutMs });
+}
+
+async function runStep(
+  context: Context,
+  { step, failsIn, meets, inside }: StepOperation,
+  key: string,
+  signal: AbortSignal,
+) {
   const { file } = context.payload;
   appendFileSync(file, `${step} ${key}\n`);
   while (meets !== undefined && !hasRun(file, meets)) {
-    await setTimeout(POLL_INTERVAL_MS, undefined, { signal: context.signal });
+    await setTimeout(POLL_INTERVAL_MS, undefined, { signal });
   }
   if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
   if (inside !== undefined) await perform(context, inside);
@@ -78,6 +127,8 @@ function hasRun(file: string, step: string): boolean {
   return lines.some((line) => line.startsWith(`${step} `));
 }
 
-function describeError({ name, message }: Error): object {
+function describeError(error: Error): object {
+  const { name, message } = error;
+  if (error instanceof StepFailed) return { error: name, errorName: error.errorName, tries: error.tries };
   return name === 'ConformanceError' ? { error: name, message } : { error: name };
 }

@@ -8,12 +8,15 @@ import synod
 from durable_common import (
     POLL_SECONDS,
     describe_error,
+    describe_messages,
     fail_if_due,
     has_started,
     is_resumed,
     perform_wait,
+    receive_options,
     record_pause,
     record_start,
+    step_options,
 )
 
 
@@ -30,7 +33,20 @@ async def durable(payload: dict[str, Any], context: synod.AsyncContext) -> list[
 
     async def perform(operation: dict[str, Any]) -> Any:
         if "step" in operation:
-            return await context.step(operation["step"], lambda key: run_step(operation, key))
+            return await context.step(
+                operation["step"], lambda key: run_step(operation, key), **step_options(operation)
+            )
+        if "receive" in operation:
+            return describe_messages(await context.receive(operation["receive"], **receive_options(operation)))
+        if "restart" in operation:
+            context.restart({**payload, "script": operation["restart"]})
+        if "cancellable" in operation:
+            try:
+                return await perform(operation["cancellable"])
+            except synod.JobCancelled:
+                for undo in operation["cleanUp"]:
+                    await perform(undo)
+                raise
         if "all" in operation:
             return await asyncio.gather(*map(perform, operation["all"]))
         if "try" in operation:

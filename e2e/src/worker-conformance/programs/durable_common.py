@@ -39,18 +39,39 @@ def perform_wait(operation: dict[str, Any], context: synod.Context) -> Any:
     if "sleep" in operation:
         return context.sleep(operation["sleep"], timedelta(milliseconds=operation["ms"]))
     if "signal" in operation:
-        timeout = timedelta(milliseconds=operation["timeoutMs"]) if "timeoutMs" in operation else None
-        return context.wait_for_signal(operation["signal"], timeout=timeout)
+        return context.wait_for_signal(operation["signal"], timeout=_timeout(operation))
     if "call" in operation:
         return context.call(operation["call"], _job(operation["handler"], operation["payload"]))
     jobs = [_job(operation["handler"], payload) for payload in operation["payloads"]]
     return context.call_all(operation["callAll"], jobs)
 
 
-def describe_error(error: Exception) -> dict[str, str]:
+def step_options(operation: dict[str, Any]) -> dict[str, Any]:
+    options: dict[str, Any] = {"timeout": _timeout(operation)}
+    if retry := operation.get("retry"):
+        options["retry"] = {"max_attempts": retry["maxAttempts"], "initial": timedelta(milliseconds=retry["initialMs"])}
+    return options
+
+
+def receive_options(operation: dict[str, Any]) -> dict[str, Any]:
+    options = {name: operation[name] for name in ("topics", "max") if name in operation}
+    return {**options, "timeout": _timeout(operation)}
+
+
+def describe_messages(messages: list[synod.Message]) -> list[dict[str, Any]]:
+    return [{"topic": message.topic, "data": message.data} for message in messages]
+
+
+def describe_error(error: Exception) -> dict[str, Any]:
+    if isinstance(error, synod.StepFailed):
+        return {"error": type(error).__name__, "errorName": error.error_name, "tries": error.tries}
     if isinstance(error, ConformanceError):
         return {"error": type(error).__name__, "message": str(error)}
     return {"error": type(error).__name__}
+
+
+def _timeout(operation: dict[str, Any]) -> timedelta | None:
+    return timedelta(milliseconds=operation["timeoutMs"]) if "timeoutMs" in operation else None
 
 
 def _job(handler: str, payload: object) -> Any:

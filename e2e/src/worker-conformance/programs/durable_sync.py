@@ -9,12 +9,15 @@ import synod
 from durable_common import (
     POLL_SECONDS,
     describe_error,
+    describe_messages,
     fail_if_due,
     has_started,
     is_resumed,
     perform_wait,
+    receive_options,
     record_pause,
     record_start,
+    step_options,
 )
 
 
@@ -23,6 +26,7 @@ def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
     def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
         record_start(payload["file"], operation, key)
         while "meets" in operation and not has_started(payload["file"], operation["meets"]):
+            context.raise_if_cancelled()
             time.sleep(POLL_SECONDS)
         fail_if_due(operation, context)
         if "inside" in operation:
@@ -31,7 +35,18 @@ def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
 
     def perform(operation: dict[str, Any]) -> Any:
         if "step" in operation:
-            return context.step(operation["step"], lambda key: run_step(operation, key))
+            return context.step(operation["step"], lambda key: run_step(operation, key), **step_options(operation))
+        if "receive" in operation:
+            return describe_messages(context.receive(operation["receive"], **receive_options(operation)))
+        if "restart" in operation:
+            context.restart({**payload, "script": operation["restart"]})
+        if "cancellable" in operation:
+            try:
+                return perform(operation["cancellable"])
+            except synod.JobCancelled:
+                for undo in operation["cleanUp"]:
+                    perform(undo)
+                raise
         if "all" in operation:
             with ThreadPoolExecutor(len(operation["all"])) as pool:
                 return list(pool.map(perform, operation["all"]))
