@@ -1,11 +1,13 @@
-import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { defineHandler, resultOf, SynodWorker } from '@synod/client';
+import { defineHandler, resultOf, StepFailed, SynodWorker } from '@synod/client';
 import type { Job, SynodWorkerOptions } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { LocalCluster, ROOT, until } from '../index.js';
+import { readJsonLines } from '../harness/json-lines.js';
+import { LocalCluster, until } from '../index.js';
+import { nodeCommand } from '../worker-conformance/commands.js';
 import { WorkerProcess } from '../worker-conformance/worker-process.js';
+import { booking, bookingHandler } from './booking.js';
 import { STEP_COUNT, violationsOf, type TraceLine } from './trace.js';
 
 const DAY_MS = 86_400_000;
@@ -32,6 +34,14 @@ describe('durable steps on a cluster of three coordinators', () => {
     const worker = new SynodWorker({ addresses: cluster.addresses, ...options });
     workers.push(worker);
     await worker.start();
+    return worker;
+  }
+
+  async function startProcess(workerId: string, command: string): Promise<WorkerProcess> {
+    const logFile = join(cluster.directory, 'logs', `${workerId}.log`);
+    const worker = new WorkerProcess({ command, workerId, addresses: cluster.addresses, logFile });
+    processes.push(worker);
+    await worker.untilRegistered(cluster.client);
     return worker;
   }
 
@@ -71,28 +81,93 @@ describe('durable steps on a cluster of three coordinators', () => {
     expect(squared.toSorted((left, right) => left - right)).toEqual(firsts.flatMap(tenFrom));
   });
 
-  it('no stored step of 1,000 jobs runs again while workers and leaders are killed and frozen', async () => {
-    const bundle = join(cluster.directory, 'traced-worker.cjs');
-    const traceFile = join(cluster.directory, 'trace.jsonl');
-    const flags = ['--bundle', '--keep-names', '--platform=node', '--log-level=error', `--outfile=${bundle}`];
-    execFileSync(join(ROOT, 'node_modules/.bin/esbuild'), [join(__dirname, 'programs/traced-worker.ts'), ...flags]);
-    writeFileSync(traceFile, '');
-    const readTrace = () =>
-      readFileSync(traceFile, 'utf8')
-        .split('\n')
-        .slice(0, -1)
-        .map((line) => JSON.parse(line) as TraceLine);
-    const startTraced = async (workerId: string, flag = '') => {
-      const worker = new WorkerProcess({
-        command: `'${process.execPath}' '${bundle}' '${traceFile}' ${flag}`,
-        workerId,
-        addresses: cluster.addresses,
-        logFile: join(cluster.directory, 'logs', `${workerId}.log`),
-      });
-      processes.push(worker);
-      await worker.untilRegistered(cluster.client);
-      return worker;
+  it('a step frees its worker during a long back-off, goes on elsewhere, and throws the same error in a replay', async () => {
+    const payment = defineHandler('payment');
+    const keys: string[] = [];
+    const failures: object[] = [];
+    const charge = ({ key }: { key: string }) => {
+      keys.push(key);
+      throw Object.assign(new RangeError(`declined in try ${keys.length}`), { status: 402 });
     };
+    const handler = payment.handler(async ({ step, waitForSignal }) => {
+      try {
+        await step('charge', charge, { retry: { maxAttempts: 2, initialMs: DAY_MS, maxMs: DAY_MS } });
+      } catch (error) {
+        if (!(error instanceof StepFailed)) throw error;
+        const { errorName, message, data, tries } = error;
+        failures.push({ errorName, message, data, tries });
+      }
+      await waitForSignal('close');
+    });
+    const first = await startWorker({ handlers: [handler] });
+    const { jobId } = await cluster.client.submit(payment.job(null));
+    expect(await untilWaitsFor(jobId, 'charge')).toMatchObject({ state: 'waiting', waitReason: 'stepBackOff' });
+
+    await first.stop();
+    await startWorker({ handlers: [handler] });
+    await cluster.client.retry(jobId);
+    await untilWaitsFor(jobId, 'close');
+    await cluster.client.signal(`${jobId}.close`);
+
+    expect((await finished(jobId)).state).toBe('succeeded');
+    expect(keys).toEqual([keys[0], keys[0]]);
+    const failure = { errorName: 'RangeError', message: 'declined in try 2', data: { status: 402 }, tries: 2 };
+    expect(failures).toEqual([failure, failure]);
+  });
+
+  it('a loop of a step and a sleep restarts for more than 500 rounds, and keeps its unread message', async () => {
+    const rounds = 510;
+    const loop = defineHandler<number>('loop');
+    const keys = new Set<string>();
+    const handler = loop.handler(async ({ payload: round, step, sleep, receive, restart }) => {
+      await step('bill', ({ key }) => keys.add(key).size);
+      await sleep('pause', 0);
+      return round < rounds ? restart(round + 1) : receive('note');
+    });
+    const { jobId } = await cluster.client.send(loop.job(1, { uniqueKey: 'loop' }), 'note', 'kept');
+    await startWorker({ handlers: [handler] });
+
+    const job = await finished(jobId);
+    expect(resultOf(job)).toEqual([{ topic: 'note', data: 'kept' }]);
+    expect(job.journal?.restarts).toBe(rounds - 1);
+    expect(job.journal?.entries.map(({ name }) => name)).toEqual(['bill', 'pause', 'note']);
+    expect(keys.size).toBe(rounds);
+  });
+
+  it('another worker finishes the clean-up of a killed worker, and repeats only the interrupted step', async () => {
+    const crashing = await startProcess('crashing', nodeCommand(join(__dirname, 'programs/crashing-worker.ts')));
+    const { jobId } = await cluster.client.submit(booking.job(null));
+    await untilWaitsFor(jobId, 'trip');
+    await cluster.client.cancel(jobId);
+    expect(await crashing.untilExited()).toBe('SIGKILL');
+    expect((await cluster.client.get(jobId)).cleanUp?.state).toBe('running');
+
+    const ran = new Set<string>();
+    await startWorker({ handlers: [bookingHandler((name, key) => ran.add(`${name} ${key}`).size)] });
+    expect(await finished(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'finished' } });
+    expect([...ran]).toEqual(crashing.output.match(/^refund \w+$/gm));
+  });
+
+  it('a clean-up that no worker takes ends at its deadline, or when the cancellation is forced', async () => {
+    const { client } = cluster;
+    const worker = await startWorker({ handlers: [bookingHandler(() => null)] });
+    const { jobId: hurried } = await client.submit(booking.job(null, { cleanUpTimeoutMs: 100 }));
+    const { jobId: forced } = await client.submit(booking.job(null));
+    for (const jobId of [hurried, forced]) await untilWaitsFor(jobId, 'trip');
+    await worker.stop();
+
+    for (const jobId of [hurried, forced]) await client.cancel(jobId);
+    expect(await cluster.cli(['job', 'cancel', forced, '--force'])).toMatchObject({ status: 0 });
+    expect(await finished(hurried)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'timedOut' } });
+    expect(await finished(forced)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'aborted' } });
+  });
+
+  it('no stored step of 1,000 jobs runs again while workers and leaders are killed and frozen', async () => {
+    const command = nodeCommand(join(__dirname, 'programs/traced-worker.ts'));
+    const traceFile = join(cluster.directory, 'trace.jsonl');
+    writeFileSync(traceFile, '');
+    const readTrace = () => readJsonLines<TraceLine>(traceFile);
+    const startTraced = (workerId: string, flag = '') => startProcess(workerId, `${command} '${traceFile}' ${flag}`);
 
     // Each fault hits a batch of its own. The holder of an at-least-once job goes on without a lease, so only the
     // refusal of its result can stop it.
