@@ -21,6 +21,7 @@ export const FOLLOWED = {
     'docs/using/scripts.md',
     'docs/using/unique-jobs.md',
     'docs/using/durable-steps.md',
+    'docs/using/messages.md',
     'docs/using/parameters.md',
     'docs/using/files.md',
     'docs/using/placement.md',
