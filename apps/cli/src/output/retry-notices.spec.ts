@@ -2,6 +2,7 @@ import { retryNotices } from './retry-notices.js';
 
 it('the notices of a retry begin with a caller that has gone on, and say how to reopen a kept failure', () => {
   const notices = retryNotices('j1', {
+    revision: 2,
     scheduleChanged: false,
     abandonedBy: { jobId: 'j0', name: 'ship', index: 0 },
     journal: {
