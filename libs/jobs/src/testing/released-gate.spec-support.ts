@@ -3,7 +3,7 @@
 import type { Command } from '../model/commands/commands.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import type { JobSpec, Step } from '../model/records/job.js';
-import { isParent } from '../model/storage/children-entry.js';
+import { isParent } from '../model/records/is-parent.js';
 import { isSimpleCondition } from '../model/records/conditions.js';
 import { ON_REQUEST_TIMING } from '../model/records/schedule.js';
 import { usesSecrets } from '../model/records/secrets.js';

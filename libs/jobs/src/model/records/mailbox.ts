@@ -1,4 +1,4 @@
-import { isParent } from '../storage/children-entry.js';
+import { isParent } from './is-parent.js';
 import type { JobSpec } from './job.js';
 import { messageBytes } from './journal-sizes.js';
 import type { Journal, JournalEntry, MailboxMessage } from './journal.js';

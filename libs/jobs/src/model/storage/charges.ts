@@ -9,7 +9,7 @@ import { entryBytes, fingerprintBytes, messageBytes } from '../records/journal-s
 import type { Journal, MailboxMessage } from '../records/journal.js';
 import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
-import { isParent } from './children-entry.js';
+import { isParent } from '../records/is-parent.js';
 
 /**
  * Memory on the JavaScript heap counts this many times. A full default budget then takes at most 1.4 GiB of a heap that

@@ -6,14 +6,10 @@ import { hasEnded, ChildStates } from '../records/child-states.js';
 import type { PartState } from '../records/child-states.js';
 import type { ChildNote, ChildrenRecord, MissingJournal, PendingChange, TasksRecord } from '../records/workflow.js';
 import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js';
+import { isParent } from '../records/is-parent.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 import type { TurnState } from '../records/run-lanes.js';
-
-/** Whether the spec is a workflow, an array or a broadcast: a job that runs child jobs instead of running itself. */
-export function isParent({ task, array, broadcast }: JobSpec): boolean {
-  return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
-}
 
 /** Whether the step runs once for each item, array index or worker. */
 export function hasItems({ job, forEach, items }: Step): boolean {

@@ -6,7 +6,7 @@ import { DEFAULT_KEEP_RUNS } from '../../records/kept-runs.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { payloadOf } from '../../storage/payloads.js';
 import type { ScheduleRules } from '../../records/schedule.js';
-import { isParent } from '../../storage/children-entry.js';
+import { isParent } from '../../records/is-parent.js';
 import {
   attemptCharge,
   attemptsCharge,
