@@ -33,6 +33,7 @@ const ALWAYS_PRESENT = {
   ExecTask: ['command', 'args'],
   ExecLimits: [],
   Mount: ['source', 'target'],
+  ValueRef: ['sha256', 'sizeBytes'],
   RemoteFile: ['url', 'sha256'],
   WorkflowTask: ['steps'],
   Step: ['name', 'job'],

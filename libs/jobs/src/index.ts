@@ -224,6 +224,7 @@ export type { ApplyTerms, DefinitionConflict, DefinitionId, DefinitionKind } fro
 export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
 export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
+export type { Output, ValueRef } from './model/records/value-ref.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/worker-hold.js';
 export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';

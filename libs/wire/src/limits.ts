@@ -4,11 +4,24 @@
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** The maximum size of a handler's payload or a process's stdin. Store larger data elsewhere, and pass its address. */
+/** The maximum size of a process's stdin, and of a handler's payload that is not in the value store. */
 export const PAYLOAD_MAX_BYTES = 256 * KIB;
 
-/** The maximum size of a handler's result. */
+/** The maximum size of a result that is not in the value store. */
 export const RESULT_MAX_BYTES = 64 * KIB;
+
+/** The maximum size of a payload or a result in the value store. */
+export const VALUE_MAX_BYTES = 64 * MIB;
+/** The most data in one message of a value's upload or download. */
+export const VALUE_CHUNK_MAX_BYTES = MIB;
+/** The most that the stored results of earlier steps may take together, because a step gets all of them in memory. */
+export const EARLIER_RESULTS_MAX_BYTES = 256 * MIB;
+/** A step result of this size stays in the journal however full that is, because its reference would be no smaller. */
+export const ALWAYS_INLINE_BYTES = 64;
+/** The maximum number of paths in a command's `outputs`. */
+export const OUTPUTS_MAX = 32;
+/** The maximum size of all outputs of one attempt. */
+export const OUTPUTS_MAX_BYTES = 5 * 1024 * MIB;
 
 /**
  * How much of the end of stdout, and of stderr, a worker's report on an attempt may include. Earlier output is cut off.

@@ -18,12 +18,14 @@ import type { ProtoGrpcType as RegistryTypes } from './generated/registry_servic
 import type { ProtoGrpcType as ScheduleTypes } from './generated/schedule_service.js';
 import type { ProtoGrpcType as SecretTypes } from './generated/secret_service.js';
 import type { ProtoGrpcType as StatusTypes } from './generated/status.js';
+import type { ProtoGrpcType as ValueTypes } from './generated/value_service.js';
 import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js';
 
 type SynodTypes = JobTypes['synod']['v1'] &
   AccessTypes['synod']['v1'] &
   AgentTypes['synod']['v1'] &
   BundleTypes['synod']['v1'] &
+  ValueTypes['synod']['v1'] &
   DefinitionTypes['synod']['v1'] &
   NotificationTypes['synod']['v1'] &
   PaxosTypes['synod']['v1'] &
@@ -137,6 +139,9 @@ export const services: Services = {
   },
   get SecretService() {
     return loadService('SecretService');
+  },
+  get ValueService() {
+    return loadService('ValueService');
   },
   get WorkerService() {
     return loadService('WorkerService');

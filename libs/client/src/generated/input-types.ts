@@ -446,6 +446,12 @@ export interface ExecTaskSpec {
   readonly mounts?: readonly Mount[];
   /** The container's network. Defaults to `bridge`. */
   readonly network?: ContainerNetwork;
+  /**
+   * The files and directories that the command creates, relative to its working directory. At most 32, and 5 GiB
+   * together. They are stored when the command succeeds, and a missing one fails the attempt. The steps that need
+   * this step find them in `$SYNOD_INPUTS/`step`. Needs a value store and feature level 14.
+   */
+  readonly outputs?: readonly string[];
 }
 
 /**

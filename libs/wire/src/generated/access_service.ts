@@ -70,6 +70,7 @@ import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkda
 import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from './synod/v1/MailboxMessage.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
@@ -124,6 +125,7 @@ import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, Trigge
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
 import type { UnverifiedDeliveries as _synod_v1_UnverifiedDeliveries, UnverifiedDeliveries__Output as _synod_v1_UnverifiedDeliveries__Output } from './synod/v1/UnverifiedDeliveries.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WebhookRefusals as _synod_v1_WebhookRefusals, WebhookRefusals__Output as _synod_v1_WebhookRefusals__Output } from './synod/v1/WebhookRefusals.js';
 import type { WebhookSpec as _synod_v1_WebhookSpec, WebhookSpec__Output as _synod_v1_WebhookSpec__Output } from './synod/v1/WebhookSpec.js';
@@ -224,6 +226,7 @@ export interface ProtoGrpcType {
       MailboxMessage: MessageTypeDefinition<_synod_v1_MailboxMessage, _synod_v1_MailboxMessage__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
       OverlapPolicy: EnumTypeDefinition
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -285,6 +288,7 @@ export interface ProtoGrpcType {
       TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       UnverifiedDeliveries: MessageTypeDefinition<_synod_v1_UnverifiedDeliveries, _synod_v1_UnverifiedDeliveries__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WebhookRefusals: MessageTypeDefinition<_synod_v1_WebhookRefusals, _synod_v1_WebhookRefusals__Output>

@@ -94,6 +94,7 @@ import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
 import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from './synod/v1/OutputWritten.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
@@ -140,8 +141,10 @@ import type { StatsPoint as _synod_v1_StatsPoint, StatsPoint__Output as _synod_v
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from './synod/v1/StepOutcome.js';
+import type { StepOutputs as _synod_v1_StepOutputs, StepOutputs__Output as _synod_v1_StepOutputs__Output } from './synod/v1/StepOutputs.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { StepTimes as _synod_v1_StepTimes, StepTimes__Output as _synod_v1_StepTimes__Output } from './synod/v1/StepTimes.js';
+import type { StoredResult as _synod_v1_StoredResult, StoredResult__Output as _synod_v1_StoredResult__Output } from './synod/v1/StoredResult.js';
 import type { StuckJob as _synod_v1_StuckJob, StuckJob__Output as _synod_v1_StuckJob__Output } from './synod/v1/StuckJob.js';
 import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from './synod/v1/Submission.js';
 import type { SubmissionAnswer as _synod_v1_SubmissionAnswer, SubmissionAnswer__Output as _synod_v1_SubmissionAnswer__Output } from './synod/v1/SubmissionAnswer.js';
@@ -154,6 +157,7 @@ import type { SubmitStreamResponse as _synod_v1_SubmitStreamResponse, SubmitStre
 import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from './synod/v1/TailLogs.js';
 import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WatchEventsRequest as _synod_v1_WatchEventsRequest, WatchEventsRequest__Output as _synod_v1_WatchEventsRequest__Output } from './synod/v1/WatchEventsRequest.js';
 import type { WatchEventsResponse as _synod_v1_WatchEventsResponse, WatchEventsResponse__Output as _synod_v1_WatchEventsResponse__Output } from './synod/v1/WatchEventsResponse.js';
@@ -289,6 +293,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
       OutputWritten: MessageTypeDefinition<_synod_v1_OutputWritten, _synod_v1_OutputWritten__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -340,8 +345,10 @@ export interface ProtoGrpcType {
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepOutcome: MessageTypeDefinition<_synod_v1_StepOutcome, _synod_v1_StepOutcome__Output>
+      StepOutputs: MessageTypeDefinition<_synod_v1_StepOutputs, _synod_v1_StepOutputs__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       StepTimes: MessageTypeDefinition<_synod_v1_StepTimes, _synod_v1_StepTimes__Output>
+      StoredResult: MessageTypeDefinition<_synod_v1_StoredResult, _synod_v1_StoredResult__Output>
       StuckJob: MessageTypeDefinition<_synod_v1_StuckJob, _synod_v1_StuckJob__Output>
       Submission: MessageTypeDefinition<_synod_v1_Submission, _synod_v1_Submission__Output>
       SubmissionAnswer: MessageTypeDefinition<_synod_v1_SubmissionAnswer, _synod_v1_SubmissionAnswer__Output>
@@ -354,6 +361,7 @@ export interface ProtoGrpcType {
       TailLogs: MessageTypeDefinition<_synod_v1_TailLogs, _synod_v1_TailLogs__Output>
       TaskRange: MessageTypeDefinition<_synod_v1_TaskRange, _synod_v1_TaskRange__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WatchEventsRequest: MessageTypeDefinition<_synod_v1_WatchEventsRequest, _synod_v1_WatchEventsRequest__Output>

@@ -93,6 +93,8 @@ import type {
   WireNotification,
   WireNotificationSpec,
   WireOutdatedStep,
+  WireOutput,
+  WireOutputInput,
   WireParameter,
   WireParameterInput,
   WireParts,
@@ -165,6 +167,9 @@ import type {
   WireUnsentMessage,
   WireUnverifiedDeliveries,
   WireUnverifiedDeliveriesInput,
+  WireValueRef,
+  WireValueRefInput,
+  WireValueStoreStatus,
   WireWaitTask,
   WireWaitTaskInput,
   WireWebhookRefusals,
@@ -892,6 +897,7 @@ export interface ReadExecTask {
   readonly pull?: Word<'PullPolicy'>;
   readonly mounts?: readonly (ReadMount)[];
   readonly network?: Word<'ContainerNetwork'>;
+  readonly outputs?: readonly (string)[];
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -913,6 +919,7 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   if (wire.mounts.length > 0) read.mounts = wire.mounts.map(readMount);
   const network = CONTAINER_NETWORK[wire.network];
   if (network !== undefined) read.network = network;
+  if (wire.outputs.length > 0) read.outputs = wire.outputs;
   return read;
 }
 
@@ -993,11 +1000,25 @@ export interface ReadHandlerTask {
   readonly handler: string;
   readonly payload: Uint8Array;
   readonly secretPayload?: boolean;
+  readonly payloadRef?: ReadValueRef;
 }
 
 export function readHandlerTask(wire: WireHandlerTask): ReadHandlerTask {
   const read: Writable<ReadHandlerTask> = { handler: wire.handler, payload: wire.payload };
   if (wire.secretPayload) read.secretPayload = wire.secretPayload;
+  if (wire.payloadRef) read.payloadRef = readValueRef(wire.payloadRef);
+  return read;
+}
+
+export interface ReadValueRef {
+  readonly sha256: string;
+  readonly sizeBytes: number;
+  readonly expired?: boolean;
+}
+
+export function readValueRef(wire: WireValueRef): ReadValueRef {
+  const read: Writable<ReadValueRef> = { sha256: wire.sha256, sizeBytes: Number(wire.sizeBytes) };
+  if (wire.expired) read.expired = wire.expired;
   return read;
 }
 
@@ -1199,6 +1220,8 @@ export interface ReadAttempt {
   readonly errorType: string;
   readonly imageDigest: string;
   readonly snoozeMs: number | undefined;
+  readonly resultRef: ReadValueRef | undefined;
+  readonly outputs: readonly (ReadOutput)[];
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1220,6 +1243,24 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     errorType: wire.errorType,
     imageDigest: wire.imageDigest,
     snoozeMs: wire.snoozeMs === undefined ? undefined : Number(wire.snoozeMs),
+    resultRef: wire.resultRef ? readValueRef(wire.resultRef) : undefined,
+    outputs: wire.outputs.map(readOutput),
+  };
+}
+
+export interface ReadOutput {
+  readonly path: string;
+  readonly value: ReadValueRef | undefined;
+  readonly isDirectory: boolean;
+  readonly executable: boolean;
+}
+
+export function readOutput(wire: WireOutput): ReadOutput {
+  return {
+    path: wire.path,
+    value: wire.value ? readValueRef(wire.value) : undefined,
+    isDirectory: wire.isDirectory,
+    executable: wire.executable,
   };
 }
 
@@ -1371,6 +1412,7 @@ export interface ReadJournalEntry {
   readonly cancelled: boolean | undefined;
   readonly topics: readonly (string)[];
   readonly messages: readonly (ReadMailboxMessage)[];
+  readonly valueRef: ReadValueRef | undefined;
 }
 
 export function readJournalEntry(wire: WireJournalEntry): ReadJournalEntry {
@@ -1392,6 +1434,7 @@ export function readJournalEntry(wire: WireJournalEntry): ReadJournalEntry {
     cancelled: wire.cancelled,
     topics: wire.topics,
     messages: wire.messages.map(readMailboxMessage),
+    valueRef: wire.valueRef ? readValueRef(wire.valueRef) : undefined,
   };
 }
 
@@ -1415,6 +1458,7 @@ export interface ReadCalledJob {
   readonly result: Uint8Array;
   readonly error: ReadJournalError | undefined;
   readonly fingerprint: string | undefined;
+  readonly resultRef: ReadValueRef | undefined;
 }
 
 export function readCalledJob(wire: WireCalledJob): ReadCalledJob {
@@ -1424,6 +1468,7 @@ export function readCalledJob(wire: WireCalledJob): ReadCalledJob {
     result: wire.result,
     error: wire.error ? readJournalError(wire.error) : undefined,
     fingerprint: wire.fingerprint,
+    resultRef: wire.resultRef ? readValueRef(wire.resultRef) : undefined,
   };
 }
 
@@ -2027,6 +2072,7 @@ export interface ReadGetClusterStatusResponse {
   readonly alerts: readonly (ReadHealthAlert)[];
   readonly backlog: ReadBacklog | undefined;
   readonly history: ReadHistoryStatus | undefined;
+  readonly valueStore: ReadValueStoreStatus | undefined;
 }
 
 export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse): ReadGetClusterStatusResponse {
@@ -2042,6 +2088,7 @@ export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse)
     alerts: wire.alerts.map(readHealthAlert),
     backlog: wire.backlog ? readBacklog(wire.backlog) : undefined,
     history: wire.history ? readHistoryStatus(wire.history) : undefined,
+    valueStore: wire.valueStore ? readValueStoreStatus(wire.valueStore) : undefined,
   };
 }
 
@@ -2262,6 +2309,30 @@ export interface ReadHistoryStatus {
 export function readHistoryStatus(wire: WireHistoryStatus): ReadHistoryStatus {
   return {
     notKept: wire.notKept ? readNotKept(wire.notKept) : undefined,
+  };
+}
+
+export interface ReadValueStoreStatus {
+  readonly location: string;
+  readonly available: boolean;
+  readonly values: number;
+  readonly usedBytes: number;
+  readonly unusedBytes: number;
+  readonly budgetBytes: number;
+  readonly keepForMs: number;
+  readonly warnings: readonly (string)[];
+}
+
+export function readValueStoreStatus(wire: WireValueStoreStatus): ReadValueStoreStatus {
+  return {
+    location: wire.location,
+    available: wire.available,
+    values: Number(wire.values),
+    usedBytes: Number(wire.usedBytes),
+    unusedBytes: Number(wire.unusedBytes),
+    budgetBytes: Number(wire.budgetBytes),
+    keepForMs: Number(wire.keepForMs),
+    warnings: wire.warnings,
   };
 }
 
@@ -2870,6 +2941,7 @@ export interface GivenExecTask {
   readonly pull?: Word<'PullPolicy'> | undefined;
   readonly mounts?: readonly (GivenMount)[] | undefined;
   readonly network?: Word<'ContainerNetwork'> | undefined;
+  readonly outputs?: readonly (string)[] | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -2891,6 +2963,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     pull: given.pull && ENUM_NAMES.PullPolicy[given.pull],
     mounts: given.mounts?.map(writeMount),
     network: given.network && ENUM_NAMES.ContainerNetwork[given.network],
+    outputs: given.outputs,
   };
 }
 
@@ -2980,6 +3053,7 @@ export interface GivenHandlerTask {
   readonly handler?: string | undefined;
   readonly payload?: Uint8Array | string | undefined;
   readonly secretPayload?: boolean | undefined;
+  readonly payloadRef?: GivenValueRef | null | undefined;
 }
 
 export function writeHandlerTask(given: GivenHandlerTask): WireHandlerTaskInput {
@@ -2987,6 +3061,22 @@ export function writeHandlerTask(given: GivenHandlerTask): WireHandlerTaskInput 
     handler: given.handler,
     payload: bytes(given.payload),
     secretPayload: given.secretPayload,
+    payloadRef: given.payloadRef && writeValueRef(given.payloadRef),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenValueRef {
+  readonly sha256?: string | undefined;
+  readonly sizeBytes?: number | string | undefined;
+  readonly expired?: boolean | undefined;
+}
+
+export function writeValueRef(given: GivenValueRef): WireValueRefInput {
+  return {
+    sha256: given.sha256,
+    sizeBytes: given.sizeBytes,
+    expired: given.expired,
   };
 }
 
@@ -3664,6 +3754,8 @@ export interface GivenAttempt {
   readonly errorType?: string | undefined;
   readonly imageDigest?: string | undefined;
   readonly snoozeMs?: number | string | undefined;
+  readonly resultRef?: GivenValueRef | null | undefined;
+  readonly outputs?: readonly (GivenOutput)[] | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -3685,6 +3777,25 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     errorType: given.errorType,
     imageDigest: given.imageDigest,
     snoozeMs: given.snoozeMs,
+    resultRef: given.resultRef && writeValueRef(given.resultRef),
+    outputs: given.outputs?.map(writeOutput),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenOutput {
+  readonly path?: string | undefined;
+  readonly value?: GivenValueRef | null | undefined;
+  readonly isDirectory?: boolean | undefined;
+  readonly executable?: boolean | undefined;
+}
+
+export function writeOutput(given: GivenOutput): WireOutputInput {
+  return {
+    path: given.path,
+    value: given.value && writeValueRef(given.value),
+    isDirectory: given.isDirectory,
+    executable: given.executable,
   };
 }
 
@@ -3842,6 +3953,7 @@ export interface GivenJournalEntry {
   readonly cancelled?: boolean | undefined;
   readonly topics?: readonly (string)[] | undefined;
   readonly messages?: readonly (GivenMailboxMessage)[] | undefined;
+  readonly valueRef?: GivenValueRef | null | undefined;
 }
 
 export function writeJournalEntry(given: GivenJournalEntry): WireJournalEntryInput {
@@ -3863,6 +3975,7 @@ export function writeJournalEntry(given: GivenJournalEntry): WireJournalEntryInp
     cancelled: given.cancelled,
     topics: given.topics,
     messages: given.messages?.map(writeMailboxMessage),
+    valueRef: given.valueRef && writeValueRef(given.valueRef),
   };
 }
 
@@ -3888,6 +4001,7 @@ export interface GivenCalledJob {
   readonly result?: Uint8Array | string | undefined;
   readonly error?: GivenJournalError | null | undefined;
   readonly fingerprint?: string | undefined;
+  readonly resultRef?: GivenValueRef | null | undefined;
 }
 
 export function writeCalledJob(given: GivenCalledJob): WireCalledJobInput {
@@ -3897,6 +4011,7 @@ export function writeCalledJob(given: GivenCalledJob): WireCalledJobInput {
     result: bytes(given.result),
     error: given.error && writeJournalError(given.error),
     fingerprint: given.fingerprint,
+    resultRef: given.resultRef && writeValueRef(given.resultRef),
   };
 }
 
@@ -3982,6 +4097,9 @@ export interface GivenAttemptEnd {
   readonly retryAdvice?: GivenRetryAdvice | null | undefined;
   readonly suspendedOn?: string | undefined;
   readonly restart?: GivenRestart | null | undefined;
+  readonly resultRef?: GivenValueRef | null | undefined;
+  readonly outputs?: readonly (GivenOutput)[] | undefined;
+  readonly waitsForValueStore?: boolean | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -3998,6 +4116,9 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     retryAdvice: given.retryAdvice && writeRetryAdvice(given.retryAdvice),
     suspendedOn: given.suspendedOn,
     restart: given.restart && writeRestart(given.restart),
+    resultRef: given.resultRef && writeValueRef(given.resultRef),
+    outputs: given.outputs?.map(writeOutput),
+    waitsForValueStore: given.waitsForValueStore,
   };
 }
 
@@ -4021,11 +4142,13 @@ export function writeRetryAdvice(given: GivenRetryAdvice): WireRetryAdviceInput 
 /** The input from which this message is written. */
 export interface GivenRestart {
   readonly payload?: Uint8Array | string | undefined;
+  readonly payloadRef?: GivenValueRef | null | undefined;
 }
 
 export function writeRestart(given: GivenRestart): WireRestartInput {
   return {
     payload: bytes(given.payload),
+    payloadRef: given.payloadRef && writeValueRef(given.payloadRef),
   };
 }
 

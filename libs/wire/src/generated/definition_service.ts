@@ -72,6 +72,7 @@ import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept
 import type { Notification as _synod_v1_Notification, Notification__Output as _synod_v1_Notification__Output } from './synod/v1/Notification.js';
 import type { NotificationServiceClient as _synod_v1_NotificationServiceClient, NotificationServiceDefinition as _synod_v1_NotificationServiceDefinition } from './synod/v1/NotificationService.js';
 import type { NotificationSpec as _synod_v1_NotificationSpec, NotificationSpec__Output as _synod_v1_NotificationSpec__Output } from './synod/v1/NotificationSpec.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PastTime as _synod_v1_PastTime, PastTime__Output as _synod_v1_PastTime__Output } from './synod/v1/PastTime.js';
@@ -133,6 +134,7 @@ import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, Trig
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
 import type { UnsentMessage as _synod_v1_UnsentMessage, UnsentMessage__Output as _synod_v1_UnsentMessage__Output } from './synod/v1/UnsentMessage.js';
 import type { UnverifiedDeliveries as _synod_v1_UnverifiedDeliveries, UnverifiedDeliveries__Output as _synod_v1_UnverifiedDeliveries__Output } from './synod/v1/UnverifiedDeliveries.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WebhookRefusals as _synod_v1_WebhookRefusals, WebhookRefusals__Output as _synod_v1_WebhookRefusals__Output } from './synod/v1/WebhookRefusals.js';
 import type { WebhookSpec as _synod_v1_WebhookSpec, WebhookSpec__Output as _synod_v1_WebhookSpec__Output } from './synod/v1/WebhookSpec.js';
@@ -233,6 +235,7 @@ export interface ProtoGrpcType {
       Notification: MessageTypeDefinition<_synod_v1_Notification, _synod_v1_Notification__Output>
       NotificationService: SubtypeConstructor<typeof grpc.Client, _synod_v1_NotificationServiceClient> & { service: _synod_v1_NotificationServiceDefinition }
       NotificationSpec: MessageTypeDefinition<_synod_v1_NotificationSpec, _synod_v1_NotificationSpec__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
       OverlapPolicy: EnumTypeDefinition
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
@@ -299,6 +302,7 @@ export interface ProtoGrpcType {
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       UnsentMessage: MessageTypeDefinition<_synod_v1_UnsentMessage, _synod_v1_UnsentMessage__Output>
       UnverifiedDeliveries: MessageTypeDefinition<_synod_v1_UnverifiedDeliveries, _synod_v1_UnverifiedDeliveries__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WebhookRefusals: MessageTypeDefinition<_synod_v1_WebhookRefusals, _synod_v1_WebhookRefusals__Output>

@@ -1347,6 +1347,11 @@ const schema: unknown = {
                 "network": {
                   "type": "ContainerNetwork",
                   "id": 17
+                },
+                "outputs": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 180
                 }
               }
             },
@@ -1554,6 +1559,46 @@ const schema: unknown = {
                 "secretPayload": {
                   "type": "bool",
                   "id": 3
+                },
+                "payloadRef": {
+                  "type": "ValueRef",
+                  "id": 180
+                }
+              }
+            },
+            "ValueRef": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "expired": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "Output": {
+              "fields": {
+                "path": {
+                  "type": "string",
+                  "id": 1
+                },
+                "value": {
+                  "type": "ValueRef",
+                  "id": 2
+                },
+                "isDirectory": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "executable": {
+                  "type": "bool",
+                  "id": 4
                 }
               }
             },
@@ -2134,7 +2179,8 @@ const schema: unknown = {
                 "WAIT_REASON_SLEEP": 160,
                 "WAIT_REASON_CALL": 161,
                 "WAIT_REASON_MESSAGE": 170,
-                "WAIT_REASON_STEP_BACK_OFF": 171
+                "WAIT_REASON_STEP_BACK_OFF": 171,
+                "WAIT_REASON_VALUE_STORE": 180
               }
             },
             "JobState": {
@@ -2267,6 +2313,15 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "resultRef": {
+                  "type": "ValueRef",
+                  "id": 180
+                },
+                "outputs": {
+                  "rule": "repeated",
+                  "type": "Output",
+                  "id": 181
                 }
               }
             },
@@ -2762,6 +2817,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "MailboxMessage",
                   "id": 174
+                },
+                "valueRef": {
+                  "type": "ValueRef",
+                  "id": 180
                 }
               }
             },
@@ -2812,6 +2871,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "resultRef": {
+                  "type": "ValueRef",
+                  "id": 180
                 }
               }
             },
@@ -5040,6 +5103,19 @@ const schema: unknown = {
                 "restart": {
                   "type": "Restart",
                   "id": 170
+                },
+                "resultRef": {
+                  "type": "ValueRef",
+                  "id": 180
+                },
+                "outputs": {
+                  "rule": "repeated",
+                  "type": "Output",
+                  "id": 181
+                },
+                "waitsForValueStore": {
+                  "type": "bool",
+                  "id": 182
                 }
               }
             },
@@ -5048,6 +5124,10 @@ const schema: unknown = {
                 "payload": {
                   "type": "bytes",
                   "id": 1
+                },
+                "payloadRef": {
+                  "type": "ValueRef",
+                  "id": 180
                 }
               }
             },
@@ -5152,6 +5232,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "valueRef": {
+                  "type": "ValueRef",
+                  "id": 180
                 }
               }
             },
@@ -5484,6 +5568,14 @@ const schema: unknown = {
                 "cleansUp": {
                   "type": "bool",
                   "id": 172
+                },
+                "values": {
+                  "type": "bool",
+                  "id": 180
+                },
+                "inlineResultMaxBytes": {
+                  "type": "uint32",
+                  "id": 181
                 }
               }
             },
@@ -5594,6 +5686,69 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "string",
                   "id": 6
+                },
+                "storedResults": {
+                  "rule": "repeated",
+                  "type": "StoredResult",
+                  "id": 180
+                },
+                "outputs": {
+                  "rule": "repeated",
+                  "type": "StepOutputs",
+                  "id": 181
+                }
+              }
+            },
+            "StoredResult": {
+              "oneofs": {
+                "_index": {
+                  "oneof": [
+                    "index"
+                  ]
+                }
+              },
+              "fields": {
+                "step": {
+                  "type": "string",
+                  "id": 1
+                },
+                "index": {
+                  "type": "uint32",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "value": {
+                  "type": "ValueRef",
+                  "id": 3
+                }
+              }
+            },
+            "StepOutputs": {
+              "oneofs": {
+                "_index": {
+                  "oneof": [
+                    "index"
+                  ]
+                }
+              },
+              "fields": {
+                "step": {
+                  "type": "string",
+                  "id": 1
+                },
+                "index": {
+                  "type": "uint32",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "outputs": {
+                  "rule": "repeated",
+                  "type": "Output",
+                  "id": 3
                 }
               }
             },
@@ -8778,6 +8933,10 @@ const schema: unknown = {
                 "history": {
                   "type": "HistoryStatus",
                   "id": 20
+                },
+                "valueStore": {
+                  "type": "ValueStoreStatus",
+                  "id": 180
                 }
               }
             },
@@ -8851,6 +9010,43 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                }
+              }
+            },
+            "ValueStoreStatus": {
+              "fields": {
+                "location": {
+                  "type": "string",
+                  "id": 1
+                },
+                "available": {
+                  "type": "bool",
+                  "id": 2
+                },
+                "values": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "usedBytes": {
+                  "type": "uint64",
+                  "id": 4
+                },
+                "unusedBytes": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "budgetBytes": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "keepForMs": {
+                  "type": "uint64",
+                  "id": 7
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 8
                 }
               }
             },
@@ -11458,6 +11654,149 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 3
+                }
+              }
+            },
+            "ValueService": {
+              "methods": {
+                "UploadValue": {
+                  "requestType": "UploadValueRequest",
+                  "requestStream": true,
+                  "responseType": "UploadValueResponse"
+                },
+                "DownloadValue": {
+                  "requestType": "DownloadValueRequest",
+                  "responseType": "DownloadValueResponse",
+                  "responseStream": true
+                },
+                "UploadAttemptValue": {
+                  "requestType": "UploadAttemptValueRequest",
+                  "requestStream": true,
+                  "responseType": "UploadAttemptValueResponse"
+                },
+                "DownloadAttemptValue": {
+                  "requestType": "DownloadAttemptValueRequest",
+                  "responseType": "DownloadAttemptValueResponse",
+                  "responseStream": true
+                },
+                "AdoptValueStore": {
+                  "requestType": "AdoptValueStoreRequest",
+                  "responseType": "AdoptValueStoreResponse"
+                }
+              }
+            },
+            "UploadValueRequest": {
+              "fields": {
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "data": {
+                  "type": "bytes",
+                  "id": 2
+                }
+              }
+            },
+            "UploadValueResponse": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "DownloadValueRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "scheduleId": {
+                  "type": "string",
+                  "id": 2
+                },
+                "sha256": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "DownloadValueResponse": {
+              "fields": {
+                "data": {
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "UploadAttemptValueRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "AttemptRef",
+                  "id": 2
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "data": {
+                  "type": "bytes",
+                  "id": 4
+                }
+              }
+            },
+            "UploadAttemptValueResponse": {
+              "fields": {
+                "sha256": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "DownloadAttemptValueRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "AttemptRef",
+                  "id": 2
+                },
+                "sha256": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "DownloadAttemptValueResponse": {
+              "fields": {
+                "data": {
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "AdoptValueStoreRequest": {
+              "fields": {}
+            },
+            "AdoptValueStoreResponse": {
+              "fields": {
+                "location": {
+                  "type": "string",
+                  "id": 1
                 }
               }
             }

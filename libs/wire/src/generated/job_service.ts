@@ -71,6 +71,7 @@ import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
@@ -110,6 +111,7 @@ import type { SubmitStreamRequest as _synod_v1_SubmitStreamRequest, SubmitStream
 import type { SubmitStreamResponse as _synod_v1_SubmitStreamResponse, SubmitStreamResponse__Output as _synod_v1_SubmitStreamResponse__Output } from './synod/v1/SubmitStreamResponse.js';
 import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WatchEventsRequest as _synod_v1_WatchEventsRequest, WatchEventsRequest__Output as _synod_v1_WatchEventsRequest__Output } from './synod/v1/WatchEventsRequest.js';
 import type { WatchEventsResponse as _synod_v1_WatchEventsResponse, WatchEventsResponse__Output as _synod_v1_WatchEventsResponse__Output } from './synod/v1/WatchEventsResponse.js';
@@ -216,6 +218,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       PartState: EnumTypeDefinition
@@ -260,6 +263,7 @@ export interface ProtoGrpcType {
       SubmitStreamResponse: MessageTypeDefinition<_synod_v1_SubmitStreamResponse, _synod_v1_SubmitStreamResponse__Output>
       TaskRange: MessageTypeDefinition<_synod_v1_TaskRange, _synod_v1_TaskRange__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WatchEventsRequest: MessageTypeDefinition<_synod_v1_WatchEventsRequest, _synod_v1_WatchEventsRequest__Output>

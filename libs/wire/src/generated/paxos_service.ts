@@ -160,6 +160,7 @@ import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output
 import type { Nacked as _synod_v1_Nacked, Nacked__Output as _synod_v1_Nacked__Output } from './synod/v1/Nacked.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
 import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from './synod/v1/OutputWritten.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
@@ -239,8 +240,10 @@ import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _syno
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepHistory as _synod_v1_StepHistory, StepHistory__Output as _synod_v1_StepHistory__Output } from './synod/v1/StepHistory.js';
 import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from './synod/v1/StepOutcome.js';
+import type { StepOutputs as _synod_v1_StepOutputs, StepOutputs__Output as _synod_v1_StepOutputs__Output } from './synod/v1/StepOutputs.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { StepTimes as _synod_v1_StepTimes, StepTimes__Output as _synod_v1_StepTimes__Output } from './synod/v1/StepTimes.js';
+import type { StoredResult as _synod_v1_StoredResult, StoredResult__Output as _synod_v1_StoredResult__Output } from './synod/v1/StoredResult.js';
 import type { StuckJob as _synod_v1_StuckJob, StuckJob__Output as _synod_v1_StuckJob__Output } from './synod/v1/StuckJob.js';
 import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from './synod/v1/Submission.js';
 import type { SubmissionAnswer as _synod_v1_SubmissionAnswer, SubmissionAnswer__Output as _synod_v1_SubmissionAnswer__Output } from './synod/v1/SubmissionAnswer.js';
@@ -257,6 +260,7 @@ import type { TriggerScheduleRequest as _synod_v1_TriggerScheduleRequest, Trigge
 import type { TriggerScheduleResponse as _synod_v1_TriggerScheduleResponse, TriggerScheduleResponse__Output as _synod_v1_TriggerScheduleResponse__Output } from './synod/v1/TriggerScheduleResponse.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
 import type { UnverifiedDeliveries as _synod_v1_UnverifiedDeliveries, UnverifiedDeliveries__Output as _synod_v1_UnverifiedDeliveries__Output } from './synod/v1/UnverifiedDeliveries.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
 import type { WatchArchivedLogsRequest as _synod_v1_WatchArchivedLogsRequest, WatchArchivedLogsRequest__Output as _synod_v1_WatchArchivedLogsRequest__Output } from './synod/v1/WatchArchivedLogsRequest.js';
 import type { WatchArchivedLogsResponse as _synod_v1_WatchArchivedLogsResponse, WatchArchivedLogsResponse__Output as _synod_v1_WatchArchivedLogsResponse__Output } from './synod/v1/WatchArchivedLogsResponse.js';
@@ -472,6 +476,7 @@ export interface ProtoGrpcType {
       Nacked: MessageTypeDefinition<_synod_v1_Nacked, _synod_v1_Nacked__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
       OutputWritten: MessageTypeDefinition<_synod_v1_OutputWritten, _synod_v1_OutputWritten__Output>
       OverlapPolicy: EnumTypeDefinition
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
@@ -557,8 +562,10 @@ export interface ProtoGrpcType {
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepHistory: MessageTypeDefinition<_synod_v1_StepHistory, _synod_v1_StepHistory__Output>
       StepOutcome: MessageTypeDefinition<_synod_v1_StepOutcome, _synod_v1_StepOutcome__Output>
+      StepOutputs: MessageTypeDefinition<_synod_v1_StepOutputs, _synod_v1_StepOutputs__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       StepTimes: MessageTypeDefinition<_synod_v1_StepTimes, _synod_v1_StepTimes__Output>
+      StoredResult: MessageTypeDefinition<_synod_v1_StoredResult, _synod_v1_StoredResult__Output>
       StuckJob: MessageTypeDefinition<_synod_v1_StuckJob, _synod_v1_StuckJob__Output>
       Submission: MessageTypeDefinition<_synod_v1_Submission, _synod_v1_Submission__Output>
       SubmissionAnswer: MessageTypeDefinition<_synod_v1_SubmissionAnswer, _synod_v1_SubmissionAnswer__Output>
@@ -575,6 +582,7 @@ export interface ProtoGrpcType {
       TriggerScheduleResponse: MessageTypeDefinition<_synod_v1_TriggerScheduleResponse, _synod_v1_TriggerScheduleResponse__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       UnverifiedDeliveries: MessageTypeDefinition<_synod_v1_UnverifiedDeliveries, _synod_v1_UnverifiedDeliveries__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
       WatchArchivedLogsRequest: MessageTypeDefinition<_synod_v1_WatchArchivedLogsRequest, _synod_v1_WatchArchivedLogsRequest__Output>

@@ -58,6 +58,8 @@ export type { LimitsPolicy as WireLimitsPolicyInput, LimitsPolicy__Output as Wir
 export type { HttpTask as WireHttpTaskInput, HttpTask__Output as WireHttpTask } from './synod/v1/HttpTask.js';
 export type { StatusRange as WireStatusRangeInput, StatusRange__Output as WireStatusRange } from './synod/v1/StatusRange.js';
 export type { HandlerTask as WireHandlerTaskInput, HandlerTask__Output as WireHandlerTask } from './synod/v1/HandlerTask.js';
+export type { ValueRef as WireValueRefInput, ValueRef__Output as WireValueRef } from './synod/v1/ValueRef.js';
+export type { Output as WireOutputInput, Output__Output as WireOutput } from './synod/v1/Output.js';
 export type { WaitTask as WireWaitTaskInput, WaitTask__Output as WireWaitTask } from './synod/v1/WaitTask.js';
 export type { AwaitedRun as WireAwaitedRunInput, AwaitedRun__Output as WireAwaitedRun } from './synod/v1/AwaitedRun.js';
 export type { Signal as WireSignalInput, Signal__Output as WireSignal } from './synod/v1/Signal.js';
@@ -187,6 +189,8 @@ export type { RunInputs as WireRunInputsInput, RunInputs__Output as WireRunInput
 export type { WebhookDelivery as WireWebhookDeliveryInput, WebhookDelivery__Output as WireWebhookDelivery } from './synod/v1/WebhookDelivery.js';
 export type { ParameterValue as WireParameterValueInput, ParameterValue__Output as WireParameterValue } from './synod/v1/ParameterValue.js';
 export type { PartInput as WirePartInputInput, PartInput__Output as WirePartInput } from './synod/v1/PartInput.js';
+export type { StoredResult as WireStoredResultInput, StoredResult__Output as WireStoredResult } from './synod/v1/StoredResult.js';
+export type { StepOutputs as WireStepOutputsInput, StepOutputs__Output as WireStepOutputs } from './synod/v1/StepOutputs.js';
 export type { Cancellations as WireCancellationsInput, Cancellations__Output as WireCancellations } from './synod/v1/Cancellations.js';
 export type { Evictions as WireEvictionsInput, Evictions__Output as WireEvictions } from './synod/v1/Evictions.js';
 export type { ReportsAcknowledged as WireReportsAcknowledgedInput, ReportsAcknowledged__Output as WireReportsAcknowledged } from './synod/v1/ReportsAcknowledged.js';
@@ -313,6 +317,7 @@ export type { GetClusterStatusRequest as WireGetClusterStatusRequestInput, GetCl
 export type { GetClusterStatusResponse as WireGetClusterStatusResponseInput, GetClusterStatusResponse__Output as WireGetClusterStatusResponse } from './synod/v1/GetClusterStatusResponse.js';
 export type { HealthAlert as WireHealthAlertInput, HealthAlert__Output as WireHealthAlert } from './synod/v1/HealthAlert.js';
 export type { Backlog as WireBacklogInput, Backlog__Output as WireBacklog } from './synod/v1/Backlog.js';
+export type { ValueStoreStatus as WireValueStoreStatusInput, ValueStoreStatus__Output as WireValueStoreStatus } from './synod/v1/ValueStoreStatus.js';
 export type { SetBacklogBudgetRequest as WireSetBacklogBudgetRequestInput, SetBacklogBudgetRequest__Output as WireSetBacklogBudgetRequest } from './synod/v1/SetBacklogBudgetRequest.js';
 export type { SetBacklogBudgetResponse as WireSetBacklogBudgetResponseInput, SetBacklogBudgetResponse__Output as WireSetBacklogBudgetResponse } from './synod/v1/SetBacklogBudgetResponse.js';
 export type { BackupStatus as WireBackupStatusInput, BackupStatus__Output as WireBackupStatus } from './synod/v1/BackupStatus.js';
@@ -451,6 +456,17 @@ export type { DeleteSecretRequest as WireDeleteSecretRequestInput, DeleteSecretR
 export type { DeleteSecretResponse as WireDeleteSecretResponseInput, DeleteSecretResponse__Output as WireDeleteSecretResponse } from './synod/v1/DeleteSecretResponse.js';
 export type { RekeySecretsRequest as WireRekeySecretsRequestInput, RekeySecretsRequest__Output as WireRekeySecretsRequest } from './synod/v1/RekeySecretsRequest.js';
 export type { RekeySecretsResponse as WireRekeySecretsResponseInput, RekeySecretsResponse__Output as WireRekeySecretsResponse } from './synod/v1/RekeySecretsResponse.js';
+export type { ValueServiceClient, ValueServiceDefinition } from './synod/v1/ValueService.js';
+export type { UploadValueRequest as WireUploadValueRequestInput, UploadValueRequest__Output as WireUploadValueRequest } from './synod/v1/UploadValueRequest.js';
+export type { UploadValueResponse as WireUploadValueResponseInput, UploadValueResponse__Output as WireUploadValueResponse } from './synod/v1/UploadValueResponse.js';
+export type { DownloadValueRequest as WireDownloadValueRequestInput, DownloadValueRequest__Output as WireDownloadValueRequest } from './synod/v1/DownloadValueRequest.js';
+export type { DownloadValueResponse as WireDownloadValueResponseInput, DownloadValueResponse__Output as WireDownloadValueResponse } from './synod/v1/DownloadValueResponse.js';
+export type { UploadAttemptValueRequest as WireUploadAttemptValueRequestInput, UploadAttemptValueRequest__Output as WireUploadAttemptValueRequest } from './synod/v1/UploadAttemptValueRequest.js';
+export type { UploadAttemptValueResponse as WireUploadAttemptValueResponseInput, UploadAttemptValueResponse__Output as WireUploadAttemptValueResponse } from './synod/v1/UploadAttemptValueResponse.js';
+export type { DownloadAttemptValueRequest as WireDownloadAttemptValueRequestInput, DownloadAttemptValueRequest__Output as WireDownloadAttemptValueRequest } from './synod/v1/DownloadAttemptValueRequest.js';
+export type { DownloadAttemptValueResponse as WireDownloadAttemptValueResponseInput, DownloadAttemptValueResponse__Output as WireDownloadAttemptValueResponse } from './synod/v1/DownloadAttemptValueResponse.js';
+export type { AdoptValueStoreRequest as WireAdoptValueStoreRequestInput, AdoptValueStoreRequest__Output as WireAdoptValueStoreRequest } from './synod/v1/AdoptValueStoreRequest.js';
+export type { AdoptValueStoreResponse as WireAdoptValueStoreResponseInput, AdoptValueStoreResponse__Output as WireAdoptValueStoreResponse } from './synod/v1/AdoptValueStoreResponse.js';
 export type { Code as WireCodeInput, Code__Output as WireCode } from './google/rpc/Code.js';
 export type { ErrorInfo as WireErrorInfoInput, ErrorInfo__Output as WireErrorInfo } from './google/rpc/ErrorInfo.js';
 export type { RetryInfo as WireRetryInfoInput, RetryInfo__Output as WireRetryInfo } from './google/rpc/RetryInfo.js';

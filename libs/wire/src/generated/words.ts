@@ -87,6 +87,7 @@ export const ENUM_NAMES = {
     call: 'WAIT_REASON_CALL',
     message: 'WAIT_REASON_MESSAGE',
     stepBackOff: 'WAIT_REASON_STEP_BACK_OFF',
+    valueStore: 'WAIT_REASON_VALUE_STORE',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

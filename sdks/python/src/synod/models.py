@@ -186,7 +186,7 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
@@ -198,7 +198,8 @@ no known end time.
 - `sleep`: The job's handler sleeps.
 - `call`: The job's handler waits for the jobs that it has called. Such a wait has no known end time.
 - `message`: The job's handler waits for a message.
-- `stepBackOff`: A durable step of the job's handler has failed, and waits for its next try."""
+- `stepBackOff`: A durable step of the job's handler has failed, and waits for its next try.
+- `valueStore`: The job's last attempt needed the value store, which was unavailable or full."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -440,6 +441,11 @@ class ExecTask(TypedDict, total=False):
     them."""
     network: ContainerNetwork
     """The container's network. Defaults to BRIDGE."""
+    outputs: Sequence[str]
+    """The files and directories that the command creates, relative to its working directory. At most 32,
+    and 5 GiB together. They are stored when the command succeeds, and a missing one fails the attempt.
+    The steps that need this step find them in `$SYNOD_INPUTS/STEP`. Needs a value store and feature
+    level 14."""
 
 
 class ExecLimits(TypedDict, total=False):
@@ -516,6 +522,19 @@ class HandlerTask(TypedDict, total=False):
     payload: bytes
     secret_payload: bool
     """Marks `payload` as secret. Anyone who reads the job sees `[synod:secret]` instead."""
+    payload_ref: ValueRef
+    """A payload of up to 64 MiB that the caller has uploaded, in place of `payload`. It can't be secret.
+    Needs feature level 14."""
+
+
+class ValueRef(TypedDict, total=False):
+    """Names a value in the cluster's value store."""
+
+    sha256: str
+    """The SHA-256 hash of the value, as 64 hexadecimal digits in lower case."""
+    size_bytes: int
+    expired: bool
+    """True in a response if the value is no longer kept. Ignored in requests."""
 
 
 class HttpTask(TypedDict, total=False):
@@ -1582,6 +1601,23 @@ class Attempt:
     container."""
     snooze: dt.timedelta | None = None
     """How long the attempt asked its job to snooze. Unset if it didn't ask."""
+    result_ref: ValueRef | None = None
+    """Set in place of `result` if the result is in the value store."""
+    outputs: Sequence[Output] = dataclasses.field(default_factory=list)
+    """The outputs of a command that has succeeded."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Output:
+    """A file or directory that a command has created."""
+
+    path: str = ""
+    """One of the paths in ExecTask.outputs."""
+    value: ValueRef | None = None
+    """The file's content, or an uncompressed tar archive of the directory's content."""
+    is_directory: bool = False
+    executable: bool = False
+    """True if the file is executable."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1750,6 +1786,8 @@ class JournalEntry:
     """The topics that a `receive` takes. Empty means all topics."""
     messages: Sequence[MailboxMessage] = dataclasses.field(default_factory=list)
     """The messages that a `receive` has taken, oldest first."""
+    value_ref: ValueRef | None = None
+    """Set in place of `value` if the step's result is in the value store."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1780,6 +1818,8 @@ class CalledJob:
     """Set if the job didn't succeed, or if its result doesn't fit into the caller's journal."""
     fingerprint: str | None = None
     """The job's item of Call.fingerprints. Only the caller's worker gets it."""
+    result_ref: ValueRef | None = None
+    """Set in place of `result` if the result is in the value store."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2665,6 +2705,8 @@ class ClusterStatus:
     history: HistoryStatus | None = None
     """How far back the finished jobs reach on the coordinator that answers. Unset if it is too old to
     report that."""
+    value_store: ValueStoreStatus | None = None
+    """The store for large values. Unset if the cluster has none."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2872,6 +2914,27 @@ class HistoryStatus:
 
     not_kept: NotKept | None = None
     """Unset if the history has not dropped any job."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class ValueStoreStatus:
+    """The cluster's value store, measured against its budget."""
+
+    location: str = ""
+    """The store's location, such as `s3://jobs/synod`. Empty if the coordinator that answers has no
+    `--value-store`."""
+    available: bool = False
+    """True if a majority of the coordinators can use the store."""
+    values: int = 0
+    """The number of stored values."""
+    used_bytes: int = 0
+    """The size of the stored values and of the uploads in progress."""
+    unused_bytes: int = 0
+    """The part of used_bytes that no job or schedule needs any more, and that is removed after `keep_for`."""
+    budget_bytes: int = 0
+    keep_for: dt.timedelta = dt.timedelta(0)
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """A human-readable line for each problem, with advice."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -28,6 +28,7 @@ export type WorkerFeature =
   | 'longTimeouts'
   | 'journals'
   | 'journalsV2'
+  | 'values'
   | 'moreHandlers';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */

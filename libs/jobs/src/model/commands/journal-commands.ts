@@ -4,6 +4,7 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
 import { fencingToken, jobSpec } from '../records/job.js';
 import { journalEntryKind, journalError } from '../records/journal.js';
+import { valueRef } from '../records/value-ref.js';
 
 // Everything in this file is available since feature level 13, unless it declares a later level.
 
@@ -21,6 +22,8 @@ const stepWrite = record({
   tries: added(since(14, count), 'tries'),
   /** With `tries` and `error`, the delay before the next try. Without it, the error is final. */
   retryInMs: added(since(14, count), 'retryInMs'),
+  /** Set if the step's result is in the value store. `value` is then empty. */
+  valueRef: added(since(14, valueRef), 'valueRef'),
 });
 /** Records how a step has ended. */
 export type StepWrite = ValueOf<typeof stepWrite>;

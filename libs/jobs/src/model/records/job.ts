@@ -25,6 +25,7 @@ import { calledBy, journal } from './journal.js';
 import { pollPolicy, pollProgress } from './poll.js';
 import { secretNamesIn } from './secret-references.js';
 import { duplicatePolicy } from './unique-job.js';
+import { output, valueRef } from './value-ref.js';
 import { waitReason } from './wait-reasons.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
@@ -157,6 +158,8 @@ const execTask = record({
   mounts: added(since(10, list(mount))),
   /** Defaults to `bridge`. */
   network: added(since(10, containerNetwork)),
+  /** The paths of the files and directories that the command creates. If present, the list is not empty. */
+  outputs: added(since(14, texts), 'outputs'),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
@@ -195,6 +198,8 @@ const handlerTask = record({
   payload: base64,
   /** True if the payload is secret, so API responses hide it. */
   secretPayload: added(since(7, secretMark(only(true)))),
+  /** Set if the payload is in the value store. `payload` is then empty. */
+  payloadRef: added(since(14, valueRef), 'payloadRef'),
 });
 /** A task that calls a function, which a worker has registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;
@@ -432,6 +437,12 @@ export const attemptEnd = record({
   suspendedOn: added(since(13, text), 'suspendedOn'),
   /** Set if the job is to run again with an empty journal. Workers report this like `snoozeMs`. */
   restarted: added(since(14, only(true)), 'restarted'),
+  /** Set if the result is in the value store. `result` is then empty. */
+  resultRef: added(since(14, valueRef), 'resultRef'),
+  /** The outputs of a command that has succeeded. If present, the list is not empty. */
+  outputs: added(since(14, list(output)), 'outputs'),
+  /** Set if the value store was unavailable or full when the attempt needed it. Workers report this like `snoozeMs`. */
+  waitsForValueStore: added(since(14, only(true)), 'waitsForValueStore'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

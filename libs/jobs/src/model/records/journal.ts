@@ -3,6 +3,7 @@ import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceWords } from '../../record-declarations/since.js';
 import { signalRecord } from './signal.js';
+import { valueRef } from './value-ref.js';
 import type { WaitReason } from './wait-reasons.js';
 
 // Journals are available since feature level 13, and their `added` fields since level 14.
@@ -29,6 +30,8 @@ const calledJob = record({
   secret: optional(only(true)),
   /** The text by which the caller's worker recognizes the job in a replay. Users don't see it. */
   fingerprint: added(since(14, text), 'fingerprint'),
+  /** Set if the result is in the value store. `result` is then empty. */
+  resultRef: added(since(14, valueRef), 'resultRef'),
 });
 /** A job that a handler has called, as the caller's journal keeps it. */
 export type CalledJob = ValueOf<typeof calledJob>;
@@ -90,6 +93,8 @@ const journalEntry = record({
   messages: added(since(14, list(mailboxMessage)), 'messages'),
   /** When the back-off of a waiting step ended. It then takes the place of `untilMs`. */
   dueAtMs: added(since(14, count), 'dueAtMs'),
+  /** Set if the step's result is in the value store. `value` is then empty. */
+  valueRef: added(since(14, valueRef), 'valueRef'),
 });
 /** One durable step or wait of a handler. */
 export type JournalEntry = ValueOf<typeof journalEntry>;
@@ -129,6 +134,8 @@ export const journal = record({
   cleanUp: added(since(14, cleanUp), 'cleanUp'),
   /** The last attempt that was checked for having gone on after a failed wait. See `withInferredCatches`. */
   checkedAttempt: added(since(14, count), 'checkedAttempt'),
+  /** Set in place of `payload` if that payload is in the value store. */
+  payloadRef: added(since(14, valueRef), 'payloadRef'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

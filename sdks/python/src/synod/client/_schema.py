@@ -25,7 +25,7 @@ ENUMS: dict[str, list[str]] = {
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "DayOffPolicy": ["skip", "next", "previous"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
     "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll", "receive"],
     "JournalEntryState": ["waiting", "succeeded", "failed", "interrupted", "kept"],
@@ -96,6 +96,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "pull": Field("pull", "PullPolicy"),
         "mounts": Field("mounts", "Mount", is_list=True),
         "network": Field("network", "ContainerNetwork"),
+        "outputs": Field("outputs", "string", is_list=True),
     },
     "ExecLimits": {
         "umask": Field("umask", "int32", has_presence=True),
@@ -129,6 +130,12 @@ FIELDS: dict[str, dict[str, Field]] = {
         "handler": Field("handler", "string"),
         "payload": Field("payload", "bytes"),
         "secret_payload": Field("secretPayload", "bool"),
+        "payload_ref": Field("payloadRef", "ValueRef", has_presence=True),
+    },
+    "ValueRef": {
+        "sha256": Field("sha256", "string"),
+        "size_bytes": Field("sizeBytes", "int64"),
+        "expired": Field("expired", "bool"),
     },
     "HttpTask": {
         "method": Field("method", "string"),
@@ -548,6 +555,14 @@ FIELDS: dict[str, dict[str, Field]] = {
         "error_type": Field("errorType", "string"),
         "image_digest": Field("imageDigest", "string"),
         "snooze": Field("snoozeMs", "duration", has_presence=True),
+        "result_ref": Field("resultRef", "ValueRef", has_presence=True),
+        "outputs": Field("outputs", "Output", is_list=True),
+    },
+    "Output": {
+        "path": Field("path", "string"),
+        "value": Field("value", "ValueRef", has_presence=True),
+        "is_directory": Field("isDirectory", "bool"),
+        "executable": Field("executable", "bool"),
     },
     "Parts": {
         "size": Field("size", "int32"),
@@ -622,6 +637,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "cancelled": Field("cancelled", "bool", has_presence=True),
         "topics": Field("topics", "string", is_list=True),
         "messages": Field("messages", "MailboxMessage", is_list=True),
+        "value_ref": Field("valueRef", "ValueRef", has_presence=True),
     },
     "JournalError": {
         "type": Field("type", "string"),
@@ -634,6 +650,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "result": Field("result", "bytes"),
         "error": Field("error", "JournalError", has_presence=True),
         "fingerprint": Field("fingerprint", "string", has_presence=True),
+        "result_ref": Field("resultRef", "ValueRef", has_presence=True),
     },
     "MailboxMessage": {
         "topic": Field("topic", "string"),
@@ -1024,6 +1041,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "alerts": Field("alerts", "HealthAlert", is_list=True),
         "backlog": Field("backlog", "Backlog", has_presence=True),
         "history": Field("history", "HistoryStatus", has_presence=True),
+        "value_store": Field("valueStore", "ValueStoreStatus", has_presence=True),
     },
     "Member": {
         "id": Field("id", "string"),
@@ -1114,6 +1132,16 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "HistoryStatus": {
         "not_kept": Field("notKept", "NotKept", has_presence=True),
+    },
+    "ValueStoreStatus": {
+        "location": Field("location", "string"),
+        "available": Field("available", "bool"),
+        "values": Field("values", "int64"),
+        "used_bytes": Field("usedBytes", "int64"),
+        "unused_bytes": Field("unusedBytes", "int64"),
+        "budget_bytes": Field("budgetBytes", "int64"),
+        "keep_for": Field("keepForMs", "duration"),
+        "warnings": Field("warnings", "string", is_list=True),
     },
     "TimeReset": {
         "previous_time": Field("previousTimeMs", "time"),

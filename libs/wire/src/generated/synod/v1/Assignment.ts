@@ -25,6 +25,8 @@ export interface Assignment {
   'journalVersion'?: (number) | undefined;
   'assignedAtMs'?: (number | string | Long) | undefined;
   'cleansUp'?: (boolean) | undefined;
+  'values'?: (boolean) | undefined;
+  'inlineResultMaxBytes'?: (number) | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
 }
 
@@ -47,5 +49,7 @@ export interface Assignment__Output {
   'journalVersion': (number);
   'assignedAtMs'?: (string);
   'cleansUp': (boolean);
+  'values': (boolean);
+  'inlineResultMaxBytes': (number);
   '_assignedAtMs'?: "assignedAtMs";
 }

@@ -1,6 +1,8 @@
 // Original file: synod/v1/job.proto
 
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from '../../synod/v1/Output.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Attempt {
@@ -21,6 +23,8 @@ export interface Attempt {
   'errorType'?: (string) | undefined;
   'imageDigest'?: (string) | undefined;
   'snoozeMs'?: (number | string | Long) | undefined;
+  'resultRef'?: (_synod_v1_ValueRef | null) | undefined;
+  'outputs'?: readonly (_synod_v1_Output)[] | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
@@ -45,6 +49,8 @@ export interface Attempt__Output {
   'errorType': (string);
   'imageDigest': (string);
   'snoozeMs'?: (string);
+  'resultRef': (_synod_v1_ValueRef__Output | null);
+  'outputs': (_synod_v1_Output__Output)[];
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";

@@ -3,6 +3,8 @@
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
 import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from '../../synod/v1/RetryAdvice.js';
 import type { Restart as _synod_v1_Restart, Restart__Output as _synod_v1_Restart__Output } from '../../synod/v1/Restart.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from '../../synod/v1/Output.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AttemptEnd {
@@ -18,6 +20,9 @@ export interface AttemptEnd {
   'retryAdvice'?: (_synod_v1_RetryAdvice | null) | undefined;
   'suspendedOn'?: (string) | undefined;
   'restart'?: (_synod_v1_Restart | null) | undefined;
+  'resultRef'?: (_synod_v1_ValueRef | null) | undefined;
+  'outputs'?: readonly (_synod_v1_Output)[] | undefined;
+  'waitsForValueStore'?: (boolean) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
 }
@@ -35,6 +40,9 @@ export interface AttemptEnd__Output {
   'retryAdvice': (_synod_v1_RetryAdvice__Output | null);
   'suspendedOn': (string);
   'restart': (_synod_v1_Restart__Output | null);
+  'resultRef': (_synod_v1_ValueRef__Output | null);
+  'outputs': (_synod_v1_Output__Output)[];
+  'waitsForValueStore': (boolean);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
 }

@@ -25,6 +25,7 @@ export interface ExecTask {
   'pull'?: (_synod_v1_PullPolicy) | undefined;
   'mounts'?: readonly (_synod_v1_Mount)[] | undefined;
   'network'?: (_synod_v1_ContainerNetwork) | undefined;
+  'outputs'?: readonly (string)[] | undefined;
 }
 
 export interface ExecTask__Output {
@@ -45,4 +46,5 @@ export interface ExecTask__Output {
   'pull': (_synod_v1_PullPolicy__Output);
   'mounts': (_synod_v1_Mount__Output)[];
   'network': (_synod_v1_ContainerNetwork__Output);
+  'outputs': (string)[];
 }

@@ -6,6 +6,7 @@ import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _s
 import type { HealthAlert as _synod_v1_HealthAlert, HealthAlert__Output as _synod_v1_HealthAlert__Output } from '../../synod/v1/HealthAlert.js';
 import type { Backlog as _synod_v1_Backlog, Backlog__Output as _synod_v1_Backlog__Output } from '../../synod/v1/Backlog.js';
 import type { HistoryStatus as _synod_v1_HistoryStatus, HistoryStatus__Output as _synod_v1_HistoryStatus__Output } from '../../synod/v1/HistoryStatus.js';
+import type { ValueStoreStatus as _synod_v1_ValueStoreStatus, ValueStoreStatus__Output as _synod_v1_ValueStoreStatus__Output } from '../../synod/v1/ValueStoreStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetClusterStatusResponse {
@@ -20,6 +21,7 @@ export interface GetClusterStatusResponse {
   'alerts'?: readonly (_synod_v1_HealthAlert)[] | undefined;
   'backlog'?: (_synod_v1_Backlog | null) | undefined;
   'history'?: (_synod_v1_HistoryStatus | null) | undefined;
+  'valueStore'?: (_synod_v1_ValueStoreStatus | null) | undefined;
 }
 
 export interface GetClusterStatusResponse__Output {
@@ -34,4 +36,5 @@ export interface GetClusterStatusResponse__Output {
   'alerts': (_synod_v1_HealthAlert__Output)[];
   'backlog': (_synod_v1_Backlog__Output | null);
   'history': (_synod_v1_HistoryStatus__Output | null);
+  'valueStore': (_synod_v1_ValueStoreStatus__Output | null);
 }

@@ -6,6 +6,7 @@ import type { JournalError as _synod_v1_JournalError, JournalError__Output as _s
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
 import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from '../../synod/v1/CalledJob.js';
 import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from '../../synod/v1/MailboxMessage.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JournalEntry {
@@ -26,6 +27,7 @@ export interface JournalEntry {
   'cancelled'?: (boolean) | undefined;
   'topics'?: readonly (string)[] | undefined;
   'messages'?: readonly (_synod_v1_MailboxMessage)[] | undefined;
+  'valueRef'?: (_synod_v1_ValueRef | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_tries'?: "tries" | undefined;
@@ -51,6 +53,7 @@ export interface JournalEntry__Output {
   'cancelled'?: (boolean);
   'topics': (string)[];
   'messages': (_synod_v1_MailboxMessage__Output)[];
+  'valueRef': (_synod_v1_ValueRef__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_untilMs'?: "untilMs";
   '_tries'?: "tries";

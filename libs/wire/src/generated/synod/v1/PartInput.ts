@@ -1,5 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
+import type { StoredResult as _synod_v1_StoredResult, StoredResult__Output as _synod_v1_StoredResult__Output } from '../../synod/v1/StoredResult.js';
+import type { StepOutputs as _synod_v1_StepOutputs, StepOutputs__Output as _synod_v1_StepOutputs__Output } from '../../synod/v1/StepOutputs.js';
 
 export interface PartInput {
   'parent'?: (string) | undefined;
@@ -8,6 +10,8 @@ export interface PartInput {
   'size'?: (number) | undefined;
   'item'?: (string) | undefined;
   'results'?: ({[key: string]: string}) | undefined;
+  'storedResults'?: readonly (_synod_v1_StoredResult)[] | undefined;
+  'outputs'?: readonly (_synod_v1_StepOutputs)[] | undefined;
   '_item'?: "item" | undefined;
 }
 
@@ -18,5 +22,7 @@ export interface PartInput__Output {
   'size': (number);
   'item'?: (string);
   'results': ({[key: string]: string});
+  'storedResults': (_synod_v1_StoredResult__Output)[];
+  'outputs': (_synod_v1_StepOutputs__Output)[];
   '_item'?: "item";
 }

@@ -1,6 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from '../../synod/v1/JournalError.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface StepOutcome {
@@ -10,6 +11,7 @@ export interface StepOutcome {
   'isCaught'?: (boolean) | undefined;
   'tries'?: (number) | undefined;
   'retryInMs'?: (number | string | Long) | undefined;
+  'valueRef'?: (_synod_v1_ValueRef | null) | undefined;
   '_retryInMs'?: "retryInMs" | undefined;
 }
 
@@ -20,5 +22,6 @@ export interface StepOutcome__Output {
   'isCaught': (boolean);
   'tries': (number);
   'retryInMs'?: (string);
+  'valueRef': (_synod_v1_ValueRef__Output | null);
   '_retryInMs'?: "retryInMs";
 }

@@ -13,6 +13,7 @@ export const WaitReason = {
   WAIT_REASON_CALL: 'WAIT_REASON_CALL',
   WAIT_REASON_MESSAGE: 'WAIT_REASON_MESSAGE',
   WAIT_REASON_STEP_BACK_OFF: 'WAIT_REASON_STEP_BACK_OFF',
+  WAIT_REASON_VALUE_STORE: 'WAIT_REASON_VALUE_STORE',
 } as const;
 
 export type WaitReason =
@@ -40,5 +41,7 @@ export type WaitReason =
   | 170
   | 'WAIT_REASON_STEP_BACK_OFF'
   | 171
+  | 'WAIT_REASON_VALUE_STORE'
+  | 180
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

@@ -35,7 +35,9 @@ class Assignment(Message):
     journal_version: int
     assigned_at_ms: int
     cleans_up: bool
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ...) -> None: ...
+    values: bool
+    inline_result_max_bytes: int
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -54,7 +56,10 @@ class AttemptEnd(Message):
     retry_advice: RetryAdvice
     suspended_on: str
     restart: Restart
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ...) -> None: ...
+    result_ref: ValueRef
+    outputs: Sequence[Output]
+    waits_for_value_store: bool
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -96,7 +101,8 @@ class CalledJob(Message):
     result: bytes
     error: JournalError
     fingerprint: str
-    def __init__(self, *, job_id: str | None = ..., state: int | None = ..., result: bytes | None = ..., error: JournalError | None = ..., fingerprint: str | None = ...) -> None: ...
+    result_ref: ValueRef
+    def __init__(self, *, job_id: str | None = ..., state: int | None = ..., result: bytes | None = ..., error: JournalError | None = ..., fingerprint: str | None = ..., result_ref: ValueRef | None = ...) -> None: ...
 
 class Cancellations(Message):
     attempts: Sequence[AttemptRef]
@@ -144,7 +150,8 @@ class ExecTask(Message):
     pull: int
     mounts: Sequence[Mount]
     network: int
-    def __init__(self, *, command: str | None = ..., args: Sequence[str] | None = ..., env: Mapping[str, str] | None = ..., cwd: str | None = ..., stdin: bytes | None = ..., user: str | None = ..., limits: ExecLimits | None = ..., secrets: Mapping[str, str] | None = ..., secret_env: Sequence[str] | None = ..., secret_stdin: bool | None = ..., script: str | None = ..., files: Sequence[Bundle] | None = ..., fetch: Sequence[RemoteFile] | None = ..., image: str | None = ..., pull: int | None = ..., mounts: Sequence[Mount] | None = ..., network: int | None = ...) -> None: ...
+    outputs: Sequence[str]
+    def __init__(self, *, command: str | None = ..., args: Sequence[str] | None = ..., env: Mapping[str, str] | None = ..., cwd: str | None = ..., stdin: bytes | None = ..., user: str | None = ..., limits: ExecLimits | None = ..., secrets: Mapping[str, str] | None = ..., secret_env: Sequence[str] | None = ..., secret_stdin: bool | None = ..., script: str | None = ..., files: Sequence[Bundle] | None = ..., fetch: Sequence[RemoteFile] | None = ..., image: str | None = ..., pull: int | None = ..., mounts: Sequence[Mount] | None = ..., network: int | None = ..., outputs: Sequence[str] | None = ...) -> None: ...
 
 class GetJobLogsResponse(Message):
     attempt: int
@@ -164,7 +171,8 @@ class HandlerTask(Message):
     handler: str
     payload: bytes
     secret_payload: bool
-    def __init__(self, *, handler: str | None = ..., payload: bytes | None = ..., secret_payload: bool | None = ...) -> None: ...
+    payload_ref: ValueRef
+    def __init__(self, *, handler: str | None = ..., payload: bytes | None = ..., secret_payload: bool | None = ..., payload_ref: ValueRef | None = ...) -> None: ...
 
 class HeartbeatRequest(Message):
     worker_id: str
@@ -284,7 +292,8 @@ class JournalEntry(Message):
     cancelled: bool
     topics: Sequence[str]
     messages: Sequence[MailboxMessage]
-    def __init__(self, *, name: str | None = ..., kind: int | None = ..., state: int | None = ..., attempt: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., until_ms: int | None = ..., prompt: str | None = ..., signal: Signal | None = ..., children: Sequence[CalledJob] | None = ..., tries: int | None = ..., caught: bool | None = ..., cancelled: bool | None = ..., topics: Sequence[str] | None = ..., messages: Sequence[MailboxMessage] | None = ...) -> None: ...
+    value_ref: ValueRef
+    def __init__(self, *, name: str | None = ..., kind: int | None = ..., state: int | None = ..., attempt: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., until_ms: int | None = ..., prompt: str | None = ..., signal: Signal | None = ..., children: Sequence[CalledJob] | None = ..., tries: int | None = ..., caught: bool | None = ..., cancelled: bool | None = ..., topics: Sequence[str] | None = ..., messages: Sequence[MailboxMessage] | None = ..., value_ref: ValueRef | None = ...) -> None: ...
 
 class JournalError(Message):
     type: str
@@ -326,6 +335,13 @@ class Mount(Message):
     read_only: bool
     def __init__(self, *, source: str | None = ..., target: str | None = ..., read_only: bool | None = ...) -> None: ...
 
+class Output(Message):
+    path: str
+    value: ValueRef
+    is_directory: bool
+    executable: bool
+    def __init__(self, *, path: str | None = ..., value: ValueRef | None = ..., is_directory: bool | None = ..., executable: bool | None = ...) -> None: ...
+
 class OutputWritten(Message):
     attempts: Sequence[AttemptRef]
     def __init__(self, *, attempts: Sequence[AttemptRef] | None = ...) -> None: ...
@@ -352,7 +368,9 @@ class PartInput(Message):
     size: int
     item: str
     results: Mapping[str, str]
-    def __init__(self, *, parent: str | None = ..., step: str | None = ..., index: int | None = ..., size: int | None = ..., item: str | None = ..., results: Mapping[str, str] | None = ...) -> None: ...
+    stored_results: Sequence[StoredResult]
+    outputs: Sequence[StepOutputs]
+    def __init__(self, *, parent: str | None = ..., step: str | None = ..., index: int | None = ..., size: int | None = ..., item: str | None = ..., results: Mapping[str, str] | None = ..., stored_results: Sequence[StoredResult] | None = ..., outputs: Sequence[StepOutputs] | None = ...) -> None: ...
 
 class PlacementOptions(Message):
     choices: int
@@ -408,7 +426,8 @@ class ReportsAcknowledged(Message):
 
 class Restart(Message):
     payload: bytes
-    def __init__(self, *, payload: bytes | None = ...) -> None: ...
+    payload_ref: ValueRef
+    def __init__(self, *, payload: bytes | None = ..., payload_ref: ValueRef | None = ...) -> None: ...
 
 class RetryAdvice(Message):
     is_final: bool
@@ -497,7 +516,20 @@ class StepOutcome(Message):
     is_caught: bool
     tries: int
     retry_in_ms: int
-    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ..., tries: int | None = ..., retry_in_ms: int | None = ...) -> None: ...
+    value_ref: ValueRef
+    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ..., tries: int | None = ..., retry_in_ms: int | None = ..., value_ref: ValueRef | None = ...) -> None: ...
+
+class StepOutputs(Message):
+    step: str
+    index: int
+    outputs: Sequence[Output]
+    def __init__(self, *, step: str | None = ..., index: int | None = ..., outputs: Sequence[Output] | None = ...) -> None: ...
+
+class StoredResult(Message):
+    step: str
+    index: int
+    value: ValueRef
+    def __init__(self, *, step: str | None = ..., index: int | None = ..., value: ValueRef | None = ...) -> None: ...
 
 class TailLogs(Message):
     tail_id: str
@@ -515,6 +547,12 @@ class Ulimit(Message):
     soft: int
     hard: int
     def __init__(self, *, name: str | None = ..., soft: int | None = ..., hard: int | None = ...) -> None: ...
+
+class ValueRef(Message):
+    sha256: str
+    size_bytes: int
+    expired: bool
+    def __init__(self, *, sha256: str | None = ..., size_bytes: int | None = ..., expired: bool | None = ...) -> None: ...
 
 class WaitTask(Message):
     prompt: str

@@ -1,0 +1,13 @@
+// Original file: synod/v1/value_service.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+export interface UploadAttemptValueResponse {
+  'sha256'?: (string) | undefined;
+  'sizeBytes'?: (number | string | Long) | undefined;
+}
+
+export interface UploadAttemptValueResponse__Output {
+  'sha256': (string);
+  'sizeBytes': (string);
+}

@@ -1,0 +1,406 @@
+import type * as grpc from '@grpc/grpc-js';
+import type { EnumTypeDefinition, MessageTypeDefinition } from '@grpc/proto-loader';
+
+import type { Any as _google_protobuf_Any, Any__Output as _google_protobuf_Any__Output } from './google/protobuf/Any.js';
+import type { Status as _google_rpc_Status, Status__Output as _google_rpc_Status__Output } from './google/rpc/Status.js';
+import type { AdoptValueStoreRequest as _synod_v1_AdoptValueStoreRequest, AdoptValueStoreRequest__Output as _synod_v1_AdoptValueStoreRequest__Output } from './synod/v1/AdoptValueStoreRequest.js';
+import type { AdoptValueStoreResponse as _synod_v1_AdoptValueStoreResponse, AdoptValueStoreResponse__Output as _synod_v1_AdoptValueStoreResponse__Output } from './synod/v1/AdoptValueStoreResponse.js';
+import type { AgentServiceClient as _synod_v1_AgentServiceClient, AgentServiceDefinition as _synod_v1_AgentServiceDefinition } from './synod/v1/AgentService.js';
+import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
+import type { Assignment as _synod_v1_Assignment, Assignment__Output as _synod_v1_Assignment__Output } from './synod/v1/Assignment.js';
+import type { Assignments as _synod_v1_Assignments, Assignments__Output as _synod_v1_Assignments__Output } from './synod/v1/Assignments.js';
+import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
+import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v1_AttemptEnd__Output } from './synod/v1/AttemptEnd.js';
+import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
+import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
+import type { AttemptTimes as _synod_v1_AttemptTimes, AttemptTimes__Output as _synod_v1_AttemptTimes__Output } from './synod/v1/AttemptTimes.js';
+import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from './synod/v1/AwaitedRun.js';
+import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Output } from './synod/v1/Ballot.js';
+import type { BulkResult as _synod_v1_BulkResult, BulkResult__Output as _synod_v1_BulkResult__Output } from './synod/v1/BulkResult.js';
+import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
+import type { Call as _synod_v1_Call, Call__Output as _synod_v1_Call__Output } from './synod/v1/Call.js';
+import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from './synod/v1/CalledBy.js';
+import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from './synod/v1/CalledJob.js';
+import type { CancelJobRequest as _synod_v1_CancelJobRequest, CancelJobRequest__Output as _synod_v1_CancelJobRequest__Output } from './synod/v1/CancelJobRequest.js';
+import type { CancelJobResponse as _synod_v1_CancelJobResponse, CancelJobResponse__Output as _synod_v1_CancelJobResponse__Output } from './synod/v1/CancelJobResponse.js';
+import type { CancelJobsRequest as _synod_v1_CancelJobsRequest, CancelJobsRequest__Output as _synod_v1_CancelJobsRequest__Output } from './synod/v1/CancelJobsRequest.js';
+import type { CancelJobsResponse as _synod_v1_CancelJobsResponse, CancelJobsResponse__Output as _synod_v1_CancelJobsResponse__Output } from './synod/v1/CancelJobsResponse.js';
+import type { Cancellations as _synod_v1_Cancellations, Cancellations__Output as _synod_v1_Cancellations__Output } from './synod/v1/Cancellations.js';
+import type { ChangeJobRequest as _synod_v1_ChangeJobRequest, ChangeJobRequest__Output as _synod_v1_ChangeJobRequest__Output } from './synod/v1/ChangeJobRequest.js';
+import type { ChangeJobResponse as _synod_v1_ChangeJobResponse, ChangeJobResponse__Output as _synod_v1_ChangeJobResponse__Output } from './synod/v1/ChangeJobResponse.js';
+import type { ChangeJobsRequest as _synod_v1_ChangeJobsRequest, ChangeJobsRequest__Output as _synod_v1_ChangeJobsRequest__Output } from './synod/v1/ChangeJobsRequest.js';
+import type { ChangeJobsResponse as _synod_v1_ChangeJobsResponse, ChangeJobsResponse__Output as _synod_v1_ChangeJobsResponse__Output } from './synod/v1/ChangeJobsResponse.js';
+import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceRequest__Output as _synod_v1_CheckFenceRequest__Output } from './synod/v1/CheckFenceRequest.js';
+import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from './synod/v1/CheckFenceResponse.js';
+import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp__Output } from './synod/v1/CleanUp.js';
+import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
+import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from './synod/v1/DeleteJobRequest.js';
+import type { DeleteJobResponse as _synod_v1_DeleteJobResponse, DeleteJobResponse__Output as _synod_v1_DeleteJobResponse__Output } from './synod/v1/DeleteJobResponse.js';
+import type { DeleteJobsRequest as _synod_v1_DeleteJobsRequest, DeleteJobsRequest__Output as _synod_v1_DeleteJobsRequest__Output } from './synod/v1/DeleteJobsRequest.js';
+import type { DeleteJobsResponse as _synod_v1_DeleteJobsResponse, DeleteJobsResponse__Output as _synod_v1_DeleteJobsResponse__Output } from './synod/v1/DeleteJobsResponse.js';
+import type { DownloadAttemptValueRequest as _synod_v1_DownloadAttemptValueRequest, DownloadAttemptValueRequest__Output as _synod_v1_DownloadAttemptValueRequest__Output } from './synod/v1/DownloadAttemptValueRequest.js';
+import type { DownloadAttemptValueResponse as _synod_v1_DownloadAttemptValueResponse, DownloadAttemptValueResponse__Output as _synod_v1_DownloadAttemptValueResponse__Output } from './synod/v1/DownloadAttemptValueResponse.js';
+import type { DownloadValueRequest as _synod_v1_DownloadValueRequest, DownloadValueRequest__Output as _synod_v1_DownloadValueRequest__Output } from './synod/v1/DownloadValueRequest.js';
+import type { DownloadValueResponse as _synod_v1_DownloadValueResponse, DownloadValueResponse__Output as _synod_v1_DownloadValueResponse__Output } from './synod/v1/DownloadValueResponse.js';
+import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from './synod/v1/Draining.js';
+import type { Durations as _synod_v1_Durations, Durations__Output as _synod_v1_Durations__Output } from './synod/v1/Durations.js';
+import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
+import type { Evictions as _synod_v1_Evictions, Evictions__Output as _synod_v1_Evictions__Output } from './synod/v1/Evictions.js';
+import type { ExecLimits as _synod_v1_ExecLimits, ExecLimits__Output as _synod_v1_ExecLimits__Output } from './synod/v1/ExecLimits.js';
+import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_ExecTask__Output } from './synod/v1/ExecTask.js';
+import type { ExplainJobRequest as _synod_v1_ExplainJobRequest, ExplainJobRequest__Output as _synod_v1_ExplainJobRequest__Output } from './synod/v1/ExplainJobRequest.js';
+import type { ExplainJobResponse as _synod_v1_ExplainJobResponse, ExplainJobResponse__Output as _synod_v1_ExplainJobResponse__Output } from './synod/v1/ExplainJobResponse.js';
+import type { GetJobLinesRequest as _synod_v1_GetJobLinesRequest, GetJobLinesRequest__Output as _synod_v1_GetJobLinesRequest__Output } from './synod/v1/GetJobLinesRequest.js';
+import type { GetJobLinesResponse as _synod_v1_GetJobLinesResponse, GetJobLinesResponse__Output as _synod_v1_GetJobLinesResponse__Output } from './synod/v1/GetJobLinesResponse.js';
+import type { GetJobLogsRequest as _synod_v1_GetJobLogsRequest, GetJobLogsRequest__Output as _synod_v1_GetJobLogsRequest__Output } from './synod/v1/GetJobLogsRequest.js';
+import type { GetJobLogsResponse as _synod_v1_GetJobLogsResponse, GetJobLogsResponse__Output as _synod_v1_GetJobLogsResponse__Output } from './synod/v1/GetJobLogsResponse.js';
+import type { GetJobRequest as _synod_v1_GetJobRequest, GetJobRequest__Output as _synod_v1_GetJobRequest__Output } from './synod/v1/GetJobRequest.js';
+import type { GetJobResponse as _synod_v1_GetJobResponse, GetJobResponse__Output as _synod_v1_GetJobResponse__Output } from './synod/v1/GetJobResponse.js';
+import type { GetJobTimelineRequest as _synod_v1_GetJobTimelineRequest, GetJobTimelineRequest__Output as _synod_v1_GetJobTimelineRequest__Output } from './synod/v1/GetJobTimelineRequest.js';
+import type { GetJobTimelineResponse as _synod_v1_GetJobTimelineResponse, GetJobTimelineResponse__Output as _synod_v1_GetJobTimelineResponse__Output } from './synod/v1/GetJobTimelineResponse.js';
+import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from './synod/v1/GetStatsRequest.js';
+import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from './synod/v1/GetStatsResponse.js';
+import type { GetTaskMapRequest as _synod_v1_GetTaskMapRequest, GetTaskMapRequest__Output as _synod_v1_GetTaskMapRequest__Output } from './synod/v1/GetTaskMapRequest.js';
+import type { GetTaskMapResponse as _synod_v1_GetTaskMapResponse, GetTaskMapResponse__Output as _synod_v1_GetTaskMapResponse__Output } from './synod/v1/GetTaskMapResponse.js';
+import type { GetWorkerRequest as _synod_v1_GetWorkerRequest, GetWorkerRequest__Output as _synod_v1_GetWorkerRequest__Output } from './synod/v1/GetWorkerRequest.js';
+import type { GetWorkerResponse as _synod_v1_GetWorkerResponse, GetWorkerResponse__Output as _synod_v1_GetWorkerResponse__Output } from './synod/v1/GetWorkerResponse.js';
+import type { Goodbye as _synod_v1_Goodbye, Goodbye__Output as _synod_v1_Goodbye__Output } from './synod/v1/Goodbye.js';
+import type { HandlerConflict as _synod_v1_HandlerConflict, HandlerConflict__Output as _synod_v1_HandlerConflict__Output } from './synod/v1/HandlerConflict.js';
+import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _synod_v1_HandlerTask__Output } from './synod/v1/HandlerTask.js';
+import type { HeartbeatRequest as _synod_v1_HeartbeatRequest, HeartbeatRequest__Output as _synod_v1_HeartbeatRequest__Output } from './synod/v1/HeartbeatRequest.js';
+import type { HeartbeatResponse as _synod_v1_HeartbeatResponse, HeartbeatResponse__Output as _synod_v1_HeartbeatResponse__Output } from './synod/v1/HeartbeatResponse.js';
+import type { Hello as _synod_v1_Hello, Hello__Output as _synod_v1_Hello__Output } from './synod/v1/Hello.js';
+import type { Hindrance as _synod_v1_Hindrance, Hindrance__Output as _synod_v1_Hindrance__Output } from './synod/v1/Hindrance.js';
+import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
+import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
+import type { JobCount as _synod_v1_JobCount, JobCount__Output as _synod_v1_JobCount__Output } from './synod/v1/JobCount.js';
+import type { JobEnd as _synod_v1_JobEnd, JobEnd__Output as _synod_v1_JobEnd__Output } from './synod/v1/JobEnd.js';
+import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from './synod/v1/JobFilter.js';
+import type { JobServiceClient as _synod_v1_JobServiceClient, JobServiceDefinition as _synod_v1_JobServiceDefinition } from './synod/v1/JobService.js';
+import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
+import type { JournalAnswer as _synod_v1_JournalAnswer, JournalAnswer__Output as _synod_v1_JournalAnswer__Output } from './synod/v1/JournalAnswer.js';
+import type { JournalAnswers as _synod_v1_JournalAnswers, JournalAnswers__Output as _synod_v1_JournalAnswers__Output } from './synod/v1/JournalAnswers.js';
+import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
+import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
+import type { JournalRetry as _synod_v1_JournalRetry, JournalRetry__Output as _synod_v1_JournalRetry__Output } from './synod/v1/JournalRetry.js';
+import type { JournalWrite as _synod_v1_JournalWrite, JournalWrite__Output as _synod_v1_JournalWrite__Output } from './synod/v1/JournalWrite.js';
+import type { JournalWrites as _synod_v1_JournalWrites, JournalWrites__Output as _synod_v1_JournalWrites__Output } from './synod/v1/JournalWrites.js';
+import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from './synod/v1/ListJobsRequest.js';
+import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from './synod/v1/ListJobsResponse.js';
+import type { ListStuckJobsRequest as _synod_v1_ListStuckJobsRequest, ListStuckJobsRequest__Output as _synod_v1_ListStuckJobsRequest__Output } from './synod/v1/ListStuckJobsRequest.js';
+import type { ListStuckJobsResponse as _synod_v1_ListStuckJobsResponse, ListStuckJobsResponse__Output as _synod_v1_ListStuckJobsResponse__Output } from './synod/v1/ListStuckJobsResponse.js';
+import type { ListWorkersRequest as _synod_v1_ListWorkersRequest, ListWorkersRequest__Output as _synod_v1_ListWorkersRequest__Output } from './synod/v1/ListWorkersRequest.js';
+import type { ListWorkersResponse as _synod_v1_ListWorkersResponse, ListWorkersResponse__Output as _synod_v1_ListWorkersResponse__Output } from './synod/v1/ListWorkersResponse.js';
+import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
+import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan__Output } from './synod/v1/LogSpan.js';
+import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
+import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from './synod/v1/MailboxMessage.js';
+import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
+import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
+import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
+import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
+import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from './synod/v1/OutputWritten.js';
+import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
+import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
+import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
+import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
+import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
+import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from './synod/v1/PlanJobsRequest.js';
+import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from './synod/v1/PlanJobsResponse.js';
+import type { PlannedJob as _synod_v1_PlannedJob, PlannedJob__Output as _synod_v1_PlannedJob__Output } from './synod/v1/PlannedJob.js';
+import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
+import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
+import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
+import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
+import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from './synod/v1/Receive.js';
+import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
+import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
+import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, ReportGuardEndedRequest__Output as _synod_v1_ReportGuardEndedRequest__Output } from './synod/v1/ReportGuardEndedRequest.js';
+import type { ReportGuardEndedResponse as _synod_v1_ReportGuardEndedResponse, ReportGuardEndedResponse__Output as _synod_v1_ReportGuardEndedResponse__Output } from './synod/v1/ReportGuardEndedResponse.js';
+import type { Reports as _synod_v1_Reports, Reports__Output as _synod_v1_Reports__Output } from './synod/v1/Reports.js';
+import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAcknowledged__Output as _synod_v1_ReportsAcknowledged__Output } from './synod/v1/ReportsAcknowledged.js';
+import type { Restart as _synod_v1_Restart, Restart__Output as _synod_v1_Restart__Output } from './synod/v1/Restart.js';
+import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from './synod/v1/ResubmitJobRequest.js';
+import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from './synod/v1/ResubmitJobResponse.js';
+import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from './synod/v1/RetryAdvice.js';
+import type { RetryJobRequest as _synod_v1_RetryJobRequest, RetryJobRequest__Output as _synod_v1_RetryJobRequest__Output } from './synod/v1/RetryJobRequest.js';
+import type { RetryJobResponse as _synod_v1_RetryJobResponse, RetryJobResponse__Output as _synod_v1_RetryJobResponse__Output } from './synod/v1/RetryJobResponse.js';
+import type { RetryJobsRequest as _synod_v1_RetryJobsRequest, RetryJobsRequest__Output as _synod_v1_RetryJobsRequest__Output } from './synod/v1/RetryJobsRequest.js';
+import type { RetryJobsResponse as _synod_v1_RetryJobsResponse, RetryJobsResponse__Output as _synod_v1_RetryJobsResponse__Output } from './synod/v1/RetryJobsResponse.js';
+import type { RetryPlan as _synod_v1_RetryPlan, RetryPlan__Output as _synod_v1_RetryPlan__Output } from './synod/v1/RetryPlan.js';
+import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
+import type { RunInputs as _synod_v1_RunInputs, RunInputs__Output as _synod_v1_RunInputs__Output } from './synod/v1/RunInputs.js';
+import type { SendMessageRequest as _synod_v1_SendMessageRequest, SendMessageRequest__Output as _synod_v1_SendMessageRequest__Output } from './synod/v1/SendMessageRequest.js';
+import type { SendMessageResponse as _synod_v1_SendMessageResponse, SendMessageResponse__Output as _synod_v1_SendMessageResponse__Output } from './synod/v1/SendMessageResponse.js';
+import type { SessionRequest as _synod_v1_SessionRequest, SessionRequest__Output as _synod_v1_SessionRequest__Output } from './synod/v1/SessionRequest.js';
+import type { SessionResponse as _synod_v1_SessionResponse, SessionResponse__Output as _synod_v1_SessionResponse__Output } from './synod/v1/SessionResponse.js';
+import type { SetWorkerSchedulingRequest as _synod_v1_SetWorkerSchedulingRequest, SetWorkerSchedulingRequest__Output as _synod_v1_SetWorkerSchedulingRequest__Output } from './synod/v1/SetWorkerSchedulingRequest.js';
+import type { SetWorkerSchedulingResponse as _synod_v1_SetWorkerSchedulingResponse, SetWorkerSchedulingResponse__Output as _synod_v1_SetWorkerSchedulingResponse__Output } from './synod/v1/SetWorkerSchedulingResponse.js';
+import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
+import type { SignalJobRequest as _synod_v1_SignalJobRequest, SignalJobRequest__Output as _synod_v1_SignalJobRequest__Output } from './synod/v1/SignalJobRequest.js';
+import type { SignalJobResponse as _synod_v1_SignalJobResponse, SignalJobResponse__Output as _synod_v1_SignalJobResponse__Output } from './synod/v1/SignalJobResponse.js';
+import type { SignalWait as _synod_v1_SignalWait, SignalWait__Output as _synod_v1_SignalWait__Output } from './synod/v1/SignalWait.js';
+import type { SkippedJob as _synod_v1_SkippedJob, SkippedJob__Output as _synod_v1_SkippedJob__Output } from './synod/v1/SkippedJob.js';
+import type { StatsPoint as _synod_v1_StatsPoint, StatsPoint__Output as _synod_v1_StatsPoint__Output } from './synod/v1/StatsPoint.js';
+import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
+import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from './synod/v1/StepOutcome.js';
+import type { StepOutputs as _synod_v1_StepOutputs, StepOutputs__Output as _synod_v1_StepOutputs__Output } from './synod/v1/StepOutputs.js';
+import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
+import type { StepTimes as _synod_v1_StepTimes, StepTimes__Output as _synod_v1_StepTimes__Output } from './synod/v1/StepTimes.js';
+import type { StoredResult as _synod_v1_StoredResult, StoredResult__Output as _synod_v1_StoredResult__Output } from './synod/v1/StoredResult.js';
+import type { StuckJob as _synod_v1_StuckJob, StuckJob__Output as _synod_v1_StuckJob__Output } from './synod/v1/StuckJob.js';
+import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from './synod/v1/Submission.js';
+import type { SubmissionAnswer as _synod_v1_SubmissionAnswer, SubmissionAnswer__Output as _synod_v1_SubmissionAnswer__Output } from './synod/v1/SubmissionAnswer.js';
+import type { SubmitJobRequest as _synod_v1_SubmitJobRequest, SubmitJobRequest__Output as _synod_v1_SubmitJobRequest__Output } from './synod/v1/SubmitJobRequest.js';
+import type { SubmitJobResponse as _synod_v1_SubmitJobResponse, SubmitJobResponse__Output as _synod_v1_SubmitJobResponse__Output } from './synod/v1/SubmitJobResponse.js';
+import type { SubmitJobsRequest as _synod_v1_SubmitJobsRequest, SubmitJobsRequest__Output as _synod_v1_SubmitJobsRequest__Output } from './synod/v1/SubmitJobsRequest.js';
+import type { SubmitJobsResponse as _synod_v1_SubmitJobsResponse, SubmitJobsResponse__Output as _synod_v1_SubmitJobsResponse__Output } from './synod/v1/SubmitJobsResponse.js';
+import type { SubmitStreamRequest as _synod_v1_SubmitStreamRequest, SubmitStreamRequest__Output as _synod_v1_SubmitStreamRequest__Output } from './synod/v1/SubmitStreamRequest.js';
+import type { SubmitStreamResponse as _synod_v1_SubmitStreamResponse, SubmitStreamResponse__Output as _synod_v1_SubmitStreamResponse__Output } from './synod/v1/SubmitStreamResponse.js';
+import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from './synod/v1/TailLogs.js';
+import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
+import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
+import type { UploadAttemptValueRequest as _synod_v1_UploadAttemptValueRequest, UploadAttemptValueRequest__Output as _synod_v1_UploadAttemptValueRequest__Output } from './synod/v1/UploadAttemptValueRequest.js';
+import type { UploadAttemptValueResponse as _synod_v1_UploadAttemptValueResponse, UploadAttemptValueResponse__Output as _synod_v1_UploadAttemptValueResponse__Output } from './synod/v1/UploadAttemptValueResponse.js';
+import type { UploadValueRequest as _synod_v1_UploadValueRequest, UploadValueRequest__Output as _synod_v1_UploadValueRequest__Output } from './synod/v1/UploadValueRequest.js';
+import type { UploadValueResponse as _synod_v1_UploadValueResponse, UploadValueResponse__Output as _synod_v1_UploadValueResponse__Output } from './synod/v1/UploadValueResponse.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
+import type { ValueServiceClient as _synod_v1_ValueServiceClient, ValueServiceDefinition as _synod_v1_ValueServiceDefinition } from './synod/v1/ValueService.js';
+import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
+import type { WatchEventsRequest as _synod_v1_WatchEventsRequest, WatchEventsRequest__Output as _synod_v1_WatchEventsRequest__Output } from './synod/v1/WatchEventsRequest.js';
+import type { WatchEventsResponse as _synod_v1_WatchEventsResponse, WatchEventsResponse__Output as _synod_v1_WatchEventsResponse__Output } from './synod/v1/WatchEventsResponse.js';
+import type { WebhookDelivery as _synod_v1_WebhookDelivery, WebhookDelivery__Output as _synod_v1_WebhookDelivery__Output } from './synod/v1/WebhookDelivery.js';
+import type { Welcome as _synod_v1_Welcome, Welcome__Output as _synod_v1_Welcome__Output } from './synod/v1/Welcome.js';
+import type { Worker as _synod_v1_Worker, Worker__Output as _synod_v1_Worker__Output } from './synod/v1/Worker.js';
+import type { WorkerChoice as _synod_v1_WorkerChoice, WorkerChoice__Output as _synod_v1_WorkerChoice__Output } from './synod/v1/WorkerChoice.js';
+import type { WorkerLoad as _synod_v1_WorkerLoad, WorkerLoad__Output as _synod_v1_WorkerLoad__Output } from './synod/v1/WorkerLoad.js';
+import type { WorkerScore as _synod_v1_WorkerScore, WorkerScore__Output as _synod_v1_WorkerScore__Output } from './synod/v1/WorkerScore.js';
+import type { WorkerSearch as _synod_v1_WorkerSearch, WorkerSearch__Output as _synod_v1_WorkerSearch__Output } from './synod/v1/WorkerSearch.js';
+import type { WorkerServiceClient as _synod_v1_WorkerServiceClient, WorkerServiceDefinition as _synod_v1_WorkerServiceDefinition } from './synod/v1/WorkerService.js';
+import type { WorkflowCorrection as _synod_v1_WorkflowCorrection, WorkflowCorrection__Output as _synod_v1_WorkflowCorrection__Output } from './synod/v1/WorkflowCorrection.js';
+import type { WorkflowTask as _synod_v1_WorkflowTask, WorkflowTask__Output as _synod_v1_WorkflowTask__Output } from './synod/v1/WorkflowTask.js';
+
+type SubtypeConstructor<Constructor extends new (...args: any) => any, Subtype> = {
+  new(...args: ConstructorParameters<Constructor>): Subtype;
+};
+
+export interface ProtoGrpcType {
+  google: {
+    protobuf: {
+      Any: MessageTypeDefinition<_google_protobuf_Any, _google_protobuf_Any__Output>
+    }
+    rpc: {
+      Status: MessageTypeDefinition<_google_rpc_Status, _google_rpc_Status__Output>
+    }
+  }
+  synod: {
+    v1: {
+      AdoptValueStoreRequest: MessageTypeDefinition<_synod_v1_AdoptValueStoreRequest, _synod_v1_AdoptValueStoreRequest__Output>
+      AdoptValueStoreResponse: MessageTypeDefinition<_synod_v1_AdoptValueStoreResponse, _synod_v1_AdoptValueStoreResponse__Output>
+      AgentService: SubtypeConstructor<typeof grpc.Client, _synod_v1_AgentServiceClient> & { service: _synod_v1_AgentServiceDefinition }
+      ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
+      Assignment: MessageTypeDefinition<_synod_v1_Assignment, _synod_v1_Assignment__Output>
+      Assignments: MessageTypeDefinition<_synod_v1_Assignments, _synod_v1_Assignments__Output>
+      Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
+      AttemptEnd: MessageTypeDefinition<_synod_v1_AttemptEnd, _synod_v1_AttemptEnd__Output>
+      AttemptRef: MessageTypeDefinition<_synod_v1_AttemptRef, _synod_v1_AttemptRef__Output>
+      AttemptReport: MessageTypeDefinition<_synod_v1_AttemptReport, _synod_v1_AttemptReport__Output>
+      AttemptState: EnumTypeDefinition
+      AttemptTimes: MessageTypeDefinition<_synod_v1_AttemptTimes, _synod_v1_AttemptTimes__Output>
+      AwaitedRun: MessageTypeDefinition<_synod_v1_AwaitedRun, _synod_v1_AwaitedRun__Output>
+      Backoff: EnumTypeDefinition
+      Ballot: MessageTypeDefinition<_synod_v1_Ballot, _synod_v1_Ballot__Output>
+      BulkResult: MessageTypeDefinition<_synod_v1_BulkResult, _synod_v1_BulkResult__Output>
+      Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      Call: MessageTypeDefinition<_synod_v1_Call, _synod_v1_Call__Output>
+      CalledBy: MessageTypeDefinition<_synod_v1_CalledBy, _synod_v1_CalledBy__Output>
+      CalledJob: MessageTypeDefinition<_synod_v1_CalledJob, _synod_v1_CalledJob__Output>
+      CancelJobRequest: MessageTypeDefinition<_synod_v1_CancelJobRequest, _synod_v1_CancelJobRequest__Output>
+      CancelJobResponse: MessageTypeDefinition<_synod_v1_CancelJobResponse, _synod_v1_CancelJobResponse__Output>
+      CancelJobsRequest: MessageTypeDefinition<_synod_v1_CancelJobsRequest, _synod_v1_CancelJobsRequest__Output>
+      CancelJobsResponse: MessageTypeDefinition<_synod_v1_CancelJobsResponse, _synod_v1_CancelJobsResponse__Output>
+      Cancellations: MessageTypeDefinition<_synod_v1_Cancellations, _synod_v1_Cancellations__Output>
+      ChangeJobRequest: MessageTypeDefinition<_synod_v1_ChangeJobRequest, _synod_v1_ChangeJobRequest__Output>
+      ChangeJobResponse: MessageTypeDefinition<_synod_v1_ChangeJobResponse, _synod_v1_ChangeJobResponse__Output>
+      ChangeJobsRequest: MessageTypeDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsRequest__Output>
+      ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
+      CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
+      CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
+      CleanUp: MessageTypeDefinition<_synod_v1_CleanUp, _synod_v1_CleanUp__Output>
+      CleanUpState: EnumTypeDefinition
+      ContainerNetwork: EnumTypeDefinition
+      CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
+      CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      DeleteJobRequest: MessageTypeDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobRequest__Output>
+      DeleteJobResponse: MessageTypeDefinition<_synod_v1_DeleteJobResponse, _synod_v1_DeleteJobResponse__Output>
+      DeleteJobsRequest: MessageTypeDefinition<_synod_v1_DeleteJobsRequest, _synod_v1_DeleteJobsRequest__Output>
+      DeleteJobsResponse: MessageTypeDefinition<_synod_v1_DeleteJobsResponse, _synod_v1_DeleteJobsResponse__Output>
+      DownloadAttemptValueRequest: MessageTypeDefinition<_synod_v1_DownloadAttemptValueRequest, _synod_v1_DownloadAttemptValueRequest__Output>
+      DownloadAttemptValueResponse: MessageTypeDefinition<_synod_v1_DownloadAttemptValueResponse, _synod_v1_DownloadAttemptValueResponse__Output>
+      DownloadValueRequest: MessageTypeDefinition<_synod_v1_DownloadValueRequest, _synod_v1_DownloadValueRequest__Output>
+      DownloadValueResponse: MessageTypeDefinition<_synod_v1_DownloadValueResponse, _synod_v1_DownloadValueResponse__Output>
+      Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
+      DuplicatePolicy: EnumTypeDefinition
+      Durations: MessageTypeDefinition<_synod_v1_Durations, _synod_v1_Durations__Output>
+      Event: MessageTypeDefinition<_synod_v1_Event, _synod_v1_Event__Output>
+      Evictions: MessageTypeDefinition<_synod_v1_Evictions, _synod_v1_Evictions__Output>
+      ExecLimits: MessageTypeDefinition<_synod_v1_ExecLimits, _synod_v1_ExecLimits__Output>
+      ExecTask: MessageTypeDefinition<_synod_v1_ExecTask, _synod_v1_ExecTask__Output>
+      ExecutionMode: EnumTypeDefinition
+      ExplainJobRequest: MessageTypeDefinition<_synod_v1_ExplainJobRequest, _synod_v1_ExplainJobRequest__Output>
+      ExplainJobResponse: MessageTypeDefinition<_synod_v1_ExplainJobResponse, _synod_v1_ExplainJobResponse__Output>
+      GetJobLinesRequest: MessageTypeDefinition<_synod_v1_GetJobLinesRequest, _synod_v1_GetJobLinesRequest__Output>
+      GetJobLinesResponse: MessageTypeDefinition<_synod_v1_GetJobLinesResponse, _synod_v1_GetJobLinesResponse__Output>
+      GetJobLogsRequest: MessageTypeDefinition<_synod_v1_GetJobLogsRequest, _synod_v1_GetJobLogsRequest__Output>
+      GetJobLogsResponse: MessageTypeDefinition<_synod_v1_GetJobLogsResponse, _synod_v1_GetJobLogsResponse__Output>
+      GetJobRequest: MessageTypeDefinition<_synod_v1_GetJobRequest, _synod_v1_GetJobRequest__Output>
+      GetJobResponse: MessageTypeDefinition<_synod_v1_GetJobResponse, _synod_v1_GetJobResponse__Output>
+      GetJobTimelineRequest: MessageTypeDefinition<_synod_v1_GetJobTimelineRequest, _synod_v1_GetJobTimelineRequest__Output>
+      GetJobTimelineResponse: MessageTypeDefinition<_synod_v1_GetJobTimelineResponse, _synod_v1_GetJobTimelineResponse__Output>
+      GetStatsRequest: MessageTypeDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsRequest__Output>
+      GetStatsResponse: MessageTypeDefinition<_synod_v1_GetStatsResponse, _synod_v1_GetStatsResponse__Output>
+      GetTaskMapRequest: MessageTypeDefinition<_synod_v1_GetTaskMapRequest, _synod_v1_GetTaskMapRequest__Output>
+      GetTaskMapResponse: MessageTypeDefinition<_synod_v1_GetTaskMapResponse, _synod_v1_GetTaskMapResponse__Output>
+      GetWorkerRequest: MessageTypeDefinition<_synod_v1_GetWorkerRequest, _synod_v1_GetWorkerRequest__Output>
+      GetWorkerResponse: MessageTypeDefinition<_synod_v1_GetWorkerResponse, _synod_v1_GetWorkerResponse__Output>
+      Goodbye: MessageTypeDefinition<_synod_v1_Goodbye, _synod_v1_Goodbye__Output>
+      HandlerConflict: MessageTypeDefinition<_synod_v1_HandlerConflict, _synod_v1_HandlerConflict__Output>
+      HandlerTask: MessageTypeDefinition<_synod_v1_HandlerTask, _synod_v1_HandlerTask__Output>
+      HeartbeatRequest: MessageTypeDefinition<_synod_v1_HeartbeatRequest, _synod_v1_HeartbeatRequest__Output>
+      HeartbeatResponse: MessageTypeDefinition<_synod_v1_HeartbeatResponse, _synod_v1_HeartbeatResponse__Output>
+      Hello: MessageTypeDefinition<_synod_v1_Hello, _synod_v1_Hello__Output>
+      Hindrance: MessageTypeDefinition<_synod_v1_Hindrance, _synod_v1_Hindrance__Output>
+      HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
+      Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
+      JobCount: MessageTypeDefinition<_synod_v1_JobCount, _synod_v1_JobCount__Output>
+      JobEnd: MessageTypeDefinition<_synod_v1_JobEnd, _synod_v1_JobEnd__Output>
+      JobFilter: MessageTypeDefinition<_synod_v1_JobFilter, _synod_v1_JobFilter__Output>
+      JobGrouping: EnumTypeDefinition
+      JobService: SubtypeConstructor<typeof grpc.Client, _synod_v1_JobServiceClient> & { service: _synod_v1_JobServiceDefinition }
+      JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
+      JobState: EnumTypeDefinition
+      JobView: EnumTypeDefinition
+      Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
+      JournalAnswer: MessageTypeDefinition<_synod_v1_JournalAnswer, _synod_v1_JournalAnswer__Output>
+      JournalAnswers: MessageTypeDefinition<_synod_v1_JournalAnswers, _synod_v1_JournalAnswers__Output>
+      JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
+      JournalEntryKind: EnumTypeDefinition
+      JournalEntryState: EnumTypeDefinition
+      JournalError: MessageTypeDefinition<_synod_v1_JournalError, _synod_v1_JournalError__Output>
+      JournalOutcome: EnumTypeDefinition
+      JournalRetry: MessageTypeDefinition<_synod_v1_JournalRetry, _synod_v1_JournalRetry__Output>
+      JournalWrite: MessageTypeDefinition<_synod_v1_JournalWrite, _synod_v1_JournalWrite__Output>
+      JournalWrites: MessageTypeDefinition<_synod_v1_JournalWrites, _synod_v1_JournalWrites__Output>
+      LeaderHint: EnumTypeDefinition
+      LimitsPolicy: EnumTypeDefinition
+      ListJobsRequest: MessageTypeDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsRequest__Output>
+      ListJobsResponse: MessageTypeDefinition<_synod_v1_ListJobsResponse, _synod_v1_ListJobsResponse__Output>
+      ListStuckJobsRequest: MessageTypeDefinition<_synod_v1_ListStuckJobsRequest, _synod_v1_ListStuckJobsRequest__Output>
+      ListStuckJobsResponse: MessageTypeDefinition<_synod_v1_ListStuckJobsResponse, _synod_v1_ListStuckJobsResponse__Output>
+      ListWorkersRequest: MessageTypeDefinition<_synod_v1_ListWorkersRequest, _synod_v1_ListWorkersRequest__Output>
+      ListWorkersResponse: MessageTypeDefinition<_synod_v1_ListWorkersResponse, _synod_v1_ListWorkersResponse__Output>
+      LogLine: MessageTypeDefinition<_synod_v1_LogLine, _synod_v1_LogLine__Output>
+      LogSpan: MessageTypeDefinition<_synod_v1_LogSpan, _synod_v1_LogSpan__Output>
+      LogStream: EnumTypeDefinition
+      LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
+      MailboxMessage: MessageTypeDefinition<_synod_v1_MailboxMessage, _synod_v1_MailboxMessage__Output>
+      Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
+      NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
+      OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
+      Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
+      OutputWritten: MessageTypeDefinition<_synod_v1_OutputWritten, _synod_v1_OutputWritten__Output>
+      Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
+      ParameterType: EnumTypeDefinition
+      ParameterValue: MessageTypeDefinition<_synod_v1_ParameterValue, _synod_v1_ParameterValue__Output>
+      PartInput: MessageTypeDefinition<_synod_v1_PartInput, _synod_v1_PartInput__Output>
+      PartState: EnumTypeDefinition
+      Parts: MessageTypeDefinition<_synod_v1_Parts, _synod_v1_Parts__Output>
+      PlacementOptions: MessageTypeDefinition<_synod_v1_PlacementOptions, _synod_v1_PlacementOptions__Output>
+      PlacementPolicy: EnumTypeDefinition
+      PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
+      PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
+      PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
+      PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
+      PullPolicy: EnumTypeDefinition
+      PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
+      PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
+      Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
+      Receive: MessageTypeDefinition<_synod_v1_Receive, _synod_v1_Receive__Output>
+      Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
+      RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
+      ReportGuardEndedRequest: MessageTypeDefinition<_synod_v1_ReportGuardEndedRequest, _synod_v1_ReportGuardEndedRequest__Output>
+      ReportGuardEndedResponse: MessageTypeDefinition<_synod_v1_ReportGuardEndedResponse, _synod_v1_ReportGuardEndedResponse__Output>
+      Reports: MessageTypeDefinition<_synod_v1_Reports, _synod_v1_Reports__Output>
+      ReportsAcknowledged: MessageTypeDefinition<_synod_v1_ReportsAcknowledged, _synod_v1_ReportsAcknowledged__Output>
+      Restart: MessageTypeDefinition<_synod_v1_Restart, _synod_v1_Restart__Output>
+      ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>
+      ResubmitJobResponse: MessageTypeDefinition<_synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobResponse__Output>
+      RetryAdvice: MessageTypeDefinition<_synod_v1_RetryAdvice, _synod_v1_RetryAdvice__Output>
+      RetryJobRequest: MessageTypeDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobRequest__Output>
+      RetryJobResponse: MessageTypeDefinition<_synod_v1_RetryJobResponse, _synod_v1_RetryJobResponse__Output>
+      RetryJobsRequest: MessageTypeDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsRequest__Output>
+      RetryJobsResponse: MessageTypeDefinition<_synod_v1_RetryJobsResponse, _synod_v1_RetryJobsResponse__Output>
+      RetryPlan: MessageTypeDefinition<_synod_v1_RetryPlan, _synod_v1_RetryPlan__Output>
+      RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
+      RunInputs: MessageTypeDefinition<_synod_v1_RunInputs, _synod_v1_RunInputs__Output>
+      SendMessageRequest: MessageTypeDefinition<_synod_v1_SendMessageRequest, _synod_v1_SendMessageRequest__Output>
+      SendMessageResponse: MessageTypeDefinition<_synod_v1_SendMessageResponse, _synod_v1_SendMessageResponse__Output>
+      SessionRequest: MessageTypeDefinition<_synod_v1_SessionRequest, _synod_v1_SessionRequest__Output>
+      SessionResponse: MessageTypeDefinition<_synod_v1_SessionResponse, _synod_v1_SessionResponse__Output>
+      SetWorkerSchedulingRequest: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingRequest, _synod_v1_SetWorkerSchedulingRequest__Output>
+      SetWorkerSchedulingResponse: MessageTypeDefinition<_synod_v1_SetWorkerSchedulingResponse, _synod_v1_SetWorkerSchedulingResponse__Output>
+      Signal: MessageTypeDefinition<_synod_v1_Signal, _synod_v1_Signal__Output>
+      SignalJobRequest: MessageTypeDefinition<_synod_v1_SignalJobRequest, _synod_v1_SignalJobRequest__Output>
+      SignalJobResponse: MessageTypeDefinition<_synod_v1_SignalJobResponse, _synod_v1_SignalJobResponse__Output>
+      SignalOutcome: EnumTypeDefinition
+      SignalWait: MessageTypeDefinition<_synod_v1_SignalWait, _synod_v1_SignalWait__Output>
+      SkippedJob: MessageTypeDefinition<_synod_v1_SkippedJob, _synod_v1_SkippedJob__Output>
+      StatsPoint: MessageTypeDefinition<_synod_v1_StatsPoint, _synod_v1_StatsPoint__Output>
+      StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
+      Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepOutcome: MessageTypeDefinition<_synod_v1_StepOutcome, _synod_v1_StepOutcome__Output>
+      StepOutputs: MessageTypeDefinition<_synod_v1_StepOutputs, _synod_v1_StepOutputs__Output>
+      StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
+      StepTimes: MessageTypeDefinition<_synod_v1_StepTimes, _synod_v1_StepTimes__Output>
+      StoredResult: MessageTypeDefinition<_synod_v1_StoredResult, _synod_v1_StoredResult__Output>
+      StuckJob: MessageTypeDefinition<_synod_v1_StuckJob, _synod_v1_StuckJob__Output>
+      Submission: MessageTypeDefinition<_synod_v1_Submission, _synod_v1_Submission__Output>
+      SubmissionAnswer: MessageTypeDefinition<_synod_v1_SubmissionAnswer, _synod_v1_SubmissionAnswer__Output>
+      SubmitJobRequest: MessageTypeDefinition<_synod_v1_SubmitJobRequest, _synod_v1_SubmitJobRequest__Output>
+      SubmitJobResponse: MessageTypeDefinition<_synod_v1_SubmitJobResponse, _synod_v1_SubmitJobResponse__Output>
+      SubmitJobsRequest: MessageTypeDefinition<_synod_v1_SubmitJobsRequest, _synod_v1_SubmitJobsRequest__Output>
+      SubmitJobsResponse: MessageTypeDefinition<_synod_v1_SubmitJobsResponse, _synod_v1_SubmitJobsResponse__Output>
+      SubmitStreamRequest: MessageTypeDefinition<_synod_v1_SubmitStreamRequest, _synod_v1_SubmitStreamRequest__Output>
+      SubmitStreamResponse: MessageTypeDefinition<_synod_v1_SubmitStreamResponse, _synod_v1_SubmitStreamResponse__Output>
+      TailLogs: MessageTypeDefinition<_synod_v1_TailLogs, _synod_v1_TailLogs__Output>
+      TaskRange: MessageTypeDefinition<_synod_v1_TaskRange, _synod_v1_TaskRange__Output>
+      Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
+      UploadAttemptValueRequest: MessageTypeDefinition<_synod_v1_UploadAttemptValueRequest, _synod_v1_UploadAttemptValueRequest__Output>
+      UploadAttemptValueResponse: MessageTypeDefinition<_synod_v1_UploadAttemptValueResponse, _synod_v1_UploadAttemptValueResponse__Output>
+      UploadValueRequest: MessageTypeDefinition<_synod_v1_UploadValueRequest, _synod_v1_UploadValueRequest__Output>
+      UploadValueResponse: MessageTypeDefinition<_synod_v1_UploadValueResponse, _synod_v1_UploadValueResponse__Output>
+      ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
+      ValueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ValueServiceClient> & { service: _synod_v1_ValueServiceDefinition }
+      WaitReason: EnumTypeDefinition
+      WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
+      WatchEventsRequest: MessageTypeDefinition<_synod_v1_WatchEventsRequest, _synod_v1_WatchEventsRequest__Output>
+      WatchEventsResponse: MessageTypeDefinition<_synod_v1_WatchEventsResponse, _synod_v1_WatchEventsResponse__Output>
+      WebhookDelivery: MessageTypeDefinition<_synod_v1_WebhookDelivery, _synod_v1_WebhookDelivery__Output>
+      Welcome: MessageTypeDefinition<_synod_v1_Welcome, _synod_v1_Welcome__Output>
+      Worker: MessageTypeDefinition<_synod_v1_Worker, _synod_v1_Worker__Output>
+      WorkerChoice: MessageTypeDefinition<_synod_v1_WorkerChoice, _synod_v1_WorkerChoice__Output>
+      WorkerLoad: MessageTypeDefinition<_synod_v1_WorkerLoad, _synod_v1_WorkerLoad__Output>
+      WorkerScheduling: EnumTypeDefinition
+      WorkerScore: MessageTypeDefinition<_synod_v1_WorkerScore, _synod_v1_WorkerScore__Output>
+      WorkerSearch: MessageTypeDefinition<_synod_v1_WorkerSearch, _synod_v1_WorkerSearch__Output>
+      WorkerService: SubtypeConstructor<typeof grpc.Client, _synod_v1_WorkerServiceClient> & { service: _synod_v1_WorkerServiceDefinition }
+      WorkerState: EnumTypeDefinition
+      WorkflowCorrection: MessageTypeDefinition<_synod_v1_WorkflowCorrection, _synod_v1_WorkflowCorrection__Output>
+      WorkflowTask: MessageTypeDefinition<_synod_v1_WorkflowTask, _synod_v1_WorkflowTask__Output>
+    }
+  }
+}
+
