@@ -52,7 +52,12 @@ describe('the troubleshooting page (3 coordinators, 2 agents)', () => {
     'A job waits': async () => {
       await cluster.client.queues.pause('mail', { reason: 'server moves' });
       await submitted({ exec: { command: 'true' }, queue: 'mail' });
-      return submitted({ exec: { command: 'true' }, queue: 'mail' });
+      const { ID } = await submitted({ exec: { command: 'true' }, queue: 'mail' });
+      // The explanation also names workers whose heartbeats are late, as they can be while a busy machine starts them.
+      await until('the pause to be the only reason', async () =>
+        (await cluster.client.explain(ID)).hindrances.length === 1 ? true : undefined,
+      );
+      return { ID };
     },
     'A job failed': async () => {
       const script = 'echo "tar: /srv/data: No such file" >&2; exit 1';

@@ -16,7 +16,7 @@ function setUp(serving: boolean, askLeader: () => Promise<readonly WorkerHeard[]
   liveness.recordHeartbeat('w1', 1, LOAD);
   clock.advance(120);
   const modules = { view: state.machine, liveness, timers: clock, serving: () => serving, askLeader };
-  return { clock, reader: new LivenessReader(modules) };
+  return { clock, liveness, reader: new LivenessReader(modules) };
 }
 
 describe('liveness reader', () => {
@@ -27,6 +27,15 @@ describe('liveness reader', () => {
     expect([...(await reader.ask('w1')).keys()]).toEqual(['w1']);
     expect([...(await reader.ask('w2')).keys()]).toEqual([]);
     expect([...(await reader.ask('stranger')).keys()]).toEqual([]);
+  });
+
+  it('reports a worker as silent to a new leader only once its first heartbeat is overdue', () => {
+    const { clock, liveness, reader } = setUp(true, () => Promise.reject(new Error('asked itself')));
+    liveness.reset();
+    clock.advance(2_999);
+    expect(reader.known('w1')).toMatchObject([{ eligible: true }]);
+    clock.advance(1);
+    expect(reader.known('w1')).toMatchObject([{ eligible: false }]);
   });
 
   it('asks the leader when it runs on a follower', async () => {

@@ -5,7 +5,7 @@ import type { WorkerLiveness } from './worker-liveness.js';
 
 export interface LivenessReaderModules {
   readonly view: Pick<JobsView, 'worker' | 'workers'>;
-  readonly liveness: Pick<WorkerLiveness, 'silentForMs' | 'eligible' | 'loadOf'>;
+  readonly liveness: Pick<WorkerLiveness, 'silentForMs' | 'eligible' | 'awaitsFirstHeartbeat' | 'loadOf'>;
   readonly timers: Timers;
   readonly serving: () => boolean;
   /** Asks the leader for its heartbeat data about one worker, or all workers. Rejects if no leader is connected. */
@@ -36,7 +36,8 @@ export class LivenessReader {
       .map(({ workerId: id, incarnation }) => ({
         workerId: id,
         heardAgoMs: liveness.silentForMs(id),
-        eligible: liveness.eligible(id, incarnation),
+        // Just after an election, explanations must not blame workers whose next heartbeat is still to come.
+        eligible: liveness.eligible(id, incarnation) || liveness.awaitsFirstHeartbeat(id),
         load: liveness.loadOf(id),
       }));
   }

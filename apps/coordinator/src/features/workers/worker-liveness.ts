@@ -98,6 +98,11 @@ export class WorkerLiveness {
     return known !== undefined && known.incarnation === incarnation && this.isEligible(known);
   }
 
+  /** True if this node has led so briefly that the worker's first heartbeat is not overdue yet. */
+  awaitsFirstHeartbeat(workerId: string): boolean {
+    return !this.records.has(workerId) && this.silentForMs(workerId) < INELIGIBLE_AFTER_MS;
+  }
+
   /**
    * Returns the time since the worker's last heartbeat. If no heartbeat has arrived, the time is counted from when this
    * node became leader. In a cluster that is paused after a restore from backup, it is counted from this node's start.
