@@ -1,4 +1,4 @@
-import { callOnOwnConnection, connect, invitesCallers, LeaderSeeker } from '@synod/rpc';
+import { callOnOwnConnection, connect, invitesCallers, LeaderSeeker, TransferConnections } from '@synod/rpc';
 import {
   services,
   type AccessServiceClient,
@@ -11,6 +11,7 @@ import {
   type QueueServiceClient,
   type ScheduleServiceClient,
   type SecretServiceClient,
+  type ValueServiceClient,
   type WireGetJobLogsRequestInput,
   type WireLeaderHint,
   type WireMakeBackupRequestInput,
@@ -48,6 +49,16 @@ export interface Coordinator {
   readonly placement: PlacementServiceClient;
   readonly schedules: ScheduleServiceClient;
   readonly secrets: SecretServiceClient;
+  /** The value service on the shared connection. Transfers use {@link Channels.startTransfer} instead. */
+  readonly values: ValueServiceClient;
+}
+
+/** One try to upload or download a value, on a connection of its own. */
+export interface Transfer {
+  readonly client: ValueServiceClient;
+  /** Aborts with the caller's signal, and when the client is closed. */
+  readonly signal: AbortSignal;
+  end(isComplete: boolean): void;
 }
 
 type ServiceName = keyof typeof services;
@@ -70,6 +81,8 @@ export class Channels {
    */
   private turn: Coordinator | undefined;
   private closed = false;
+  private readonly transferConnections: TransferConnections;
+  private readonly transfers = new Set<AbortController>();
   private readonly leaderSeeker = new LeaderSeeker((address) =>
     invitesCallers(address, { insecure: false, ...this.security }),
   );
@@ -81,6 +94,7 @@ export class Channels {
     if (addresses.length === 0)
       throw clientError('invalidArgument', 'give the address of one coordinator at least, such as 127.0.0.1:7401');
     this.order = shuffled(addresses);
+    this.transferConnections = new TransferConnections({ insecure: false, ...security });
   }
 
   current(): Coordinator {
@@ -103,6 +117,24 @@ export class Channels {
   ): ReturnType<ClusterServiceClient['makeBackup']> {
     const security = { insecure: false, ...this.security };
     return callOnOwnConnection(services.ClusterService, address, security, (cluster) => cluster.makeBackup(request));
+  }
+
+  startTransfer({ address }: Coordinator, signal: AbortSignal | undefined): Transfer {
+    const connection = this.transferConnections.take(address);
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    if (signal?.aborted) abort();
+    signal?.addEventListener('abort', abort);
+    this.transfers.add(controller);
+    return {
+      client: connection.client,
+      signal: controller.signal,
+      end: (isComplete) => {
+        signal?.removeEventListener('abort', abort);
+        this.transfers.delete(controller);
+        connection.release(isComplete);
+      },
+    };
   }
 
   /**
@@ -148,6 +180,9 @@ export class Channels {
       get secrets() {
         return clientOf('SecretService');
       },
+      get values() {
+        return clientOf('ValueService');
+      },
     };
   }
 
@@ -192,6 +227,8 @@ export class Channels {
     this.closed = true;
     for (const client of this.clients.values()) client.close();
     this.clients.clear();
+    for (const transfer of this.transfers) transfer.abort();
+    this.transferConnections.close();
   }
 }
 

@@ -53,6 +53,7 @@ import type {
   ShowPlacementQuery,
   SignalResult,
   SimulatePlacementQuery,
+  ValueRef,
   Worker,
 } from './generated/api-types.js';
 import { JobSets } from './job-sets.js';
@@ -73,6 +74,7 @@ import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
+import { downloadValue, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
@@ -341,6 +343,25 @@ export class SynodClient {
     const { archive } = await packFiles(paths, cwd);
     const { sha256 } = await this.bundles.upload(archive, options);
     return [{ sha256, paths: [...paths] }];
+  }
+
+  /**
+   * Stores 1 byte to 64 MiB in the cluster's value store, and returns the value for a handler's `payloadRef`. Large
+   * payloads are uploaded without this call, so it only saves repeated uploads of one payload. `deadlineMs` limits the
+   * time without progress.
+   * @throws SynodClientError `failedPrecondition` if the cluster has no value store, or no room in it
+   */
+  uploadValue(bytes: Uint8Array, options: CallOptions = {}): Promise<ValueRef> {
+    return uploadValue(this.calls, bytes, options);
+  }
+
+  /**
+   * Streams a stored payload, result or output that a job or a schedule names. The value's hash is checked at its end,
+   * so use the data only if the iteration ends without an error. `deadlineMs` limits the time without progress.
+   * @throws SynodClientError `notFound` if the value has expired, and `dataLoss` if it is missing or damaged
+   */
+  downloadValue(owner: ValueOwner, ref: ValueRef, options: CallOptions = {}): AsyncIterableIterator<Uint8Array> {
+    return downloadValue(this.calls, owner, ref, options);
   }
 
   /** Submits a copy of an existing job, which may have finished already. The copy has no delay and no expiry time. */
@@ -758,6 +779,18 @@ export class SynodClient {
       options,
     );
     return readResetTimeResponse(response);
+  }
+
+  /**
+   * Declares that no other cluster uses the value store, so that this cluster may remove everything from it that it
+   * doesn't name. Call it after a restore, once the original cluster is gone, or after the store was replaced.
+   */
+  async adoptValueStore(options: CallOptions = {}): Promise<{ readonly location: string }> {
+    const { location } = await this.calls.change(
+      ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
+      options,
+    );
+    return { location };
   }
 
   /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */

@@ -21,6 +21,8 @@ export type SynodClientErrorCode =
   | 'unauthenticated'
   | 'permissionDenied'
   | 'unimplemented'
+  /** The value store has lost or changed a value. The reason is `VALUE_MISSING` or `VALUE_DAMAGED`. */
+  | 'dataLoss'
   /** The caller's signal was aborted. */
   | 'cancelled'
   /** `wait` reached its `timeoutMs`. The job keeps running. */

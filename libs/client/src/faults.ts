@@ -55,6 +55,7 @@ export function toClientError(error: unknown): SynodClientError {
 
 function codeOf(status: StatusName, reason: string, message: string): SynodClientErrorCode {
   if (reason === 'INCARNATION_OUTDATED') return 'incarnationOutdated';
+  if (reason === 'VALUE_MISSING' || reason === 'VALUE_DAMAGED') return 'dataLoss';
   if (status === 'ABORTED' && DECIDED.has(reason)) return 'aborted';
   if (reason === '' && BROKEN_STREAM.test(message)) return 'unavailable';
   // Report an oversized message as an invalid argument, so that the call is not retried. grpc-js enforces the size

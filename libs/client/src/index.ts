@@ -81,6 +81,7 @@ export type {
   NewToken,
   NotKept,
   NotificationChange,
+  Output,
   OverlapPolicy,
   Parameter,
   ParameterType,
@@ -126,6 +127,8 @@ export type {
   UnsentMessage,
   RefusedDelivery,
   UnverifiedDeliveries,
+  ValueRef,
+  ValueStoreStatus,
   WebhookRefusals,
   WebhookSkipAnswer,
   WebhookSpec,
@@ -176,6 +179,7 @@ export { readProgressLine } from './progress-line.js';
 export type { ProgressMark } from './progress-line.js';
 export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
 export type { Bundles, UploadedBundle } from './bundles.js';
+export type { ValueOwner } from './stored-values/transfers.js';
 export type { UploadFilesOptions } from './local-files.js';
 export type { Secrets, SecretUpdate } from './secrets.js';
 export type { Secret, SecretChange, SecretDeletion, SecretsRekeying } from './generated/api-types.js';

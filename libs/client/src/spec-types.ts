@@ -3,7 +3,7 @@
 /** A task that calls the function which a {@link SynodWorker} registered under the name `handler`. */
 export interface HandlerTaskSpec {
   readonly handler: string;
-  /** The handler's input, at most 256 KiB. */
+  /** The handler's input. Above 256 KiB, and up to 64 MiB, the client uploads it to the cluster's value store. */
   readonly payload?: Uint8Array;
   /**
    * A value to encode as JSON and send as the payload. Use it instead of `payload`. When the job is fetched later, the
@@ -15,6 +15,11 @@ export interface HandlerTaskSpec {
    * instead.
    */
   readonly secretPayload?: boolean;
+  /**
+   * Names a payload in the value store, in place of `payload`. A job or schedule that is read has it instead of a large
+   * payload. Read its bytes with `client.downloadValue`.
+   */
+  readonly payloadRef?: { readonly sha256: string; readonly sizeBytes: number; readonly expired?: boolean };
 }
 
 /**

@@ -111,7 +111,7 @@ export function backoffMs(round: number, random: Random): number {
   return Math.round(full / 2 + (full / 2) * (random.nextUint32() / 2 ** 32));
 }
 
-const systemTime: FailoverTime = {
+export const systemTime: FailoverTime = {
   monotonicMs: () => performance.now(),
   wait: (delayMs, signal) =>
     new Promise((resolve) => {

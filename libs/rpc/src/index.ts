@@ -50,6 +50,18 @@ export type { OwnCertificate } from './tls-files.js';
 export { refuseUnknownFields } from './strict-calls.js';
 export { acceptStream, closed, messagesOf, tryWrite, writeAfterOthers, writeWithBackpressure } from './streams.js';
 export { ConcurrencyLimiter } from './concurrency-limiter.js';
+export { TransferConnections } from './values/transfer-connections.js';
+export {
+  checkedValue,
+  receiveValue,
+  sendValue,
+  SourceChangedError,
+  sourceOfBytes,
+  TRANSFER_STALL_MS,
+} from './values/value-streams.js';
+export type { ValueName, ValueSource } from './values/value-streams.js';
+export { AttemptValues, ValueTransferError } from './worker/attempt-values.js';
+export type { ValueSink, ValueTransferCode } from './worker/attempt-values.js';
 export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';
 export type { Followed } from './worker/followed-cluster.js';

@@ -19,6 +19,7 @@ import type {
   WorkerScheduling,
   WorkerState,
   QueueSettings,
+  ValueRef,
   WaitTaskSpec,
   JobSpec,
 } from './input-types.js';
@@ -80,6 +81,7 @@ export type {
   StepSpec,
   TokenRequest,
   Ulimit,
+  ValueRef,
   WebhookSpec,
   WaitTaskSpec,
   WorkflowTaskSpec,
@@ -158,33 +160,9 @@ export interface Attempt {
   /** How long the attempt asked its job to snooze, in milliseconds. Unset if it didn't ask. */
   readonly snoozeMs: number | undefined;
   /** Set in place of `result` if the result is in the value store. */
-  readonly resultRef:
-    | {
-        /** The SHA-256 hash of the value, as 64 hexadecimal digits in lower case. */
-        readonly sha256: string;
-        readonly sizeBytes: number;
-        /** True in a response if the value is no longer kept. Ignored in requests. */
-        readonly expired: boolean;
-      }
-    | undefined;
+  readonly resultRef?: ValueRef | undefined;
   /** The outputs of a command that has succeeded. */
-  readonly outputs: readonly {
-    /** One of the paths in ExecTask.outputs. */
-    readonly path: string;
-    /** The file's content, or an uncompressed tar archive of the directory's content. */
-    readonly value:
-      | {
-          /** The SHA-256 hash of the value, as 64 hexadecimal digits in lower case. */
-          readonly sha256: string;
-          readonly sizeBytes: number;
-          /** True in a response if the value is no longer kept. Ignored in requests. */
-          readonly expired: boolean;
-        }
-      | undefined;
-    readonly isDirectory: boolean;
-    /** True if the file is executable. */
-    readonly executable: boolean;
-  }[];
+  readonly outputs?: readonly Output[];
 }
 
 /** An entry in the audit log: who did what, and from where. */
@@ -490,27 +468,7 @@ export interface ClusterStatus {
   /** How far back the finished jobs reach on the coordinator that answers. Unset if it is too old to report that. */
   readonly history?: HistoryStatus | undefined;
   /** The store for large values. Unset if the cluster has none. */
-  readonly valueStore:
-    | {
-        /**
-         * The store's location, such as `s3://jobs/synod`. Empty if the coordinator that answers has no
-         * `--value-store`.
-         */
-        readonly location: string;
-        /** True if a majority of the coordinators can use the store. */
-        readonly available: boolean;
-        /** The number of stored values. */
-        readonly values: number;
-        /** The size of the stored values and of the uploads in progress. */
-        readonly usedBytes: number;
-        /** The part of `usedBytes` that no job or schedule needs any more, and that is removed after `keepForMs`. */
-        readonly unusedBytes: number;
-        readonly budgetBytes: number;
-        readonly keepForMs: number;
-        /** A human-readable line for each problem, with advice. */
-        readonly warnings: readonly string[];
-      }
-    | undefined;
+  readonly valueStore?: ValueStoreStatus | undefined;
 }
 
 /** A part of a coordinator that has failed, and that the coordinator continues without. */
@@ -889,15 +847,7 @@ export interface Job {
             /** The job's item of Call.fingerprints. Only the caller's worker gets it. */
             readonly fingerprint: string | undefined;
             /** Set in place of `result` if the result is in the value store. */
-            readonly resultRef:
-              | {
-                  /** The SHA-256 hash of the value, as 64 hexadecimal digits in lower case. */
-                  readonly sha256: string;
-                  readonly sizeBytes: number;
-                  /** True in a response if the value is no longer kept. Ignored in requests. */
-                  readonly expired: boolean;
-                }
-              | undefined;
+            readonly resultRef: ValueRef | undefined;
           }[];
           /** How many tries have ended. Set only for a step that has the option `retry` or `timeoutMs`. */
           readonly tries: number | undefined;
@@ -910,15 +860,7 @@ export interface Job {
           /** The messages that a `receive` has taken, oldest first. */
           readonly messages: readonly MailboxMessage[];
           /** Set in place of `value` if the step's result is in the value store. */
-          readonly valueRef:
-            | {
-                /** The SHA-256 hash of the value, as 64 hexadecimal digits in lower case. */
-                readonly sha256: string;
-                readonly sizeBytes: number;
-                /** True in a response if the value is no longer kept. Ignored in requests. */
-                readonly expired: boolean;
-              }
-            | undefined;
+          readonly valueRef: ValueRef | undefined;
         }[];
         /** The name of the entry that the job waits for. Unset if the job is not suspended. */
         readonly waitsFor: string | undefined;
@@ -1230,6 +1172,17 @@ export interface NotificationChange {
   readonly signingKey: string;
   /** Human-readable warnings about problems that will prevent delivery. */
   readonly warnings: readonly string[];
+}
+
+/** A file or directory that a command has created. */
+export interface Output {
+  /** One of the paths in ExecTask.outputs. */
+  readonly path: string;
+  /** The file's content, or an uncompressed tar archive of the directory's content. */
+  readonly value: ValueRef | undefined;
+  readonly isDirectory: boolean;
+  /** True if the file is executable. */
+  readonly executable: boolean;
 }
 
 /** Counts the child jobs of a workflow or an array, in total and in each state. */
@@ -1710,6 +1663,27 @@ export interface UnverifiedDeliveries {
   readonly code: string;
   readonly count: number;
   readonly lastAtMs: number;
+}
+
+/** The cluster's value store, measured against its budget. */
+export interface ValueStoreStatus {
+  /**
+   * The store's location, such as `s3://jobs/synod`. Empty if the coordinator that answers has no
+   * `--value-store`.
+   */
+  readonly location: string;
+  /** True if a majority of the coordinators can use the store. */
+  readonly available: boolean;
+  /** The number of stored values. */
+  readonly values: number;
+  /** The size of the stored values and of the uploads in progress. */
+  readonly usedBytes: number;
+  /** The part of `usedBytes` that no job or schedule needs any more, and that is removed after `keepForMs`. */
+  readonly unusedBytes: number;
+  readonly budgetBytes: number;
+  readonly keepForMs: number;
+  /** A human-readable line for each problem, with advice. */
+  readonly warnings: readonly string[];
 }
 
 /** The requests to a schedule's webhook that started no job. */

@@ -1017,6 +1017,15 @@ export interface Ulimit {
   readonly hard: number;
 }
 
+/** Names a value in the cluster's value store. */
+export interface ValueRef {
+  /** The SHA-256 hash of the value, as 64 hexadecimal digits in lower case. */
+  readonly sha256: string;
+  readonly sizeBytes: number;
+  /** True in a response if the value is no longer kept. Ignored in requests. */
+  readonly expired?: boolean;
+}
+
 /** Lets senders outside the cluster trigger a schedule with `POST /v1/hooks/SCHEDULE_ID`. */
 export interface WebhookSpec {
   /** How senders prove that they have the key. Required. */

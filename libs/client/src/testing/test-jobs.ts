@@ -434,6 +434,8 @@ export class TestJobs {
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
       journalVersion: 2,
+      values: false,
+      inlineResultMaxBytes: 0,
       assignedAtMs: String(testTime.wallMs()),
       cleansUp: found.attemptCleansUp,
       journalScope: journal.scope,

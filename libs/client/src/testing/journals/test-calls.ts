@@ -9,7 +9,7 @@ import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError
 const ERRORS_BYTES = 32 * 1024;
 
 export function pendingChild(jobId: string): WireCalledJob {
-  return { jobId, state: 'JOB_STATE_UNSPECIFIED', result: Buffer.alloc(0), error: null };
+  return { jobId, state: 'JOB_STATE_UNSPECIFIED', result: Buffer.alloc(0), resultRef: null, error: null };
 }
 
 export function isPending({ state }: WireCalledJob): boolean {

@@ -85,6 +85,7 @@ export function newEntry(
     state: 'JOURNAL_ENTRY_STATE_WAITING',
     startedAtMs: String(testTime.wallMs()),
     value: '',
+    valueRef: null,
     error: null,
     prompt: '',
     signal: null,
