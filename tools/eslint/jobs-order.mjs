@@ -20,6 +20,7 @@ const ORDER = [
   'model/tables/keys',
   'model/tables/queues',
   'model/tables/schedules',
+  'model/tables/values',
   'model/tables/workers',
   'model/tables/jobs',
   'model',
@@ -31,6 +32,7 @@ const ORDER = [
   'features/secrets',
   'features/sweeps',
   'features/run-days',
+  'features/values',
 
   'life-cycle',
 

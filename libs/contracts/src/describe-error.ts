@@ -13,6 +13,7 @@ import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
 import { describeUpstreamRefusal } from './describe-upstream-refusal.js';
+import { describeValueRefusal } from './describe-value-refusal.js';
 
 /** How long a client should wait when the number of active jobs is at its limit, in milliseconds. */
 const TOO_MANY_JOBS_RETRY_MS = 1_000;
@@ -119,6 +120,15 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'bundleUploadLost':
     case 'bundleBudgetExceeded':
       return describeBundleRefusal(refusal);
+    case 'noValueStore':
+    case 'valueStoreUnavailable':
+    case 'valueBudgetExceeded':
+    case 'valuesFull':
+    case 'valueUploadsFull':
+    case 'valueUploadLost':
+    case 'valueNotUploaded':
+    case 'valueExpired':
+      return describeValueRefusal(refusal);
     case 'secretUnknown':
     case 'secretIncomplete':
     case 'secretUnavailable':

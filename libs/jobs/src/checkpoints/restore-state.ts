@@ -89,6 +89,9 @@ export class StateRestore {
       table.finishRestore();
     if (!state.bundles.isConsistent()) throw checkpointDamaged('', 'a bundle or one of its chunks is missing');
     state.deliveries.finishRestore();
+    yield* state.values.finishRestore();
+    state.valueUploads.finishRestore();
+    state.runValues.finishRestore();
   }
 
   private addCounters(value: unknown): void {
@@ -170,6 +173,16 @@ export class StateRestore {
         case 'v':
           return rows.notifications.restore(number, value, (row) =>
             requireRestored(this.state.notifications.restore(row)),
+          );
+        case 'vb':
+          return rows.valueBlocks.restore(number, value, (row) => requireRestored(this.state.values.restore(row)));
+        case 'vr':
+          return rows.runValues.restore(number, value, (row) => requireRestored(this.state.runValues.restore(row)));
+        case 'vs':
+          return rows.valueStore.restore(number, value, (row) => requireRestored(this.state.valueStore.restore(row)));
+        case 'vu':
+          return rows.valueUploads.restore(number, value, (row) =>
+            requireRestored(this.state.valueUploads.restore(row)),
           );
         case 'c':
           return rows.sweeps.restore(number, value, (row) => requireRestored(this.state.sweeps.restore(row)));

@@ -49,6 +49,7 @@ import {
 } from '../features/run-days/wait-timeouts.js';
 import type { WaitTask } from '../model/records/signal.js';
 import type { ChildPlace } from '../model/records/workflow.js';
+import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -433,6 +434,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.backlog.remove(job);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
+  keepValuesOfFinishedJob(state, job);
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
   // The caller learns of the outcome after the command. Loading it now makes the current loop's budget pay for that.

@@ -62,6 +62,8 @@ export interface EntryContext {
   isReplacingRuns?: boolean;
   /** The workers that the leader proposed for jobs that this log entry created, by job id. Absent if there are none. */
   proposedWorkers?: Map<string, ProposedWorker>;
+  /** The objects that this log entry has dropped from the cluster's own folders of the value store. */
+  droppedObjects?: string[];
   /** True once a command of this log entry has deleted a job. */
   hasDeleted?: boolean;
   /**

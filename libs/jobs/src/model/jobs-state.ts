@@ -64,6 +64,11 @@ import { WORKER_ROWS } from './tables/workers/worker-entry.js';
 import { WorkerTable } from './tables/workers/worker-table.js';
 import { timeReset } from './records/time-reset.js';
 import { sweepKey, sweepRecord } from './records/sweep.js';
+import { ValueUses } from './storage/value-uses.js';
+import { RUN_VALUES_ROWS, RunValues } from './tables/values/run-values.js';
+import { VALUE_STORE_ROWS, ValueStoreRow } from './tables/values/value-store-row.js';
+import { VALUE_BLOCK_ROWS, ValueTable } from './tables/values/value-table.js';
+import { VALUE_UPLOAD_ROWS, ValueUploads } from './tables/values/value-uploads.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
@@ -114,6 +119,10 @@ export class JobsState {
     timeResets: new RowTable(keyedRowKind('tr', timeReset), this.hash),
     audit: new RowTable(AUDIT_ROWS, this.hash),
     notifications: new RowTable(keyedRowKind('v', notificationRecord), this.hash),
+    valueBlocks: new RowTable(VALUE_BLOCK_ROWS, this.hash),
+    runValues: new RowTable(RUN_VALUES_ROWS, this.hash),
+    valueStore: new RowTable(VALUE_STORE_ROWS, this.hash),
+    valueUploads: new RowTable(VALUE_UPLOAD_ROWS, this.hash),
     workers: new RowTable(WORKER_ROWS, this.hash),
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
@@ -124,7 +133,12 @@ export class JobsState {
   readonly specs = new SharedSpecs();
   readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, () => this.timeMs);
   readonly backlog = new BacklogAccount(this.rows.backlog);
-  readonly staged = new StagedJobs(this.rows.staged, this.bundles, this.backlog);
+  readonly valueUses = new ValueUses();
+  readonly valueStore = new ValueStoreRow(this.rows.valueStore);
+  readonly valueUploads = new ValueUploads(this.rows.valueUploads);
+  readonly values = new ValueTable(this.rows.valueBlocks);
+  readonly runValues = new RunValues(this.rows.runValues, this.valueUses, (id) => this.schedules.get(id)?.kept);
+  readonly staged = new StagedJobs(this.rows.staged, this.bundles, this.valueUses, this.backlog);
   /** The timers of queues and of their keys. Jobs have their own, in `jobs.timers`. */
   readonly timers = new TimerIndex();
   readonly ready: ReadyIndex;
@@ -183,7 +197,7 @@ export class JobsState {
     this.checkpointedSlot = options.base;
     this.tokenCounter = options.base;
     const store = new JobStore(options.groupId, this.specs);
-    this.jobRows = new JobRows(store, this.hash);
+    this.jobRows = new JobRows(store, this.hash, this.valueUses);
     this.allRows = [this.jobRows, ...Object.values(this.rows)].sort((left, right) =>
       compareText(left.letter, right.letter),
     );
@@ -224,8 +238,8 @@ export class JobsState {
   }
 
   /**
-   * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle or a
-   * finished job expires. Undefined if none of these is pending. The next slice of a sweep is always due.
+   * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle, a
+   * value or a finished job expires. Undefined if none of these is pending. The next slice of a sweep is always due.
    */
   get nextDueMs(): number | undefined {
     if (this.sweeps.size > 0) return this.timeMs;
@@ -234,9 +248,28 @@ export class JobsState {
       nextTimerMs,
       staged.nextDueMs ?? Infinity,
       bundles.nextDueMs,
+      this.valuesDueMs,
       this.jobs.retentionEnds.nextDueMs,
     );
     return dueMs === Infinity ? undefined : dueMs;
+  }
+
+  /** When the next upload or value expires, or Infinity. The values of runs that are no longer kept are due at once. */
+  get valuesDueMs(): number {
+    if (this.runValues.hasOutdated) return this.timeMs;
+    const store = this.valueStore.record;
+    if (store === undefined) return Infinity;
+    return Math.min(this.valueUploads.nextDueMs, this.values.nextDueMs(store.keepForMs)) - store.clockOffsetMs;
+  }
+
+  /** The time by which values and uploads expire. Unlike `timeMs`, it never falls. */
+  get valueTimeMs(): number {
+    return this.timeMs + (this.valueStore.record?.clockOffsetMs ?? 0);
+  }
+
+  /** Brings the values' counts of uses up to date with the records that name them. */
+  countValueUses(): void {
+    for (const [sha256, change] of this.valueUses.takeChanges()) this.values.addUses(sha256, change, this.valueTimeMs);
   }
 
   /**
@@ -252,6 +285,9 @@ export class JobsState {
     this.tokenCounter = Math.max(this.tokenCounter, base);
     this.members.clear();
     this.sessions.clear();
+    // The old cluster may still use its folders of the value store, and may have issued further object ids in them.
+    this.valueStore.giveUpFolders();
+    this.valueUploads.clear();
     for (const job of this.workers.beginNewGroup()) this.jobs.touch(job);
   }
 

@@ -6,17 +6,19 @@ import { fitSpareBundles } from '../features/bundles/spare-bundles.js';
 import { endSlice } from '../features/jobs/staged-jobs.js';
 import { endRetention } from '../features/deletion/end-retention.js';
 import { advanceSweep } from './advance-sweep.js';
+import { expireValues } from '../features/values/expire-values.js';
 
 /**
  * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a
- * large submission is waiting to become jobs, it also processes one batch of that submission. Bundles and finished
- * jobs whose time is over are dropped, and one sweep advances by a slice. The work per command is limited, so the reply
- * tells the leader whether to send another `advanceTime` at once.
+ * large submission is waiting to become jobs, it also processes one batch of that submission. Bundles, values and
+ * finished jobs whose time is over are dropped, and one sweep advances by a slice. The work per command is limited, so
+ * the reply tells the leader whether to send another `advanceTime` at once.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
   if (slice !== undefined) endSlice(state, entry, slice);
   state.bundles.expire();
+  expireValues(state, entry);
   state.keys.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
   fitSpareBundles(state);
   endRetention(state, entry);
@@ -26,7 +28,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   // these commands, so that other commands can run. If many jobs are waiting to be created, ask the leader to skip that
   // pause.
   const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
-  const nextDueMs = Math.min(state.nextTimerMs, state.jobs.retentionEnds.nextDueMs);
+  const nextDueMs = Math.min(state.nextTimerMs, state.jobs.retentionEnds.nextDueMs, state.valuesDueMs);
   return {
     type: 'timeAdvanced',
     fired,

@@ -51,6 +51,8 @@ import { submitJobs } from '../features/jobs/submit-jobs.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
+import { setValueStore } from '../features/values/set-value-store.js';
+import { abortValueUpload, beginValueUpload, commitValue, renewValueUpload } from '../features/values/uploads.js';
 
 /**
  * Checks and applies one command. The caller must already have filtered out resent commands that were applied before.
@@ -170,6 +172,16 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return stageBundle(state, body, envelope);
     case 'commitBundle':
       return commitBundle(state, body, envelope);
+    case 'setValueStore':
+      return setValueStore(state, entry, body);
+    case 'beginValueUpload':
+      return beginValueUpload(state, body, envelope);
+    case 'renewValueUpload':
+      return renewValueUpload(state, body, envelope);
+    case 'abortValueUpload':
+      return abortValueUpload(state, entry, body);
+    case 'commitValue':
+      return commitValue(state, entry, body, envelope);
     case 'setBacklogBudget':
       state.backlog.setBudget(body.budgetBytes);
       return { type: 'backlogBudgetSet' };

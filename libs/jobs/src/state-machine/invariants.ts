@@ -20,6 +20,7 @@ import { checkCalls } from '../features/calls/call-invariants.js';
 import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 import { checkJournals } from '../features/journals/journal-invariants.js';
 import { pendingLossOf } from '../features/workers/abandoned-attempts.js';
+import { checkValues } from '../features/values/value-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -62,6 +63,7 @@ export function checkInvariants(state: JobsState): void {
   checkCalls(state);
   checkUniqueJobs(state);
   checkBundles(state);
+  checkValues(state);
   checkBacklog(state);
   assert(state.digest() === state.recomputeDigest(), 'J9 the incremental state hash is the true one');
 }

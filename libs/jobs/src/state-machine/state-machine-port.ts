@@ -35,6 +35,7 @@ import type { JobFilter } from '../model/records/job-filter.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
 import type { ScheduleDay } from '../features/run-days/schedule-day.js';
+import type { ValuesView } from '../features/values/values-view.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -53,6 +54,8 @@ export interface AppliedEntry {
    * history.
    */
   readonly retired: readonly JobRecord[];
+  /** The objects that the leader may now delete from the value store. Absent if there are none. */
+  readonly droppedObjects?: readonly string[];
 }
 
 /** Read-only access to the state machine. Results are valid only until the next log entry is applied. */
@@ -80,6 +83,7 @@ export interface JobsView {
   readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
+  readonly values: ValuesView;
   readonly secrets: SecretsView;
   readonly keptRuns: KeptRunsView;
   readonly notifications: NotificationsView;

@@ -64,6 +64,7 @@ import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import { scheduleDay } from '../features/run-days/schedule-day.js';
 import type { ScheduleDay } from '../features/run-days/schedule-day.js';
 import { isChangingChildren } from '../features/workflows/change-parent.js';
+import { valuesView } from '../features/values/values-view.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -143,6 +144,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
+  readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);
   readonly idempotencyKeys = keysView(() => this.state);
@@ -267,9 +269,12 @@ class StateMachine implements CheckedJobsStateMachine {
     const retired = state.jobs.retire(finishedBounds(state), this.options, () =>
       budgetFromLevel14(state, entry, 'retention'),
     );
+    state.countValueUses();
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
-    return { slot, timeMs: state.timeMs, replies, events: entry.events, eventQueues: entry.eventQueues, retired };
+    const { events, eventQueues, droppedObjects } = entry;
+    const applied = { slot, timeMs: state.timeMs, replies, events, eventQueues, retired };
+    return droppedObjects === undefined ? applied : { ...applied, droppedObjects };
   }
 
   measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry {

@@ -12,6 +12,11 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   setSecret: 'coordinators have no key here, because the cipher’s random nonces would make two runs of a seed differ',
   deleteSecret: 'there is no named secret',
   rekeySecret: 'there is no named secret',
+  setValueStore: 'coordinators have no value store here',
+  beginValueUpload: 'there is no value store',
+  renewValueUpload: 'there is no value store',
+  abortValueUpload: 'there is no value store',
+  commitValue: 'there is no value store',
 };
 
 /** The uses of a command that are features of their own. */

@@ -70,6 +70,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('cluster', 'access', 'set', command.mode);
     case 'setBacklogBudget':
       return auditEvent('cluster', 'backlog budget', 'set', `${command.budgetBytes} bytes`);
+    case 'setValueStore':
+      return command.adopt && auditEvent('cluster', 'value store', 'adopted');
     case 'release':
       return auditEvent('cluster', '', 'released');
     case 'resetTime':
@@ -109,6 +111,10 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'confirmPurge':
     case 'forgetDeletions':
     case 'recordRefusedDeliveries':
+    case 'beginValueUpload':
+    case 'renewValueUpload':
+    case 'abortValueUpload':
+    case 'commitValue':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -23,6 +23,7 @@ export function resetTime(state: JobsState, entry: EntryContext, stampMs: number
   rewindHold(state, stampMs);
   // A later timestamp has already moved the time, unless the cluster is on hold. The release moves it in that case.
   if (state.timeMs - stampMs < SMALLEST_STEP_BACK_MS) return { type: 'timeReset', schedules: 0 };
+  state.valueStore.keepClockAhead(state.timeMs - stampMs);
   state.timeMs = stampMs;
   entry.timeMs = stampMs;
   state.timeResets.set({ order: state.nextOrder(), slot: entry.slot });

@@ -30,6 +30,7 @@ import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { wakeSteps } from '../run-days/record-days.js';
 import { brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
+import { valuesOf } from '../../model/records/named-values.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(
@@ -67,6 +68,7 @@ export function setSchedule(
     schedules.add(created);
     state.backlog.memory.scheduleBytes += growth;
     state.bundles.retain(job);
+    state.valueUses.retain(valuesOf(job));
     if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(created);
     return changed(state, entry, created, 'created');
   }
@@ -78,6 +80,8 @@ export function setSchedule(
   if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
   state.bundles.retain(job);
   state.bundles.release(known.job);
+  state.valueUses.retain(valuesOf(job));
+  state.valueUses.release(valuesOf(known.job));
   known.previousWebhookKey = previousKeyAfterChange(
     known.rules.webhook,
     rules.webhook,
@@ -127,6 +131,7 @@ export function deleteSchedule(
   wakeSteps(state, runWaitKey(scheduleId));
   state.backlog.memory.scheduleBytes -= scheduleCharge(schedule.job, schedule.rules);
   state.bundles.release(schedule.job);
+  state.valueUses.release(valuesOf(schedule.job));
   forgetAllRuns(state, schedule);
   state.deliveries.forgetSchedule(scheduleId);
   clearAlert(state, 'failed', scheduleId);

@@ -67,10 +67,11 @@ export function keepBundlesOfRun(state: JobsState, { jobId, firing, spec }: JobE
 }
 
 /**
- * Stops keeping a run that was deleted, and the bundles that only this run needed. Other ids change nothing. If backfilled
+ * Stops keeping a run that was deleted, and the bundles and values that only it needed. Other ids change nothing. If backfilled
  * runs share the run's place, that place stays for them.
  */
 export function forgetRun(state: JobsState, { scheduleId, runId }: RunRef): void {
+  state.runValues.delete({ scheduleId, runId });
   const schedule = state.schedules.get(scheduleId);
   if (state.featureLevel < KEPT_RUNS_LEVEL || schedule === undefined) return;
   const kept = keptRunsOf(schedule);
@@ -84,9 +85,10 @@ export function trimKeptRuns(state: JobsState, schedule: ScheduleEntry): void {
   if (state.featureLevel >= KEPT_RUNS_LEVEL) setKeptRuns(state, schedule, keptRunsOf(schedule));
 }
 
-/** Lets go of the bundles of a deleted schedule's runs. */
-export function forgetAllRuns({ bundles }: JobsState, { scheduleId, kept }: ScheduleEntry): void {
+/** Lets go of the bundles and the values of a deleted schedule's runs. */
+export function forgetAllRuns({ bundles, runValues }: JobsState, { scheduleId, kept }: ScheduleEntry): void {
   for (const { sha256 } of kept?.bundles ?? []) bundles.stopKeeping(sha256, scheduleId);
+  runValues.review(scheduleId);
 }
 
 /** The runs from before feature level 13 are those in the ledger, and are assumed to need today's bundles. */
@@ -135,4 +137,5 @@ function setKeptRuns(state: JobsState, schedule: ScheduleEntry, wanted: KeptRuns
   const sharedIds = oldestId === undefined ? '' : runsFrom(wanted.sharedIds ?? '', oldestId);
   schedule.kept = { runIds, bundles, ...(sharedIds !== '' && { sharedIds }) };
   state.schedules.touch(schedule);
+  state.runValues.review(scheduleId);
 }

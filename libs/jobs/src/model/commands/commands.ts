@@ -35,6 +35,13 @@ import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/back
 import { setWorkerHoldsCommand } from '../records/worker-hold.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../records/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../records/worker.js';
+import {
+  abortValueUploadCommand,
+  beginValueUploadCommand,
+  commitValueCommand,
+  renewValueUploadCommand,
+  setValueStoreCommand,
+} from '../records/value-store.js';
 
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.
@@ -586,6 +593,11 @@ export const COMMANDS = {
   writeJournal: since(13, writeJournalCommand),
   resetTime: since(14, resetTime),
   sendMessage: since(14, sendMessage),
+  setValueStore: since(14, setValueStoreCommand),
+  beginValueUpload: since(14, beginValueUploadCommand),
+  renewValueUpload: since(14, renewValueUploadCommand),
+  abortValueUpload: since(14, abortValueUploadCommand),
+  commitValue: since(14, commitValueCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -69,6 +69,10 @@ const undeliverableCause = word('finished', 'noHandler', 'atMostOnce', 'otherHan
 /** Why a job can't get a message. With `otherHandler`, a job of another handler holds the unique key. */
 export type UndeliverableCause = ValueOf<typeof undeliverableCause>;
 
+const expiredValueUse = word('payload', 'journal', 'step');
+/** What an expired value is for the job: a payload, a result in a journal, or an earlier step's result or output. */
+export type ExpiredValueUse = ValueOf<typeof expiredValueUse>;
+
 const commandRefusal = choice('code', {
   jobUnknown: record({ code: only('jobUnknown'), jobId: text }),
   /** A newer process has registered with this worker's id, so the older process must stop. */
@@ -218,6 +222,30 @@ const commandRefusal = choice('code', {
   mailboxFull: record({ code: only('mailboxFull'), jobId: text, messages: count, bytes: count }),
   /** `jobId` is empty if the job would have been created for the message. */
   messageUndeliverable: record({ code: only('messageUndeliverable'), jobId: text, cause: undeliverableCause }),
+  /** A spec has a stored payload or outputs, or a value is uploaded, and the cluster has no value store. */
+  noValueStore: record({ code: only('noValueStore') }),
+  /** The cluster was restored or recovered, and its leader has not yet given it a folder to write to. */
+  valueStoreUnavailable: record({ code: only('valueStoreUnavailable') }),
+  /** `unusedBytes` of `usedBytes` belong to values that only wait for the end of `keepForMs`. */
+  valueBudgetExceeded: record({
+    code: only('valueBudgetExceeded'),
+    sizeBytes: count,
+    usedBytes: count,
+    unusedBytes: count,
+    budgetBytes: count,
+  }),
+  /** The voter `memberId` has no memory to keep track of more than the `count` values that are stored. */
+  valuesFull: record({ code: only('valuesFull'), memberId: text, count }),
+  valueUploadsFull: record({ code: only('valueUploadsFull'), limit: count }),
+  /** The upload was dropped, for example because it was not renewed in time. */
+  valueUploadLost: record({ code: only('valueUploadLost') }),
+  /** The caller has not uploaded a value with this hash and size, or not recently. */
+  valueNotUploaded: record({ code: only('valueNotUploaded'), sha256: text }),
+  /**
+   * A finished job can't run again, because it needs a value that is no longer stored. `name` is the journal entry or
+   * the workflow step that the value belongs to, and is empty for the job's payload.
+   */
+  valueExpired: record({ code: only('valueExpired'), sha256: text, use: expiredValueUse, name: text }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -339,6 +367,13 @@ export const storedReply = choice('type', {
   timeReset: record({ type: only('timeReset'), schedules: count }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
   messageSent: record({ type: only('messageSent'), jobId: text, created: flag, replayed: flag }),
+  valueStoreSet: record({ type: only('valueStoreSet') }),
+  /** `object` is the name under which the coordinator writes the value to the store. */
+  valueUploadBegun: record({ type: only('valueUploadBegun'), object: text }),
+  valueUploadRenewed: record({ type: only('valueUploadRenewed') }),
+  valueUploadAborted: record({ type: only('valueUploadAborted') }),
+  /** `object` now holds the value. It is an earlier object if the cluster already had the value. */
+  valueCommitted: record({ type: only('valueCommitted'), object: text }),
 });
 export type StoredReply = ValueOf<typeof storedReply>;
 

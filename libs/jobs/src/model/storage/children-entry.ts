@@ -10,6 +10,8 @@ import { isParent } from '../records/is-parent.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 import type { TurnState } from '../records/run-lanes.js';
+import { NO_VALUES, valuesOfNote } from '../records/named-values.js';
+import type { ValueRef } from '../records/value-ref.js';
 
 /** Whether the step runs once for each item, array index or worker. */
 export function hasItems({ job, forEach, items }: Step): boolean {
@@ -73,6 +75,8 @@ export class ChildrenEntry {
   /** Receives each change of {@link keptUnits}. The backlog sets it while the parent is unfinished. */
   onResize: ((units: number) => void) | undefined = undefined;
   private readonly notes = new Map<number, ChildNote>();
+  /** The values of each note that names any, by index. Undefined until a note does. */
+  private valuesByNote: Map<number, readonly ValueRef[]> | undefined = undefined;
   private order: StepOrder | undefined = undefined;
 
   constructor(spec: JobSpec, record?: ChildrenRecord) {
@@ -95,6 +99,14 @@ export class ChildrenEntry {
   /** The size of the results, the progress and the journals that are kept for later jobs, in UTF-16 code units. */
   get keptUnits(): number {
     return this.resultUnits + this.taskUnits + this.journalBytes;
+  }
+
+  /** The values that the notes name, in no particular order. */
+  get notedValues(): readonly ValueRef[] {
+    if (this.valuesByNote === undefined) return NO_VALUES;
+    const all: ValueRef[] = [];
+    for (const values of this.valuesByNote.values()) for (const value of values) all.push(value);
+    return all;
   }
 
   /** How many steps and items of a workflow have failed with `allowFailure`. */
@@ -267,6 +279,9 @@ export class ChildrenEntry {
     this.onResize?.(this.keptUnits - unitsBefore);
     if (note === undefined) this.notes.delete(index);
     else this.notes.set(index, note);
+    const values = note === undefined ? NO_VALUES : valuesOfNote(note);
+    if (values.length === 0) this.valuesByNote?.delete(index);
+    else (this.valuesByNote ??= new Map()).set(index, values);
   }
 
   private countNote(note: ChildNote | undefined, sign: 1 | -1): void {

@@ -25,6 +25,8 @@ import { withPayload } from './payloads.js';
 import type { ClassifiedSpec } from './shared-specs.js';
 import { waitProperties } from '../records/wait-reasons.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
+import { NO_VALUES } from '../records/named-values.js';
+import type { ValueRef } from '../records/value-ref.js';
 
 const { source, part, parts, signal, snoozedAttempts, polling, journal, calledBy, ...releasedFields } =
   jobRecord.fields;
@@ -95,6 +97,8 @@ export class JobEntry implements Summed {
   isChanged = false;
   /** True if this object was made from a packed job, and has not changed since. */
   isPacked = false;
+  /** The values whose counts of uses include this job. See `ValueUses`. */
+  countedValues: readonly ValueRef[] = NO_VALUES;
   /** The job's spec without its task. Unlike `spec`, this never has to decode a payload. Change it with `redefine`. */
   terms: JobTerms;
   /** For a job that a schedule submitted: that schedule, and the time for which the run was scheduled. */

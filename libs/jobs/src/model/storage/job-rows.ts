@@ -10,6 +10,8 @@ import { JobPage } from './job-page.js';
 import type { JobStore } from './job-store.js';
 import { writeStoredPack } from './stored-pack.js';
 import type { LoadedPack } from './stored-pack.js';
+import { heldValuesOf } from './value-uses.js';
+import type { ValueUses } from './value-uses.js';
 
 /** A changed job counts once more for each this many bytes of its spec, so that large jobs are written sooner. */
 const BYTES_PER_CHANGE = 4_096;
@@ -46,6 +48,7 @@ export class JobRows implements CheckpointedRows {
   constructor(
     readonly store: JobStore,
     private readonly sum: HashSum,
+    private readonly valueUses: ValueUses,
   ) {}
 
   get changedCount(): number {
@@ -90,6 +93,7 @@ export class JobRows implements CheckpointedRows {
     this.store.meter.used(job);
     if (!job.isChanged) this.changedBySize += Math.floor(estimateBytes(job.terms) / BYTES_PER_CHANGE);
     job.markChanged();
+    this.valueUses.jobChanged(job);
     this.changePage(page);
     this.unsettle(page);
   }
@@ -98,6 +102,7 @@ export class JobRows implements CheckpointedRows {
     this.store.meter.used(job);
     const page = this.store.pageOf(job.handle);
     this.sum.replace(job, 0, 0);
+    this.valueUses.jobRemoved(job);
     this.changePage(page);
     this.store.remove(job);
     this.changedJobs -= 1;
@@ -118,6 +123,7 @@ export class JobRows implements CheckpointedRows {
     for (const job of others) {
       this.store.add(job, page);
       this.hash(job);
+      job.countedValues = heldValuesOf(job);
     }
     this.store.pack(page);
     return packed;

@@ -13,6 +13,7 @@ import type { JobPage } from './job-page.js';
 import { PackCache } from './pack-cache.js';
 import type { LoadedPack, StoredPack } from './stored-pack.js';
 import { WorkMeter } from './work-meter.js';
+import { heldValuesOf } from './value-uses.js';
 
 /**
  * Holds every job, either as an object or packed into bytes outside the JavaScript heap (ADR 0037). Which form a job has
@@ -87,6 +88,7 @@ export class JobStore {
     if (job.isPacked && !this.holds(job)) {
       this.pageOf(handle).jobs[this.places.get(handle)] = job;
       this.loaded.push(job);
+      job.countedValues = heldValuesOf(job);
     }
     return job;
   }

@@ -18,6 +18,11 @@ import {
 
 /** A schedule and its ledger on the heap, without the schedule's job. */
 const SCHEDULE_BYTES = 2_000;
+/** A value's columns, indexes and share of a block, outside the heap. */
+const VALUE_BYTES = 160;
+/** The list of a kept run's values, without its hashes. */
+const RUN_VALUES_BYTES = 600;
+const HASH_BYTES = 32;
 /** The room that a running attempt sets aside for its report, which is more than two full tails of output. */
 export const REPORT_RESERVE_BYTES = 64 * 1024;
 
@@ -77,6 +82,11 @@ export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params'
 /** Returns the charge of bundles with this size, which are kept on the heap. */
 export function bundlesCharge(sizeBytes: number): number {
   return HEAP_WEIGHT * sizeBytes;
+}
+
+/** Returns the charge of the records of `count` values, and of the lists of values that kept runs hold. */
+export function valuesCharge(count: number, runs: { readonly runCount: number; readonly hashCount: number }): number {
+  return count * VALUE_BYTES + runs.runCount * RUN_VALUES_BYTES + runs.hashCount * HASH_BYTES;
 }
 
 /** The result is cached, because the runs of a schedule share one list, which may have thousands of steps. */

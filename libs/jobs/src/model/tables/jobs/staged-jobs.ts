@@ -8,6 +8,8 @@ import type { ValueOf } from '../../../record-declarations/shape.js';
 import { KeyedRows, keyedRowKind } from '../../rows/keyed-rows.js';
 import type { KeyedRow } from '../../rows/keyed-rows.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
+import { valuesOf } from '../../records/named-values.js';
+import type { ValueUses } from '../../storage/value-uses.js';
 
 const acceptance = record({
   /**
@@ -65,6 +67,7 @@ export class StagedJobs {
   constructor(
     private readonly rows: RowTable<KeyedRow<StagedSlice>>,
     private readonly bundles: BundleTable,
+    private readonly valueUses: ValueUses,
     private readonly backlog: BacklogAccount,
   ) {
     this.slices = new KeyedRows(rows, ({ order }) => order);
@@ -114,7 +117,10 @@ export class StagedJobs {
    * slow.
    */
   set(slice: StagedSlice): void {
-    if (this.slices.get(slice.order) === undefined) this.retain(slice);
+    if (this.slices.get(slice.order) === undefined) {
+      this.retain(slice);
+      this.valueUses.retain(slice.specs.flatMap(valuesOf));
+    }
     this.backlog.adjust(chargeOf(slice));
     this.slices.set(slice);
     this.rows.settle();
@@ -129,6 +135,7 @@ export class StagedJobs {
 
   delete(slice: StagedSlice): void {
     for (const spec of slice.specs) this.bundles.release(spec);
+    this.valueUses.release(slice.specs.flatMap(valuesOf));
     this.backlog.memory.objectBytes -= specsCharge(slice.specs);
     this.backlog.adjust(-chargeOf(slice));
     this.slices.delete(slice);

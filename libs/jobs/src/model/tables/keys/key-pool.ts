@@ -2,7 +2,7 @@ import { HandleHeap } from '../../../collections/handle-heap.js';
 import { keyWeight } from '../../records/idempotency-key.js';
 import type { DroppedKey, Fingerprint, KeyPoolKind, StoredKey } from '../../records/idempotency-key.js';
 import type { RowTable } from '../../rows/rows.js';
-import { KeyBlocks } from './key-blocks.js';
+import { Blocks } from '../../rows/blocks.js';
 import type { KeyBlock, KeyBlockRow } from './key-blocks.js';
 import { KeyQueues } from './key-queues.js';
 import { KeyStore } from './key-store.js';
@@ -15,13 +15,13 @@ export class KeyPool {
   private readonly store = new KeyStore();
   private readonly expiry = new HandleHeap((left, right) => this.store.expiresBefore(left, right));
   private readonly queues: KeyQueues;
-  private readonly blocks: KeyBlocks;
+  private readonly blocks: Blocks<KeyBlockRow>;
   private totalWeight = 0;
 
   constructor(kind: KeyPoolKind, rows: RowTable<KeyBlock>, maxQueues: number) {
     this.queues = new KeyQueues(this.store, maxQueues);
-    this.blocks = new KeyBlocks(kind, rows, {
-      read: (handle) => this.read(handle),
+    this.blocks = new Blocks<KeyBlockRow>(rows, {
+      rowOf: (order, handles) => ({ kind, order, keys: handles.map((handle) => this.read(handle)) }),
       weightOf: (handle) => this.store.weightOf(handle),
     });
   }

@@ -1,0 +1,20 @@
+import type { Command } from '@synod/jobs';
+import { golden } from './golden.spec-support.js';
+import type { GoldenCommand } from './golden.spec-support.js';
+
+const SETTINGS = { available: true, budgetBytes: 1_000, keepForMs: 60_000, folder: 'f2' };
+
+const BODIES: readonly Command[] = [
+  { type: 'setValueStore', marker: undefined, ...SETTINGS },
+  { type: 'setValueStore', marker: 'm1', ...SETTINGS, adopt: ['f1'] },
+  { type: 'beginValueUpload', sizeBytes: 5 },
+  { type: 'renewValueUpload', object: 'f2/7' },
+  { type: 'abortValueUpload', object: 'f2/7' },
+  { type: 'commitValue', object: 'f2/7', sha256: 'b2' },
+  { type: 'commitValue', object: 'f2/7', sha256: 'b2', queue: 'q', replaces: 'f1/3' },
+];
+
+// Sample commands for the value store. Tests compare their encoding with the bytes recorded in testdata/commands.txt.
+export const GOLDEN_VALUE_STORE_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
+  golden(body, JSON.stringify(body)),
+);

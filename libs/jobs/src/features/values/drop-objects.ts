@@ -1,0 +1,15 @@
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { objectName } from '../../model/records/value-store.js';
+import type { ObjectPlace, ValueUpload } from '../../model/records/value-store.js';
+
+/** Tells the leader to delete an object that the state no longer names, unless another cluster may still need it. */
+export function dropObject(state: JobsState, entry: EntryContext, place: ObjectPlace): void {
+  if (state.valueStore.owns(place.folder)) (entry.droppedObjects ??= []).push(objectName(place));
+}
+
+export function dropUpload(state: JobsState, entry: EntryContext, upload: ValueUpload): void {
+  state.valueUploads.delete(upload);
+  const folder = state.valueStore.record?.folder;
+  if (folder !== undefined) dropObject(state, entry, { folder, objectId: upload.order });
+}

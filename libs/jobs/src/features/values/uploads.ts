@@ -1,0 +1,92 @@
+import type { CommandEnvelope } from '../../model/commands/commands.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { objectName, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from '../../model/records/value-store.js';
+import type {
+  AbortValueUpload,
+  BeginValueUpload,
+  CommitValue,
+  RenewValueUpload,
+  ValueUpload,
+} from '../../model/records/value-store.js';
+import { isSha256 } from '../../model/tables/values/hash-words.js';
+import { dropObject, dropUpload } from './drop-objects.js';
+import { refuseWithoutRoom } from './room-for-values.js';
+import { withUploader } from './uploaders.js';
+
+const UPLOAD_LOST: StoredReply = { type: 'refused', refusal: { code: 'valueUploadLost' } };
+
+export function beginValueUpload(
+  state: JobsState,
+  { sizeBytes }: BeginValueUpload,
+  envelope: CommandEnvelope,
+): StoredReply {
+  const store = state.valueStore.record;
+  if (store?.marker === undefined) return { type: 'refused', refusal: { code: 'noValueStore' } };
+  if (store.folder === undefined) return { type: 'refused', refusal: { code: 'valueStoreUnavailable' } };
+  const refusal = refuseWithoutRoom(state, sizeBytes, store.budgetBytes);
+  if (refusal !== undefined) return { type: 'refused', refusal };
+  const objectId = store.lastObjectId + 1;
+  state.valueStore.set({ ...store, lastObjectId: objectId });
+  const expiresAtMs = timeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS;
+  state.valueUploads.set({ order: objectId, sizeBytes, expiresAtMs });
+  return { type: 'valueUploadBegun', object: objectName({ folder: store.folder, objectId }) };
+}
+
+export function renewValueUpload(state: JobsState, command: RenewValueUpload, envelope: CommandEnvelope): StoredReply {
+  const upload = findUpload(state, command.object);
+  if (upload === undefined) return UPLOAD_LOST;
+  state.valueUploads.set({ ...upload, expiresAtMs: timeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS });
+  return { type: 'valueUploadRenewed' };
+}
+
+export function abortValueUpload(state: JobsState, entry: EntryContext, command: AbortValueUpload): StoredReply {
+  const upload = findUpload(state, command.object);
+  if (upload !== undefined) dropUpload(state, entry, upload);
+  return { type: 'valueUploadAborted' };
+}
+
+export function commitValue(
+  state: JobsState,
+  entry: EntryContext,
+  command: CommitValue,
+  envelope: CommandEnvelope,
+): StoredReply {
+  const { sha256, queue, replaces } = command;
+  const upload = findUpload(state, command.object);
+  const uploaded = parseObjectName(command.object);
+  if (upload === undefined || uploaded === undefined || !isSha256(sha256)) return UPLOAD_LOST;
+  state.valueUploads.delete(upload);
+  const earlier = state.values.find(sha256);
+  // The cluster that owns an inherited folder may delete the earlier object at any time.
+  const keepsEarlier =
+    earlier !== undefined && objectName(earlier) !== replaces && state.valueStore.owns(earlier.folder);
+  const kept = keepsEarlier ? earlier : { ...uploaded, sizeBytes: upload.sizeBytes };
+  const dropped = keepsEarlier ? uploaded : earlier;
+  if (dropped !== undefined) dropObject(state, entry, dropped);
+  state.values.set(sha256, {
+    ...kept,
+    uploaders: withUploader(
+      earlier?.uploaders,
+      queue === undefined ? { tokenId: envelope.caller?.tokenId } : { queue },
+    ),
+    usedAtMs: timeOf(state, envelope),
+    grace: earlier === undefined ? 'untilUsed' : 'always',
+  });
+  return { type: 'valueCommitted', object: objectName(kept) };
+}
+
+function findUpload({ valueStore, valueUploads }: JobsState, object: string): ValueUpload | undefined {
+  const place = parseObjectName(object);
+  if (place === undefined || place.folder !== valueStore.record?.folder) return undefined;
+  return valueUploads.get(place.objectId);
+}
+
+/**
+ * The state machine's time stands still after a restore from a backup. An upload then takes its time from the command,
+ * so that it doesn't expire as soon as the cluster is released.
+ */
+function timeOf({ timeMs, valueTimeMs }: JobsState, { stampMs }: CommandEnvelope): number {
+  return valueTimeMs + Math.max(0, stampMs - timeMs);
+}

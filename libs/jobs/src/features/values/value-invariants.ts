@@ -1,0 +1,53 @@
+import { assert } from '@synod/base';
+import type { JobsState } from '../../model/jobs-state.js';
+import { valuesOf, valuesOfJob } from '../../model/records/named-values.js';
+import { chargedValueBytes } from '../../model/records/value-store.js';
+import { isSha256 } from '../../model/tables/values/hash-words.js';
+
+/**
+ * Checks the invariants of the value store:
+ * - V1: A value's count of uses is how often unfinished jobs, dead letters, staged jobs, runs and schedules name it.
+ * - V2: Each object id was issued, and belongs to one value or upload. The budget counts all of them.
+ * - V3: The values of a run that is no longer kept are due to be released.
+ */
+export function checkValues(state: JobsState): void {
+  checkUses(state);
+  checkObjects(state);
+  const { runValues } = state;
+  const hasOutdated = runValues.all().some((run) => !runValues.isKept(run));
+  assert(runValues.hasOutdated === hasOutdated, 'V3 outdated runs are noticed');
+}
+
+function checkUses({ jobs, schedules, staged, runValues, values }: JobsState): void {
+  const holders = [...jobs.values()].filter(({ state }) => state !== 'succeeded' && state !== 'cancelled');
+  const named = [
+    ...holders.flatMap((job) => valuesOfJob(job.toRecord())),
+    ...[...schedules.entries()].flatMap(({ job }) => valuesOf(job)),
+    ...staged.all().flatMap(({ specs }) => specs.flatMap(valuesOf)),
+  ];
+  const hashes = [...named.map(({ sha256 }) => sha256), ...runValues.all().flatMap((run) => run.hashes)];
+  const expected = new Map<string, number>();
+  for (const sha256 of hashes.filter(isSha256)) expected.set(sha256, (expected.get(sha256) ?? 0) + 1);
+  for (const { sha256, uses, object } of values.all()) {
+    assert(uses === (expected.get(sha256) ?? 0), 'V1 uses are counted', () => `${sha256} has ${uses}`);
+    assert(uses > 0 || object !== undefined, 'V1 a value without an object is in use', () => sha256);
+    expected.delete(sha256);
+  }
+  assert(expected.size === 0, 'V1 every named value is counted', () => [...expected.keys()].join());
+}
+
+function checkObjects({ values, valueUploads, valueStore }: JobsState): void {
+  const rows = values.all();
+  const objects = rows.flatMap(({ object }) => object ?? []);
+  const unused = rows.flatMap(({ object, uses }) => (uses === 0 && object ? [object] : []));
+  const ids = [...objects.map(({ objectId }) => objectId), ...valueUploads.all().map(({ order }) => order)];
+  const lastId = valueStore.record?.lastObjectId ?? 0;
+  assert(new Set(ids).size === ids.length && ids.every((id) => id <= lastId), 'V2 an object id is issued once');
+  assert(values.size === objects.length && values.usedBytes === bytesOf(objects), 'V2 the budget counts every value');
+  assert(values.unusedBytes === bytesOf(unused), 'V2 unused values are counted');
+  assert(valueUploads.reservedBytes === bytesOf(valueUploads.all()), 'V2 the budget counts every upload');
+}
+
+function bytesOf(objects: readonly { readonly sizeBytes: number }[]): number {
+  return objects.reduce((sum, { sizeBytes }) => sum + chargedValueBytes(sizeBytes), 0);
+}

@@ -1,0 +1,89 @@
+import type { JobsState } from '../../model/jobs-state.js';
+import type { ValueRef } from '../../model/records/value-ref.js';
+import { objectName, parseObjectName } from '../../model/records/value-store.js';
+import type { Uploader } from '../../model/records/value-store.js';
+import { isUploadedBy } from './uploaders.js';
+
+export interface ValueStoreSettings {
+  /** The name of the marker object that identifies the store. */
+  readonly marker: string;
+  /** True if a majority of the voters can use the store. */
+  readonly available: boolean;
+  readonly budgetBytes: number;
+  readonly keepForMs: number;
+  /** The folder that new objects go to. Undefined after a restore or a recovery, until the next `setValueStore`. */
+  readonly folder: string | undefined;
+  /** The other folders in which the cluster may delete. */
+  readonly adoptedFolders: readonly string[];
+}
+
+export interface StoredValue {
+  /** The name of the value's object in the store. */
+  readonly object: string;
+  readonly sizeBytes: number;
+}
+
+export interface ValueUsage {
+  readonly count: number;
+  /** The number of uploads in progress. */
+  readonly uploads: number;
+  /** What the values and the uploads take from the budget. */
+  readonly usedBytes: number;
+  /** The part of `usedBytes` that belongs to values that nothing needs any more. */
+  readonly unusedBytes: number;
+  /** True if some value lies in a folder that the cluster doesn't own. */
+  readonly hasInheritedValues: boolean;
+}
+
+/** Read access to the value store's settings and to the stored values. */
+export interface ValuesView {
+  /** Returns undefined if the cluster has no value store. */
+  store(): ValueStoreSettings | undefined;
+  /** Returns undefined if the value is not stored, for example because it has expired. */
+  find(sha256: string): StoredValue | undefined;
+  /** Whether the uploader may name the value in something new. */
+  isUploadedBy(value: ValueRef, uploader: Uploader): boolean;
+  /**
+   * Whether the object with this name may be deleted. The state never names such an object again, so an outdated
+   * replica's answer is right too. It is false for a name that doesn't have the form `FOLDER/ID`.
+   */
+  isGarbage(object: string): boolean;
+  usage(): ValueUsage;
+}
+
+/** `current` is a function, because a snapshot replaces the state. */
+export function valuesView(current: () => JobsState): ValuesView {
+  return {
+    store() {
+      const store = current().valueStore.record;
+      if (store?.marker === undefined) return undefined;
+      const { marker, available, budgetBytes, keepForMs, folder, adoptedFolders } = store;
+      return { marker, available, budgetBytes, keepForMs, folder, adoptedFolders };
+    },
+    find(sha256) {
+      const object = current().values.find(sha256);
+      return object && { object: objectName(object), sizeBytes: object.sizeBytes };
+    },
+    isUploadedBy: (value, uploader) => isUploadedBy(current(), value, uploader),
+    isGarbage: (object) => isGarbage(current(), object),
+    usage() {
+      const { values, valueUploads, valueStore } = current();
+      return {
+        count: values.size,
+        uploads: valueUploads.size,
+        usedBytes: values.usedBytes + valueUploads.reservedBytes,
+        unusedBytes: values.unusedBytes,
+        hasInheritedValues: values.folders().some((folder) => !valueStore.owns(folder)),
+      };
+    },
+  };
+}
+
+function isGarbage({ valueStore, valueUploads, values }: JobsState, object: string): boolean {
+  const place = parseObjectName(object);
+  const store = valueStore.record;
+  if (place === undefined || store === undefined || !valueStore.owns(place.folder)) return false;
+  if (values.hasObject(place)) return false;
+  if (place.folder !== store.folder) return true;
+  return place.objectId <= store.lastObjectId && valueUploads.get(place.objectId) === undefined;
+}

@@ -1,0 +1,21 @@
+// Tables keep a SHA-256 hash as eight 32-bit words, which can be stored outside the JavaScript heap.
+
+export const WORDS_PER_HASH = 8;
+const DIGITS_PER_WORD = 8;
+
+/** Whether the text is a hash in the form that records have. No other text can name a stored value. */
+export function isSha256(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}
+
+export function wordsOfHash(sha256: string): number[] {
+  const words: number[] = [];
+  for (let start = 0; start < sha256.length; start += DIGITS_PER_WORD) {
+    words.push(Number.parseInt(sha256.slice(start, start + DIGITS_PER_WORD), 16) | 0);
+  }
+  return words;
+}
+
+export function hashOfWords(words: Iterable<number>): string {
+  return Array.from(words, (word) => (word >>> 0).toString(16).padStart(DIGITS_PER_WORD, '0')).join('');
+}

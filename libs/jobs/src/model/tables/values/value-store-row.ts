@@ -1,0 +1,53 @@
+import { valueStoreRecord } from '../../records/value-store.js';
+import type { ValueStoreRecord } from '../../records/value-store.js';
+import { KeyedRow, keyedRowKind } from '../../rows/keyed-rows.js';
+import type { RowTable } from '../../rows/rows.js';
+
+export const VALUE_STORE_ROWS = keyedRowKind('vs', valueStoreRecord);
+
+/** Holds the settings and the folders of the value store, once a command has set them. */
+export class ValueStoreRow {
+  private row: KeyedRow<ValueStoreRecord> | undefined = undefined;
+
+  constructor(private readonly rows: RowTable<KeyedRow<ValueStoreRecord>>) {}
+
+  get record(): ValueStoreRecord | undefined {
+    return this.row?.value;
+  }
+
+  /** Whether the cluster has a value store. It may be unavailable. */
+  get exists(): boolean {
+    return this.record?.marker !== undefined;
+  }
+
+  /** Whether the cluster may delete objects in the folder. */
+  owns(folder: string): boolean {
+    return this.record !== undefined && (this.record.folder === folder || this.record.adoptedFolders.includes(folder));
+  }
+
+  set(record: ValueStoreRecord): void {
+    if (this.row === undefined) {
+      this.row = new KeyedRow(record);
+      this.rows.add(this.row);
+    } else {
+      this.row.value = record;
+      this.rows.change(this.row);
+    }
+  }
+
+  giveUpFolders(): void {
+    if (this.record !== undefined) this.set({ ...this.record, folder: undefined, adoptedFolders: [] });
+  }
+
+  /** Keeps the age of every value and upload as it is, although the cluster's time is set back by `stepBackMs`. */
+  keepClockAhead(stepBackMs: number): void {
+    if (this.record !== undefined) this.set({ ...this.record, clockOffsetMs: this.record.clockOffsetMs + stepBackMs });
+  }
+
+  /** Restores the record from a checkpoint. Returns undefined if it was already restored. */
+  restore(record: ValueStoreRecord): KeyedRow<ValueStoreRecord> | undefined {
+    if (this.row !== undefined) return undefined;
+    this.row = new KeyedRow(record);
+    return this.row;
+  }
+}
