@@ -67,7 +67,7 @@ function expiredMessage({ sha256, use, name }: Extract<ValueRefusal, { readonly 
       return `The job can't run again, because ${payload} ${expired}: submit the job again with its payload.`;
     }
     case 'journal':
-      return `The job can't continue, because the result of the durable step ${JSON.stringify(name)} ${expired}: retry it with --fresh, which runs all durable steps again.`;
+      return `The job can't continue, because a value of the durable step ${JSON.stringify(name)} ${expired}: retry it with --fresh, which runs all durable steps again.`;
     case 'step':
       return `The workflow can't continue, because a result or an output of its step ${name} ${expired}: retry it with --from ${name}, which runs that step again.`;
     default:

@@ -151,7 +151,9 @@ export function bulkRpcs(modules: BulkModules) {
           refusal(job) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
             if (job.waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
-            const refusal = refusalToEndWait(job) ?? modules.view.bundles.refusalOfRetry(job.spec);
+            const { bundles, values } = modules.view;
+            const refusal =
+              refusalToEndWait(job) ?? bundles.refusalOfRetry(job.spec) ?? values.refusalOfRetry(job.spec);
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },
           apply: (jobModules, job) => bulkRetry.retry(jobModules, job),

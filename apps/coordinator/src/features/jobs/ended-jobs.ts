@@ -12,6 +12,7 @@ import type {
 } from '@synod/jobs';
 import {
   bundlesOf,
+  valuesOf,
   CARRIED_INPUTS_LEVEL,
   carriedInputs,
   lacksSecretResults,
@@ -86,8 +87,8 @@ export function copyOf(job: JobRecord, featureLevel: number): Pick<SubmitJobs, '
   const spec = specToResubmit(job, featureLevel);
   return {
     specs: [spec],
-    // Only a job with bundles is marked as a copy, because the first 0.2 release can't read the mark.
-    ...(bundlesOf(spec).length > 0 && { isCopy: true }),
+    // Only a job with bundles or values is marked as a copy, because the first 0.2 release can't read the mark.
+    ...(bundlesOf(spec).length + valuesOf(spec).length > 0 && { isCopy: true }),
     ...(job.firing !== undefined && featureLevel >= CARRIED_INPUTS_LEVEL && { isRun: true }),
   };
 }

@@ -6,6 +6,8 @@ import type { Journal, JournalEntry } from '../../model/records/journal.js';
 import { coversQueue } from '../../model/records/tokens.js';
 import { specsCharge } from '../../model/storage/charges.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { valuesOf } from '../../model/records/named-values.js';
+import { problemOfValues } from '../values/check-attempts.js';
 
 /** Says why the job may not make or repeat this call, whatever its jobs are. Returns undefined if it may. */
 export function problemOfCall(
@@ -46,6 +48,8 @@ export function problemOfSpecs(
       return `a job of the call "${name}" is for the queue ${spec.queue}, which the worker's token doesn't cover: choose another queue, or give the worker a token for both`;
     }
   }
+  const foreign = problemOfValues(state, caller, specs.flatMap(valuesOf));
+  if (foreign !== undefined) return `a job of the call "${name}" ${foreign}`;
   const bytes = specsCharge(specs);
   if (bytes <= MAX_CALL_BYTES) return undefined;
   return `the jobs of the call "${name}" take ${bytes} bytes, and the limit is ${MAX_CALL_BYTES}: keep large data in a store, or split the call`;

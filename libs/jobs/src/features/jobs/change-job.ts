@@ -30,6 +30,7 @@ import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
 import { refusalToEndWait } from './unskippable-waits.js';
+import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -59,7 +60,7 @@ export function retryJob(
   } else if (FINAL_JOB_STATES.has(job.state)) {
     const refused =
       refuseReopening(state, job.toRecord(), command.corrected) ??
-      refuseByBundles(state, job.spec, command, envelope) ??
+      refuseByBundlesAndValues(state, job.spec, command, envelope) ??
       refuseBySecrets(state, job.spec, command) ??
       refuseTakenKey(state, command.corrected ?? job.terms) ??
       refuseOverCaps(state, [command.corrected ?? job.spec]);
@@ -94,7 +95,7 @@ function runAgain(
   if (!mayRunAgain(ended, command)) return unfit(ended);
   const refused =
     refuseReopening(state, ended, command.corrected) ??
-    refuseByBundles(state, ended.spec, command, envelope) ??
+    refuseByBundlesAndValues(state, ended.spec, command, envelope) ??
     refuseBySecrets(state, ended.spec, command) ??
     refuseTakenKey(state, command.corrected ?? ended.spec) ??
     refuseOverCaps(state, [command.corrected ?? ended.spec]);
@@ -107,15 +108,15 @@ function runAgain(
   return changed(job);
 }
 
-function refuseByBundles(
+function refuseByBundlesAndValues(
   state: JobsState,
   spec: JobSpec,
   { corrected }: RetryJob,
   envelope: CommandEnvelope,
 ): StoredReply | undefined {
   return corrected === undefined
-    ? refuseExpiredBundles(state, spec)
-    : refuseForeignBundles(state, corrected, envelope, spec);
+    ? (refuseExpiredBundles(state, spec) ?? refuseExpiredValues(state, spec))
+    : (refuseForeignBundles(state, corrected, envelope, spec) ?? refuseForeignValues(state, corrected, envelope, spec));
 }
 
 /** The steps of an unchanged workflow are checked only at their assignment, because most of them may not run again. */

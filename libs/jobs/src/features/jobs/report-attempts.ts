@@ -17,6 +17,7 @@ import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
 import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { checkSuspendedCall } from '../calls/record-outcomes.js';
+import { withoutForeignValues } from '../values/check-attempts.js';
 
 /**
  * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an
@@ -43,7 +44,7 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
   if (job === undefined || attempt === undefined) return 'stale';
   if (!attempt.isActive) return isRepeated(report, job, attempt) ? 'duplicate' : 'stale';
   if (report.undeliveredBy !== undefined) return applyUndelivered(state, entry, job, workerId, report);
-  return applyToActive(state, entry, job, attempt, report);
+  return applyToActive(state, entry, job, attempt, withoutForeignValues(state, job, report));
 }
 
 /** If the worker has moved to another coordinator, it may have received the assignment there, so the attempt stays. */

@@ -10,6 +10,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
 import { beginJob } from '../../life-cycle/transitions.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
+import { refuseSubmittedValues } from '../values/check-specs.js';
 
 // Creating ten thousand jobs in one log entry would block all other commands, so a large submission takes three steps.
 // First, `stageJobs` commands upload the jobs in batches ("slices"). Then one `submitJobs` command accepts all batches
@@ -28,6 +29,7 @@ export function stageJobs(
   if (state.staged.jobCount + specs.length > limit) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
   const refused =
     refuseSubmittedBundles(state, { specs }, envelope) ??
+    refuseSubmittedValues(state, { specs }, envelope) ??
     refuseUngrantedSecrets(state, specs) ??
     refuseOverMemory(state, specsCharge(specs));
   if (refused !== undefined) return refused;

@@ -21,6 +21,7 @@ import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { refuseLossOfMessages } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
+import { refuseSubmittedValues } from '../values/check-specs.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -46,6 +47,7 @@ export function submitJobs(
   const answer =
     answerOfKey(state, entry, idempotencyKey, hashes, count) ??
     refuseSubmittedBundles(state, command, { caller }) ??
+    refuseSubmittedValues(state, command, { caller }) ??
     refuseUngrantedSecrets(state, command.specs) ??
     (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??

@@ -3,7 +3,7 @@ import type { RetryJob } from '../../model/commands/commands.js';
 import type { CommandRefusal, RetryRefusalCause } from '../../model/commands/replies.js';
 import { journalForRetry } from '../../model/records/inferred-catches.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobRecord, JobSpec } from '../../model/records/job.js';
+import type { JobRecord } from '../../model/records/job.js';
 import { findEntry, hasEntries } from '../../model/records/journal.js';
 import type { Journal } from '../../model/records/journal.js';
 import { stepsOf } from '../../model/records/step-graph.js';
@@ -70,7 +70,7 @@ export function planJournalRetry(
 
 function planForChildren(job: JobRecord, command: RetryJob): JournalPlan | CommandRefusal {
   const spec = command.corrected ?? job.spec;
-  const carried = hasHandlers(spec) ? carryOnCopy(job, spec, command) : undefined;
+  const carried = hasHandlers(spec) ? retryOnCopy(job, command).carried : undefined;
   if (carried?.isLost) return retryRefusal(job.jobId, 'journalLost');
   if (carried?.isCleanedUp) return retryRefusal(job.jobId, 'cleanedUp');
   const named = carried?.named;
@@ -93,15 +93,24 @@ function planForChildren(job: JobRecord, command: RetryJob): JournalPlan | Comma
   );
 }
 
-function carryOnCopy(job: JobRecord, spec: JobSpec, command: RetryJob): CarriedJournals {
+/** Returns a copy of a finished parent's children, in the state in which the retry would leave them. */
+export function childrenAfterRetry(job: JobRecord, command: RetryJob): ChildrenEntry {
+  return retryOnCopy(job, command).parts;
+}
+
+function retryOnCopy(
+  job: JobRecord,
+  command: RetryJob,
+): { readonly parts: ChildrenEntry; readonly carried: CarriedJournals } {
   const { corrected } = command;
+  const spec = corrected ?? job.spec;
   const stamp = 'plan';
   const original = new ChildrenEntry(job.spec, job.parts);
   const parts = corrected === undefined ? original : correctedChildren(job, original, corrected, stamp);
   const before = parts.toRecord();
   resetChildren(spec, parts, command);
   const { calledJobs: _, ...retry } = command;
-  return carryJournals({ jobId: job.jobId, spec }, before, parts, { ...retry, stamp });
+  return { parts, carried: carryJournals({ jobId: job.jobId, spec }, before, parts, { ...retry, stamp }) };
 }
 
 function refuseUnknownEntry(journal: Journal | undefined, { jobId, fromEntry }: RetryJob): CommandRefusal | undefined {

@@ -12,6 +12,7 @@ import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import { findCalledJobs } from './called-jobs.js';
 import type { CalledJobsPlan } from './called-jobs.js';
 import { planJournalRetry, refusalOfCalledJobs, retryRefusal } from './plan-journal-retry.js';
+import { refusalOfExpiredValues } from './expired-values.js';
 
 /** The called jobs that an accepted retry concerns. */
 export type PreparedRetry = Pick<CalledJobsPlan, 'jobs' | 'retried'>;
@@ -28,7 +29,9 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
   // The retry's summary warns only of the missing jobs that the command lists, so any other one refuses the retry.
   const isOutdated = [...called.jobs].some(([jobId, found]) => found === undefined && !missing.has(jobId));
   const refusal =
-    refusalOfCalledJobs(job.jobId, called) ?? (isOutdated ? retryRefusal(job.jobId, 'calledJobsChanged') : undefined);
+    refusalOfCalledJobs(job.jobId, called) ??
+    (isOutdated ? retryRefusal(job.jobId, 'calledJobsChanged') : undefined) ??
+    refusalOfExpiredValues(state, job, command, called);
   if (refusal !== undefined) return refused(refusal);
   return refuseWithoutRoom(state, job, called.retried) ?? called;
 }
@@ -40,10 +43,12 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
 export function needsOwnRetry(state: JobsState, job: JobEntry): boolean {
   if (state.featureLevel < DURABLE_STEPS_LEVEL || (job.journal ?? job.parts) === undefined) return false;
   const command = { type: 'retryJob', jobId: job.jobId, ifRevision: undefined } as const;
-  const plan = planJournalRetry(job.toRecord(), command, state.featureLevel);
+  const record = job.toRecord();
+  const plan = planJournalRetry(record, command, state.featureLevel);
   if ('code' in plan || plan.restartedChildren > 0) return true;
   const called = lookUpCalledJobs(state, plan.journals, command);
-  return called.recreated > 0 || refusalOfCalledJobs(job.jobId, called) !== undefined;
+  const refusal = refusalOfCalledJobs(job.jobId, called) ?? refusalOfExpiredValues(state, record, command, called);
+  return called.recreated > 0 || refusal !== undefined;
 }
 
 function lookUpCalledJobs(state: JobsState, journals: readonly Journal[], command: RetryJob): CalledJobsPlan {

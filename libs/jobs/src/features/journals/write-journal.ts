@@ -23,6 +23,7 @@ import { receiveMessages } from '../messages/receive-messages.js';
 import { beginSignalWait } from '../signals/handler-signals.js';
 import { recordCancellation } from './record-cancellation.js';
 import { recordStep, startOf } from './record-step.js';
+import { problemOfValues } from '../values/check-attempts.js';
 
 const WRITE_STALE: JournalWriteResult = { outcome: 'stale' };
 
@@ -64,6 +65,8 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
       `"${written.name}" is ${KIND_TEXTS[stored.kind]} in the job's journal, but the handler now uses it for ${KIND_TEXTS[kind]}: give that a new name`,
     );
   }
+  const foreign = written.kind === 'step' && written.valueRef && problemOfValues(state, job, [written.valueRef]);
+  if (foreign) return refusedWrite(`the step "${written.name}" ${foreign}`);
   // The worker may not have learned of the cancellation yet. No wait that its attempt starts may delay the clean-up.
   if (job.awaitsCleanUp && kind !== 'step') {
     return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);

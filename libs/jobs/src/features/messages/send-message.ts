@@ -29,6 +29,7 @@ import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { handlerOf } from '../unique-jobs/handler-conflict.js';
 import { rememberMessageKey, replyOfKnownKey } from './message-keys.js';
+import { refuseForeignValues } from '../values/check-specs.js';
 
 /** Appends a message to a job's mailbox, and creates the job if its unique key has none. A refusal changes nothing. */
 export function sendMessage(
@@ -113,6 +114,7 @@ function refuseCreation(
   if (entry.nextJobIndex >= limit) return refused({ code: 'tooManyJobs', limit });
   return (
     refuseForeignBundles(state, spec, { caller }) ??
+    refuseForeignValues(state, spec, { caller }) ??
     refuseUngrantedSecrets(state, [spec]) ??
     refuseOverJobLimit(state, 1) ??
     refuseOverCaps(state, [spec])

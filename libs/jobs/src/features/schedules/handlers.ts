@@ -31,6 +31,7 @@ import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { wakeSteps } from '../run-days/record-days.js';
 import { brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
 import { valuesOf } from '../../model/records/named-values.js';
+import { refuseForeignValues } from '../values/check-specs.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(
@@ -51,6 +52,7 @@ export function setSchedule(
   const growth = scheduleGrowth(state, command);
   const refused =
     refuseForeignBundles(state, spec.job, { caller }, known?.job) ??
+    refuseForeignValues(state, spec.job, { caller }, known?.job) ??
     refuseUngrantedSecrets(state, [spec.job]) ??
     refuseDefinition(state, growth);
   if (refused !== undefined) return refused;

@@ -3,6 +3,11 @@ import type { ValueRef } from '../../model/records/value-ref.js';
 import { MAX_VALUE_UPLOADERS } from '../../model/records/value-store.js';
 import type { Uploader } from '../../model/records/value-store.js';
 
+/** Whether the value is stored with this size. */
+export function isStored({ values }: JobsState, { sha256, sizeBytes }: ValueRef): boolean {
+  return values.find(sha256)?.sizeBytes === sizeBytes;
+}
+
 /** Whether the value is stored with this size, and the uploader has sent its content. */
 export function isUploadedBy({ values }: JobsState, { sha256, sizeBytes }: ValueRef, uploader: Uploader): boolean {
   const object = values.find(sha256);

@@ -3,6 +3,9 @@ import type { ValueRef } from '../../model/records/value-ref.js';
 import { objectName, parseObjectName } from '../../model/records/value-store.js';
 import type { Uploader } from '../../model/records/value-store.js';
 import { isUploadedBy } from './uploaders.js';
+import type { CommandRefusal } from '../../model/commands/replies.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { refuseExpiredValues } from './check-specs.js';
 
 export interface ValueStoreSettings {
   /** The name of the marker object that identifies the store. */
@@ -48,6 +51,8 @@ export interface ValuesView {
    * replica's answer is right too. It is false for a name that doesn't have the form `FOLDER/ID`.
    */
   isGarbage(object: string): boolean;
+  /** Returns the refusal that a retry of a finished job with this spec would get, if a payload has expired. */
+  refusalOfRetry(spec: JobSpec): CommandRefusal | undefined;
   usage(): ValueUsage;
 }
 
@@ -66,6 +71,10 @@ export function valuesView(current: () => JobsState): ValuesView {
     },
     isUploadedBy: (value, uploader) => isUploadedBy(current(), value, uploader),
     isGarbage: (object) => isGarbage(current(), object),
+    refusalOfRetry(spec) {
+      const reply = refuseExpiredValues(current(), spec);
+      return reply?.type === 'refused' ? reply.refusal : undefined;
+    },
     usage() {
       const { values, valueUploads, valueStore } = current();
       return {

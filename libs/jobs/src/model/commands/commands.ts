@@ -76,7 +76,7 @@ const submitJobs = record({
    */
   staged: optional(since(9, record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer }))),
   /**
-   * Set if the job is an exact copy of an earlier job that has bundles. The caller then need not have uploaded them.
+   * Set if the job is an exact copy of an earlier job with bundles or values, which the caller need not have uploaded.
    */
   isCopy: optional(since(10, only(true))),
   /** Set if the only job is the copy of a schedule's run. It becomes a run of the schedule that its inputs name. */

@@ -1,7 +1,7 @@
 // Lists the values that records name. These lists decide how long a value stays and who may download it, so a new field
 // with a `ValueRef` must be added here. A list may have the same value more than once.
 import type { AttemptEnd, JobRecord, JobSpec, Task, WorkflowTask } from './job.js';
-import type { Journal } from './journal.js';
+import type { Journal, JournalEntry } from './journal.js';
 import type { ValueRef } from './value-ref.js';
 import type { ChildNote } from './workflow.js';
 
@@ -42,12 +42,13 @@ export function valuesOfEnd({ resultRef, outputs }: AttemptEnd): readonly ValueR
 export function valuesOfJournal(journal: Journal | undefined): readonly ValueRef[] {
   if (journal === undefined) return NO_VALUES;
   const values = journal.payloadRef ? [journal.payloadRef] : [];
-  for (const { valueRef, children } of journal.entries) {
-    if (valueRef !== undefined) values.push(valueRef);
-    if (children === undefined) continue;
-    for (const { resultRef } of children) if (resultRef !== undefined) values.push(resultRef);
-  }
+  for (const entry of journal.entries) for (const value of valuesOfEntry(entry)) values.push(value);
   return values;
+}
+
+export function valuesOfEntry({ valueRef, children }: JournalEntry): readonly ValueRef[] {
+  if (valueRef !== undefined) return [valueRef];
+  return children?.flatMap(({ resultRef }) => resultRef ?? []) ?? NO_VALUES;
 }
 
 /** Returns the values that a parent keeps for one child job, including those of a step's items. */
