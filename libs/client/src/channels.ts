@@ -1,4 +1,11 @@
-import { callOnOwnConnection, connect, invitesCallers, LeaderSeeker, TransferConnections } from '@synod/rpc';
+import {
+  callOnOwnConnection,
+  ConcurrencyLimiter,
+  connect,
+  invitesCallers,
+  LeaderSeeker,
+  TransferConnections,
+} from '@synod/rpc';
 import {
   services,
   type AccessServiceClient,
@@ -17,8 +24,11 @@ import {
   type WireMakeBackupRequestInput,
   type WorkerServiceClient,
 } from '@synod/wire';
-import { clientError } from './errors.js';
+import { abortedError, clientError } from './errors.js';
 import { toClientError } from './faults.js';
+
+/** The most uploads and downloads of payloads and results at a time. Each takes a connection. */
+const MAX_TRANSFERS = 8;
 
 /** TLS settings for all connections. Without TLS, only loopback addresses are allowed unless `insecure` is set. */
 export interface ClientSecurity {
@@ -55,10 +65,11 @@ export interface Coordinator {
 
 /** One try to upload or download a value, on a connection of its own. */
 export interface Transfer {
+  readonly coordinator: Coordinator;
   readonly client: ValueServiceClient;
   /** Aborts with the caller's signal, and when the client is closed. */
   readonly signal: AbortSignal;
-  end(isComplete: boolean): void;
+  readonly end: (isComplete: boolean) => void;
 }
 
 type ServiceName = keyof typeof services;
@@ -83,6 +94,7 @@ export class Channels {
   private closed = false;
   private readonly transferConnections: TransferConnections;
   private readonly transfers = new Set<AbortController>();
+  private readonly transferTurns = new ConcurrencyLimiter(MAX_TRANSFERS);
   private readonly leaderSeeker = new LeaderSeeker((address) =>
     invitesCallers(address, { insecure: false, ...this.security }),
   );
@@ -119,20 +131,36 @@ export class Channels {
     return callOnOwnConnection(services.ClusterService, address, security, (cluster) => cluster.makeBackup(request));
   }
 
-  startTransfer({ address }: Coordinator, signal: AbortSignal | undefined): Transfer {
-    const connection = this.transferConnections.take(address);
+  /** Like {@link startTransfer}, but first waits until fewer than `MAX_TRANSFERS` such transfers are under way. */
+  async startTransferInTurn(signal: AbortSignal | undefined): Promise<Transfer> {
+    const leave = signal?.aborted ? undefined : await this.transferTurns.enter({ signal });
+    if (leave === undefined) throw abortedError(signal);
+    try {
+      return this.startTransfer(signal, leave);
+    } catch (error) {
+      leave();
+      throw error;
+    }
+  }
+
+  /** Starts a transfer with the current coordinator. */
+  startTransfer(signal: AbortSignal | undefined, onEnd?: () => void): Transfer {
+    const coordinator = this.current();
+    const connection = this.transferConnections.take(coordinator.address);
     const controller = new AbortController();
     const abort = () => controller.abort();
     if (signal?.aborted) abort();
     signal?.addEventListener('abort', abort);
     this.transfers.add(controller);
     return {
+      coordinator,
       client: connection.client,
       signal: controller.signal,
       end: (isComplete) => {
         signal?.removeEventListener('abort', abort);
         this.transfers.delete(controller);
         connection.release(isComplete);
+        onEnd?.();
       },
     };
   }

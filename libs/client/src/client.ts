@@ -26,7 +26,7 @@ import { Channels, type ClientSecurity } from './channels.js';
 import { checked, unknownField } from './convert/checks.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
 import { specsToWire, specToWire } from './convert/spec.js';
-import { clientError } from './errors.js';
+import { abortedError, clientError } from './errors.js';
 import { toClientError } from './faults.js';
 import type {
   Bundle,
@@ -74,7 +74,9 @@ import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
-import { downloadValue, uploadValue, type ValueOwner } from './stored-values/transfers.js';
+import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { loadStoredResult } from './stored-values/stored-results.js';
+import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
@@ -197,6 +199,8 @@ const TIMEOUT_PER_JOB_MS = 1;
  */
 const REMOVAL_TRY_MS = 15_000;
 const INVITATION_TRY_MS = 20_000;
+/** How long `get` tries to load a stored result after a failure. A store that is down must not hide the job for long. */
+const RESULT_RETRY_MS = 2_000;
 
 /**
  * A client that submits and monitors jobs. Calls fail over between coordinators and are retried automatically. Each
@@ -281,6 +285,8 @@ export class SynodClient {
     warnOfJobSettings(options);
     const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
     const request = { spec: specToWire(spec), submitter: this.submittedBy, file, ...key };
+    const large = detachLargePayloads([request.spec]);
+    if (large.length > 0) await uploadPayloads(this.calls, large, options);
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
@@ -324,6 +330,8 @@ export class SynodClient {
     warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
+    const large = detachLargePayloads(request.specs);
+    if (large.length > 0) await uploadPayloads(this.calls, large, options);
     const patient = withSubmitTimeout(specs, options);
     return submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
@@ -384,14 +392,19 @@ export class SynodClient {
   }
 
   /**
-   * Returns a job.
+   * Returns a job. If its last attempt's result is in the value store, it is downloaded into that attempt's `result`.
+   * If that fails, the job is still returned, and {@link resultOf} throws the cause.
    * @throws SynodClientError `notFound` if the job doesn't exist
    */
-  get(jobId: string, options?: CallOptions): Promise<Job> {
-    return getJob(this.calls, jobId, options);
+  async get(jobId: string, options: CallOptions = {}): Promise<Job> {
+    const job = await getJob(this.calls, jobId, options);
+    const retryForMs = Math.min(RESULT_RETRY_MS, options.deadlineMs ?? this.calls.deadlineMs);
+    await loadStoredResult(this.calls, job, { ...options, retryForMs });
+    if (options.signal?.aborted) throw abortedError(options.signal);
+    return job;
   }
 
-  /** Iterates over the jobs that match `filter`, newest first. Pages are fetched on demand. */
+  /** Iterates over the jobs that match `filter`, newest first. Pages are fetched on demand, and stored results are not. */
   list(filter: JobFilter = {}, options: ListOptions = {}): AsyncIterableIterator<Job> {
     return listJobs(this.calls, filter, options);
   }
@@ -451,6 +464,8 @@ export class SynodClient {
       dryRun,
       ...corrected,
     };
+    const large = detachLargePayloads([corrected?.spec]);
+    if (!dryRun) await uploadPayloads(this.calls, large, options);
     const send = dryRun ? 'change' : 'changeOnce';
     return readRetryJobResponse(
       await this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
@@ -523,6 +538,7 @@ export class SynodClient {
   /** @internal Sends a message whose job has passed the middleware. */
   protected async sendMessage(to: Recipient, message: OutgoingMessage, options: CallOptions): Promise<SendResult> {
     const request = { ...to, ...message, submitter: this.submittedBy };
+    if ('spec' in to) await uploadPayloads(this.calls, detachLargePayloads([to.spec]), options);
     const response = await submitUnderKey(this.calls, message.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'sendMessage', request, once),
     );
@@ -532,6 +548,7 @@ export class SynodClient {
   /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */
   async plan(specs: readonly JobSpec[], options: CallOptions = {}): Promise<readonly PlannedJob[]> {
     const request = { specs: specsToWire(specs) };
+    detachLargePayloads(request.specs);
     const response = await this.calls.withFailover(
       ({ jobs }, once) => callUnary(jobs, 'planJobs', request, once),
       options,
@@ -563,7 +580,7 @@ export class SynodClient {
     return resultOf<Result>(await this.wait(jobId, { ...streamed, ...limits }));
   }
 
-  /** Waits for a job to finish, and resolves with the job. The wait survives coordinator failures. */
+  /** Waits for a job to finish, and resolves with the job. The wait survives coordinator failures. It includes the download of a stored result, as in {@link get}, and lasts while the value store is down. */
   wait(jobId: string, options: WaitOptions = {}): Promise<Job> {
     return this.waits.wait(jobId, options);
   }

@@ -4,6 +4,8 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked, within } from './convert/checks.js';
 import { changeFromWire, definitionToWire } from './convert/definition.js';
 import type { AppliedDefinition, Definition, DefinitionChange, DefinitionKind } from './definition-types.js';
+import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { uploadPayloads } from './stored-values/transfers.js';
 
 /** A try of `plan` gets this much more time for each definition, all of which the coordinator has to validate. */
 const PLAN_TRY_MS_PER_DEFINITION = 5;
@@ -46,6 +48,7 @@ export class Definitions {
       pruneSet,
       allowEmpty,
     };
+    detachLargePayloads(request.definitions.map(({ schedule }) => schedule?.job));
     const response = await this.calls.withFailover(
       ({ definitions: service }, once) =>
         callUnary(service, 'planDefinitions', request, {
@@ -69,6 +72,7 @@ export class Definitions {
       ...checked('ApplyDefinitionRequest', { ifRevision, force, submitter: this.submitter }),
       definition: within('definition', () => definitionToWire(definition)),
     };
+    await uploadPayloads(this.calls, detachLargePayloads([request.definition.schedule?.job]), options);
     const { change, generatedKey } = await this.calls.change(
       ({ definitions }, once) =>
         callUnary(definitions, 'applyDefinition', request, {

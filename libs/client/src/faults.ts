@@ -45,12 +45,19 @@ export function toClientError(error: unknown): SynodClientError {
     const tooOld = `this coordinator is too old to support ${what}, and has accepted nothing: upgrade the cluster`;
     return clientError('failedPrecondition', tooOld, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
   }
+  if (reason === 'FEATURE_LEVEL_TOO_LOW' && message.includes('HandlerTask.payloadRef')) return tooOldForValues(error);
   return clientError(codeOf(facts.status, reason, message), message, {
     reason,
     violations,
     retryAfterMs,
     cause: error,
   });
+}
+
+export function tooOldForValues(cause: unknown): SynodClientError {
+  const message =
+    'this cluster is too old to store large values: upgrade all coordinators, and give them --value-store';
+  return clientError('failedPrecondition', message, { reason: 'FEATURE_LEVEL_TOO_LOW', cause });
 }
 
 function codeOf(status: StatusName, reason: string, message: string): SynodClientErrorCode {

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { clientError, SynodClientError } from './errors.js';
 import type { Attempt, Job } from './generated/api-types.js';
+import { resultBytesOf } from './stored-values/stored-results.js';
 import { valueChanged, warnOfField, type FieldPath, type Place } from './values/field-warnings.js';
 import { roundedNumbersIn, warnOfRoundedNumbers } from './values/rounded-numbers.js';
 
@@ -44,6 +45,7 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
  * other text is returned as a string, and an empty result is undefined. The type `Result` is not checked at run time.
  * @throws JobFailedError unless the job succeeded
  * @throws SynodClientError `notFound` for a step or an array task whose record was deleted or is no longer kept
+ * @throws SynodClientError if the result is in the value store, and has expired or was not loaded, as in a listed job
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
@@ -54,7 +56,7 @@ export function resultOf<Result = unknown>(job: Job): Result {
     const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;
     throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
   }
-  const bytes = Buffer.from(job.attempts.at(-1)?.result ?? []);
+  const bytes = Buffer.from(resultBytesOf(job) ?? []);
   // A command's output may have been cut inside a character, so only a handler's result counts as binary.
   if (!isUtf8(bytes) && job.spec.handler) warnOfField(placeOfResult(job), [], NOT_TEXT);
   return resultValue(job, bytes.toString(), EXACT_RESULT) as Result;

@@ -26,6 +26,8 @@ import type {
   TriggerResult,
 } from './schedule-types.js';
 import { submitUnderKey } from './own-keys.js';
+import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { uploadPayloads } from './stored-values/transfers.js';
 import type { ParameterValues } from './types.js';
 
 export interface SetScheduleOptions extends CallOptions {
@@ -78,6 +80,7 @@ export class Schedules {
     const { submitter } = this;
     const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
+    await uploadPayloads(this.calls, detachLargePayloads([request.spec.job]), options);
     const { revision, change, webhookKey } = await this.calls.change(
       ({ schedules }, once) =>
         callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),

@@ -14,6 +14,8 @@ import { clientError, type SynodClientError } from './errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { generateKey } from './own-keys.js';
+import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { uploadPayloads } from './stored-values/transfers.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
 import type { JobSpec } from './types.js';
@@ -97,6 +99,9 @@ interface Batch {
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
 const MAX_BUNDLE_BYTES = 1024 * 1024;
 
+/** `room` doesn't resolve while the payloads that wait for their upload take this much memory. */
+const MAX_UPLOADING_BYTES = 256 * 1024 * 1024;
+
 type Stream = ReturnType<Coordinator['jobs']['submitStream']>;
 
 /**
@@ -115,6 +120,11 @@ export class Submitter {
   private readonly inFlight = new Map<string, Batch>();
   /** Resolves when the latest ordered batch has been answered. */
   private lastOrderedCall = Promise.resolve();
+  /** How many submissions wait for an upload, their own or that of an earlier one. */
+  private heldUnits = 0;
+  /** Resolves when the latest of those submissions has been queued or has failed. */
+  private lastHeldUnit = Promise.resolve();
+  private uploadingBytes = 0;
   private pendingJobs = 0;
   /** The jobs that have entered the middleware, and are neither pending nor refused yet. */
   private jobsInMiddleware = 0;
@@ -184,19 +194,44 @@ export class Submitter {
         throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
       const wire = specsToWire(specs);
+      const large = detachLargePayloads(wire);
       // `outage` measures how long the cluster has not answered, and fails the pending jobs after a deadline. If no
       // jobs were pending, no answer was expected, so restart that measurement. Otherwise the idle time would count
       // against the new jobs.
       if (this.pendingJobs === 0) this.outage.reset();
       this.pendingJobs += specs.length;
-      this.waiting.push({ specs: wire, bytes: textBytes(specs), resolve, reject });
+      const unit = { specs: wire, bytes: textBytes(large.length > 0 ? wire : specs), resolve, reject };
+      if (large.length > 0 || this.heldUnits > 0) return this.queueAfterUpload(unit, large);
+      this.waiting.push(unit);
       this.plan();
     });
   }
 
-  /** Resolves as soon as fewer than half of `maxPendingJobs` jobs are pending. Await it to apply back-pressure. */
+  /** Uploads run in parallel, but the submissions keep their order, on which duplicates and a queue's order depend. */
+  private queueAfterUpload(unit: Unit, payloads: readonly Uint8Array[]): void {
+    const bytes = payloads.reduce((sum, { length }) => sum + length, 0);
+    const uploaded = uploadPayloads(this.calls, payloads, {}).then(() => undefined, toClientError);
+    this.heldUnits += 1;
+    this.uploadingBytes += bytes;
+    this.lastHeldUnit = this.lastHeldUnit.then(async () => {
+      const fault = await uploaded;
+      this.heldUnits -= 1;
+      this.uploadingBytes -= bytes;
+      // The time of an upload is no outage.
+      if (this.inFlight.size === 0) this.outage.reset();
+      if (fault === undefined) this.waiting.push(unit);
+      else this.fail(unit, fault);
+      this.proceed();
+    });
+  }
+
+  /**
+   * Resolves as soon as fewer than half of `maxPendingJobs` jobs are pending, and less than 256 MiB of large payloads
+   * wait for their upload. Await it to apply back-pressure.
+   */
   room(): Promise<void> {
-    if (this.unansweredJobs * 2 < this.maxPendingJobs) return Promise.resolve();
+    if (this.unansweredJobs * 2 < this.maxPendingJobs && this.uploadingBytes < MAX_UPLOADING_BYTES)
+      return Promise.resolve();
     return new Promise((resolve) => this.roomWaiters.push(resolve));
   }
 
@@ -402,6 +437,7 @@ export class Submitter {
     if (this.waiting.size > 0) this.plan();
     const limit = this.closing ? 1 : this.maxPendingJobs / 2;
     if (this.unansweredJobs >= limit || this.roomWaiters.length === 0) return;
+    if (this.uploadingBytes >= MAX_UPLOADING_BYTES) return;
     const waiters = this.roomWaiters;
     this.roomWaiters = [];
     for (const resolve of waiters) resolve();

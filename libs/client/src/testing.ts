@@ -12,6 +12,7 @@ import type {
   RetryResult,
   SendResult,
   SignalResult,
+  ValueRef,
 } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
 import type { OutgoingMessage, Recipient } from './messages.js';
@@ -19,6 +20,7 @@ import { withMiddleware, type DurableMiddleware } from './middleware/attempts.js
 import { checkedMiddleware } from './middleware/chain.js';
 import type { SubmitMiddleware } from './middleware/submissions.js';
 import { signalRequest, type SignalOptions } from './signals.js';
+import { checkValueSize, type ValueOwner } from './stored-values/transfers.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
@@ -49,7 +51,7 @@ export interface TestClientOptions {
 
 /**
  * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
- * and retries behave as they do with a cluster. Delays, snoozes and backoff are skipped, and queue limits have no effect.
+ * and retries behave as they do with a cluster that has a value store. Delays, snoozes and backoff are skipped, and queue limits have no effect.
  * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Workflows and arrays of handlers run, unless
  * a step has `when`. Schedules are recorded, and run only by `trigger`. Methods that need a cluster reject with
  * `unimplemented`.
@@ -96,6 +98,7 @@ export class TestClient extends SynodClient {
 
   /** @internal */
   protected override async sendMessage(to: Recipient, message: OutgoingMessage): Promise<SendResult> {
+    if ('spec' in to) this.jobs.values.takePayloads([to.spec]);
     return this.jobs.messages.send(to, message);
   }
 
@@ -108,6 +111,19 @@ export class TestClient extends SynodClient {
   override async uploadFiles(paths: readonly string[], { cwd }: UploadFilesOptions = {}): Promise<Bundle[]> {
     const { sha256 } = await packFiles(paths, cwd);
     return [{ sha256, paths: [...paths] }];
+  }
+
+  override async uploadValue(bytes: Uint8Array, _options?: CallOptions): Promise<ValueRef> {
+    checkValueSize(bytes);
+    return this.jobs.values.put(bytes);
+  }
+
+  override async *downloadValue(
+    _owner: ValueOwner,
+    { sha256 }: ValueRef,
+    _options?: CallOptions,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
+    yield this.jobs.values.get(sha256);
   }
 
   override submitter(): Submitter {

@@ -8,6 +8,7 @@ import { abortedError, clientError } from './errors.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
 import { observeWait } from './observed-waits.js';
+import { loadStoredResult } from './stored-values/stored-results.js';
 import { STREAMED_END, type WithStreamedEnd } from './submit/streamed-end.js';
 import { isFinal } from './types.js';
 
@@ -90,16 +91,23 @@ export class JobWaits {
     const endObservation = observeWait(this.calls, jobId);
     const finished = withWaitLimits(this.calls.time, jobId, options, async (signal) => {
       const streamed = expected?.jobId === jobId ? await unlessAborted(expected.job, signal) : null;
-      if (streamed !== null) return jobFromWire(streamed);
-      if (jobId.includes('.')) return this.pollChildJob(jobId, signal);
-      const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
-      return isFinal(job.state) ? job : this.pollChildJob(`${job.parent}.${job.part}`, signal);
+      const job = streamed === null ? await this.finishedJob(jobId, signal) : jobFromWire(streamed);
+      if (job.attempts.at(-1)?.resultRef === undefined) return job;
+      await loadStoredResult(this.calls, job, { signal, retryForMs: Infinity });
+      if (options.signal?.aborted) throw abortedError(options.signal);
+      return job;
     });
     return endObservation === undefined ? finished : finished.finally(endObservation);
   }
 
   close(): void {
     this.ends.close();
+  }
+
+  private async finishedJob(jobId: string, signal: AbortSignal | undefined): Promise<Job> {
+    if (jobId.includes('.')) return this.pollChildJob(jobId, signal);
+    const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
+    return isFinal(job.state) ? job : this.pollChildJob(`${job.parent}.${job.part}`, signal);
   }
 
   /**

@@ -136,7 +136,8 @@ export class Workflow<Results = object> {
     if (step.parts === undefined) return resultOf(step);
     const results: unknown[] = [];
     for await (const item of client.list({ parent: step.jobId })) {
-      results.push(item.state === 'succeeded' ? resultOf(item) : null);
+      const isStored = item.attempts.at(-1)?.resultRef !== undefined;
+      results.push(item.state === 'succeeded' ? resultOf(isStored ? await client.wait(item.jobId) : item) : null);
     }
     return results as Results[Name];
   }

@@ -2,8 +2,9 @@ import type { Timers } from '@synod/base';
 
 /** Limits how long a caller waits for a permit. */
 export interface WaitLimit {
-  readonly timers: Timers;
-  readonly atMostMs: number;
+  /** Without `timers` and `atMostMs`, only the signal ends the wait. */
+  readonly timers?: Timers;
+  readonly atMostMs?: number;
   readonly signal: AbortSignal | undefined;
 }
 

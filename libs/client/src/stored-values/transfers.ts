@@ -4,9 +4,10 @@ import { checkedValue, receiveValue, sendValue, sourceOfBytes, TRANSFER_STALL_MS
 import { VALUE_MAX_BYTES } from '@synod/wire';
 import type { CallOptions, Calls, Outage } from '../calls.js';
 import { checked, invalid } from '../convert/checks.js';
-import { abortedError, clientError, type SynodClientError } from '../errors.js';
-import { toClientError } from '../faults.js';
+import { abortedError, type SynodClientError } from '../errors.js';
+import { toClientError, tooOldForValues } from '../faults.js';
 import type { ValueRef } from '../generated/api-types.js';
+import { inParallel } from './in-parallel.js';
 
 /** The job or schedule through which a stored value is read. It must name the value. */
 export type ValueOwner = { readonly jobId: string } | { readonly scheduleId: string };
@@ -14,19 +15,29 @@ export type ValueOwner = { readonly jobId: string } | { readonly scheduleId: str
 export interface DownloadOptions extends CallOptions {
   /** How long other coordinators are tried after a failure. Defaults to `deadlineMs`. */
   readonly retryForMs?: number;
+  /** Whether the download counts among the client's limited transfers. One that its consumer can stall must not. */
+  readonly waitsForTurn?: boolean;
+}
+
+/** @throws SynodClientError `invalidArgument` */
+export function checkValueSize({ length }: Uint8Array): void {
+  if (length > 0 && length <= VALUE_MAX_BYTES) return;
+  throw invalid('value', `has ${length} bytes, but must have 1 to ${VALUE_MAX_BYTES}`);
+}
+
+/** Uploads the payloads that `detachLargePayloads` has returned. @throws SynodClientError */
+export function uploadPayloads(calls: Calls, payloads: readonly Uint8Array[], options: CallOptions): Promise<void> {
+  return inParallel(payloads, (payload) => uploadValue(calls, payload, options));
 }
 
 /** @throws SynodClientError */
 export async function uploadValue(calls: Calls, bytes: Uint8Array, options: CallOptions): Promise<ValueRef> {
   const { signal, deadlineMs = calls.deadlineMs } = options;
+  checkValueSize(bytes);
   const sizeBytes = bytes.length;
-  if (sizeBytes === 0 || sizeBytes > VALUE_MAX_BYTES) {
-    throw invalid('value', `has ${sizeBytes} bytes, but must have 1 to ${VALUE_MAX_BYTES}`);
-  }
   let outage: Outage | undefined;
   for (;;) {
-    const coordinator = calls.channels.current();
-    const transfer = calls.channels.startTransfer(coordinator, signal);
+    const { coordinator, ...transfer } = await calls.channels.startTransferInTurn(signal);
     try {
       const ref = await sendValue((done) => transfer.client.uploadValue(done), { sizeBytes }, sourceOfBytes(bytes), {
         signal: transfer.signal,
@@ -41,6 +52,18 @@ export async function uploadValue(calls: Calls, bytes: Uint8Array, options: Call
       await outage.handleFailure(explained(error), coordinator, signal);
     }
   }
+}
+
+/** Downloads a whole value into memory. @throws SynodClientError */
+export async function readValue(
+  calls: Calls,
+  owner: ValueOwner,
+  ref: ValueRef,
+  options: DownloadOptions,
+): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of downloadValue(calls, owner, ref, { ...options, waitsForTurn: true })) chunks.push(chunk);
+  return Buffer.concat(chunks);
 }
 
 /**
@@ -64,16 +87,17 @@ async function* receiveWithFailover(
   calls: Calls,
   owner: ValueOwner,
   { sha256 }: ValueRef,
-  { signal, deadlineMs = calls.deadlineMs, retryForMs = deadlineMs }: DownloadOptions,
+  { signal, deadlineMs = calls.deadlineMs, retryForMs = deadlineMs, waitsForTurn }: DownloadOptions,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const request = checked('DownloadValueRequest', { ...owner, sha256 });
   let yieldedBytes = 0;
   let outage: Outage | undefined;
   for (;;) {
     if (signal?.aborted) throw abortedError(signal);
-    const coordinator = calls.channels.current();
-    const transfer = calls.channels.startTransfer(coordinator, signal);
+    const { channels } = calls;
+    const transfer = waitsForTurn ? await channels.startTransferInTurn(signal) : channels.startTransfer(signal);
     const limits = { signal: transfer.signal, stallMs: Math.min(deadlineMs, TRANSFER_STALL_MS) };
+    let failure: SynodClientError;
     let isComplete = false;
     try {
       let receivedBytes = 0;
@@ -89,18 +113,19 @@ async function* receiveWithFailover(
       isComplete = true;
       return;
     } catch (error) {
-      outage ??= calls.outage(retryForMs);
-      await outage.handleFailure(explained(error), coordinator, signal);
+      failure = explained(error);
     } finally {
       transfer.end(isComplete);
     }
+    outage ??= calls.outage(retryForMs);
+    await outage.handleFailure(failure, transfer.coordinator, signal);
   }
 }
 
 /** Converts the error of a transfer. A coordinator that is too old for values gives no advice of its own. */
 function explained(error: unknown): SynodClientError {
   const fault = toClientError(error);
-  if (fault.code !== 'unimplemented' && fault.facts.reason !== 'FEATURE_LEVEL_TOO_LOW') return fault;
-  const message = 'this cluster is too old to store large values: upgrade all coordinators, and set `--value-store`';
-  return clientError('failedPrecondition', message, { reason: 'FEATURE_LEVEL_TOO_LOW', cause: error });
+  return fault.code === 'unimplemented' || fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW'
+    ? tooOldForValues(error)
+    : fault;
 }

@@ -2,6 +2,7 @@ import type { WireAttemptEndInput, WireAttemptInput, WireJobSpec } from '@synod/
 import { hasMissedMessages } from './journals/test-mailbox.js';
 import { isCleaningUp, maxTriesOf, type FinalState, type TestJob } from './test-job.js';
 import { restartOutcome, snoozeOutcome, suspensionOutcome } from './test-snooze.js';
+import { receivedRef } from './test-values.js';
 
 /** What a job does after an attempt. */
 type Next = FinalState | 'start' | 'suspend';
@@ -24,7 +25,7 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
   if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
     job.snoozedAttempts = (job.snoozedAttempts ?? 0) + 1;
-    if (restarts) restartJob(found, restart?.payload);
+    if (restarts) restartJob(found, restart);
     return suspendedOn === undefined ? 'start' : 'suspend';
   }
   if (attempt.state === 'ATTEMPT_STATE_SUCCEEDED') return 'JOB_STATE_SUCCEEDED';
@@ -34,12 +35,13 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   return retryAdvice?.isRequested || isTriedAgain(spec, attempt, found.failedAttempts) ? 'start' : 'JOB_STATE_FAILED';
 }
 
-function restartJob(found: TestJob, payload: Uint8Array | string | undefined): void {
+function restartJob(found: TestJob, restart: WireAttemptEndInput['restart']): void {
   const { spec, journal } = found;
   journal.restart();
   Object.assign(found, { failedAttempts: 0, snoozes: 0 });
-  if (payload === undefined || !spec.handler) return;
-  found.spec = { ...spec, handler: { ...spec.handler, payload: Buffer.from(payload) } };
+  if (!restart || !spec.handler) return;
+  const payloadRef = receivedRef(restart.payloadRef);
+  found.spec = { ...spec, handler: { ...spec.handler, payload: Buffer.from(restart.payload ?? ''), payloadRef } };
   found.job.spec = found.spec;
 }
 

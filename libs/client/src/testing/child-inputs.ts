@@ -1,7 +1,7 @@
 import type { WirePartInput } from '@synod/wire';
 import { parseResult } from '../job-result.js';
 import { isObject } from '../values/plain.js';
-import { unlessThrown } from '../values/text-of.js';
+import { asJson } from '../worker/stored-values/stored-inputs.js';
 import { allowsFailedItems, hasSucceeded, outcomesText } from './allowed-failures.js';
 import { needsOf } from './check-workflow.js';
 import { hasFinished, inputsOf, type TestJob } from './test-job.js';
@@ -54,12 +54,11 @@ function hasResult(step: TestJob): boolean {
 /** The result of an array is the JSON list of its tasks' results. */
 function resultText({ job, children }: TestJob): string {
   if (children === undefined) return Buffer.from(job.attempts.at(-1)?.result ?? '').toString();
-  return `[${children.map((child) => (hasSucceeded(child) ? asJson(resultText(child).trim()) : 'null')).join()}]`;
+  return `[${children.map((child) => (hasSucceeded(child) ? asJson(resultText(child)) : 'null')).join()}]`;
 }
 
-function asJson(text: string): string {
-  if (text === '') return 'null';
-  return unlessThrown((): unknown => JSON.parse(text)) === undefined ? JSON.stringify(text) : text;
+function hasStoredResult({ job, children }: TestJob): boolean {
+  return children?.some(hasStoredResult) ?? Boolean(job.attempts.at(-1)?.resultRef);
 }
 
 /** Why a step doesn't run. */
@@ -74,6 +73,9 @@ export function readItems(step: TestJob, forEach: string): readonly string[] | N
   const [earlier] = neededSteps(step).find(([needed]) => nameOf(needed) === source) ?? [];
   if (earlier !== undefined && !hasResult(earlier)) {
     return { state: 'skipped', reason: `${source} has no result` };
+  }
+  if (earlier !== undefined && hasStoredResult(earlier)) {
+    return { state: 'failed', reason: `the result of ${source} is in the value store, where forEach can't read it` };
   }
   const hasFailed = (index: number): boolean => {
     const item = earlier?.children?.[index];

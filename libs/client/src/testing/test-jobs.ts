@@ -26,7 +26,7 @@ import { recordEnd } from './attempt-ends.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
 import { SkippedTimeouts } from './journals/skipped-timeouts.js';
-import { abandoningCall } from './journals/test-calls.js';
+import { abandoningCall, inlineResultLimit } from './journals/test-calls.js';
 import {
   beginCleanUp,
   endCleanUp,
@@ -52,6 +52,7 @@ import {
 import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
 import { testTime } from './test-time.js';
+import { TestValues } from './test-values.js';
 
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
@@ -68,6 +69,7 @@ export interface TestJobsOptions {
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
   readonly events = new AttemptEvents(testTime);
+  readonly values = new TestValues();
   readonly messages = new TestMessages({
     find: (jobId) => this.find(jobId),
     withKeyOf: (spec) => this.withKeyOf(spec),
@@ -113,6 +115,7 @@ export class TestJobs {
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
       onDoubt: () => undefined,
+      values: this.values.transfers,
       journal: {
         submitMiddleware: options.submitMiddleware,
         timers: testTime,
@@ -125,7 +128,9 @@ export class TestJobs {
   submit(specs: readonly JobSpec[], key?: string): readonly SubmitResult[] {
     const known = key === undefined ? undefined : this.keys.get(key);
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
-    const checked = specsToWire(specs).map(receivedSpec);
+    const given = specsToWire(specs);
+    this.values.takePayloads(given);
+    const checked = given.map(receivedSpec);
     const results = checked.map((spec) => this.addOrMerge(spec));
     if (key !== undefined) this.keys.set(key, results);
     for (const { jobId } of results) this.begin(jobId);
@@ -149,7 +154,7 @@ export class TestJobs {
     const { states, queue, labels = {}, uniqueKey, awaitingSignal, date, schedule } = filter;
     for (const listed of this.listed(filter)) {
       if (!this.jobs.has(listed.job.jobId)) continue;
-      const job = recordOf(listed);
+      const job = withoutStoredResults(recordOf(listed));
       if (awaitingSignal && !awaitsSignal(listed)) continue;
       if (schedule && job.scheduleId !== schedule) continue;
       if (states !== undefined && !states.includes(job.state)) continue;
@@ -434,8 +439,8 @@ export class TestJobs {
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
       journalVersion: 2,
-      values: false,
-      inlineResultMaxBytes: 0,
+      values: true,
+      inlineResultMaxBytes: inlineResultLimit(found),
       assignedAtMs: String(testTime.wallMs()),
       cleansUp: found.attemptCleansUp,
       journalScope: journal.scope,
@@ -451,6 +456,7 @@ export class TestJobs {
     this.runner.acknowledged(String(fencingToken));
     this.attemptEnded();
     const next = recordEnd(found, attempt, end);
+    if (end.resultRef) attempt.result = this.values.get(end.resultRef.sha256 ?? '');
     if (next === 'start') this.start(jobId);
     else if (next === 'suspend') this.journals.suspend(found, end.suspendedOn ?? '');
     else this.finish(jobId, next);
@@ -488,6 +494,14 @@ function recordOf(found: TestJob): Job {
   const stored = { ...found.job, journal, parts: found.children === undefined ? null : partsOf(found) };
   const { GetJob } = methods();
   return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
+}
+
+/** A client doesn't download the results of listed jobs. */
+function withoutStoredResults(job: Job): Job {
+  const attempts = job.attempts.map((attempt) =>
+    attempt.resultRef ? { ...attempt, result: Buffer.alloc(0) } : attempt,
+  );
+  return { ...job, attempts };
 }
 
 function awaitsSignal({ job, children = [] }: TestJob): boolean {

@@ -42,6 +42,7 @@ export class TestSchedules {
     { ifRevision, paused = false, file = '' }: SetScheduleOptions = {},
   ): SetScheduleResult {
     const spec = scheduleSpecToWire(definition);
+    this.jobs.values.takePayloads([spec.job]);
     this.checkRevision(scheduleId, ifRevision);
     const nowMs = testTime.wallMs();
     const stored = this.schedules.get(scheduleId);

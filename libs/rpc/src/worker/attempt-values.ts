@@ -1,5 +1,6 @@
 import { TypedError } from '@synod/base';
 import type { ValueServiceClient, WireAttemptRefInput } from '@synod/wire';
+import { ConcurrencyLimiter } from '../concurrency-limiter.js';
 import { AddressRotation, backoffMs, systemTime } from '../failover.js';
 import type { FailoverTime } from '../failover.js';
 import { RpcError } from '../rpc-error.js';
@@ -13,6 +14,8 @@ import type { CoordinatorAddresses } from './coordinators.js';
 const CLUSTER_PATIENCE_MS = 10_000;
 /** The pause before an upload that waits for the store tries all coordinators again. */
 const STORE_RETRY_MS = 1_000;
+/** The most transfers of one worker at a time. Each takes a connection. */
+const MAX_TRANSFERS = 32;
 
 /** Why a value was not transferred. The three codes that start with `value` are also the error types of attempts. */
 export type ValueTransferCode =
@@ -63,6 +66,7 @@ export class AttemptValues {
   readonly #coordinators: CoordinatorAddresses;
   readonly #connections: TransferConnections;
   readonly #time: FailoverTime;
+  readonly #turns = new ConcurrencyLimiter(MAX_TRANSFERS);
   /** The coordinator of the last complete transfer. Starting there avoids waiting again for one that hangs. */
   #lastGood: string | undefined;
 
@@ -123,13 +127,16 @@ export class AttemptValues {
     for (let round = 1; ; round += 1) {
       const failures: RpcError[] = [];
       for (const address of this.#addressesInOrder()) {
+        const leave = signal.aborted ? undefined : await this.#turns.enter({ signal });
+        if (leave === undefined) break;
         try {
-          if (signal.aborted) break;
           return await this.#tryAt(address, once);
         } catch (error) {
           if (!(error instanceof RpcError)) throw error;
           if (!signal.aborted && isFinal(error)) throw transferError(error);
           failures.push(error);
+        } finally {
+          leave();
         }
       }
       if (signal.aborted) throw new ValueTransferError({ code: 'aborted' }, 'The transfer was aborted.');

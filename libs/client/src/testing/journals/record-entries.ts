@@ -8,9 +8,16 @@ export type Written<Field extends keyof WireJournalWrite> = NonNullable<WireJour
 
 /** Returns why the write is refused, if it is. */
 export function recordStep({ job, journal }: TestJob, name: string, step: Written<'step'>): string | undefined {
-  const { value, error, isCaught, durationMs, tries, retryInMs } = step;
+  const { value, valueRef, error, isCaught, durationMs, tries, retryInMs } = step;
   const startedAtMs = String(testTime.wallMs() - Number(durationMs));
-  const entry = newEntry({ name, kind: 'JOURNAL_ENTRY_KIND_STEP', attempt: job.attempts.length, startedAtMs, value });
+  const entry = newEntry({
+    name,
+    kind: 'JOURNAL_ENTRY_KIND_STEP',
+    attempt: job.attempts.length,
+    startedAtMs,
+    value,
+    valueRef,
+  });
   if (tries > 0) entry.tries = tries;
   if (retryInMs !== undefined)
     return journal.add({ ...entry, error, untilMs: String(testTime.wallMs() + Number(retryInMs)) });

@@ -1,8 +1,9 @@
-import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES } from '@synod/wire';
+import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
 import type { RetryResult } from '../../generated/api-types.js';
 import { validStart } from '../../values/text-of.js';
 import type { TestJob } from '../test-job.js';
+import { receivedRef } from '../test-values.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
 
 /** The bytes that the errors of one call's jobs share, in addition to each job's reserve, as in a cluster. */
@@ -51,6 +52,14 @@ function problemOfSpec({ array, broadcast, onFailure, uniqueKey }: WireJobSpec):
   return undefined;
 }
 
+/** Returns a called job's share of the first half of its caller's journal, or 0 if any small result fits. */
+export function inlineResultLimit({ caller, job }: TestJob): number {
+  const call = caller?.journal.find(job.calledBy?.name ?? '');
+  if (caller === undefined || call === undefined) return 0;
+  const shareBytes = Math.floor((JOURNAL_MAX_BYTES / 2 - caller.journal.bytes) / call.children.length);
+  return shareBytes >= RESULT_MAX_BYTES ? 0 : Math.max(shareBytes, CALLED_JOB_RESERVE_BYTES);
+}
+
 /** Records the outcome of a finished job in its caller's entry, and finishes that entry after its last job. */
 export function recordOutcome(caller: TestJob, call: WireJournalEntry, index: number, finished: TestJob): void {
   const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, JOURNAL_MAX_BYTES - caller.journal.bytes);
@@ -69,6 +78,7 @@ function outcomeOf({ job }: TestJob, roomBytes: number, callSize: number): WireC
   const last = job.attempts.at(-1);
   const child = { ...pendingChild(job.jobId), state: job.state as WireCalledJob['state'] };
   if (job.state === 'JOB_STATE_SUCCEEDED') {
+    if (last?.resultRef) return { ...child, resultRef: receivedRef(last.resultRef) };
     const result = Buffer.from(last?.result ?? '');
     if (result.length <= roomBytes) return { ...child, result };
     const message = `its result of ${result.length} bytes doesn't fit into the caller's journal: keep large data in a store`;

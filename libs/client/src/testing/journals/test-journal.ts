@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
+import { ALWAYS_INLINE_BYTES, JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
 import type {
   WireCalledJob,
   WireJournalEntry,
@@ -125,15 +125,17 @@ export function receivedBytes(messages: readonly WireMailboxMessage[]): number {
   return bytesOfMessages(messages) + messages.length * MESSAGE_OVERHEAD_BYTES;
 }
 
-function entryBytes({ name, value, state, error, prompt, signal, children, messages }: WireJournalEntry): number {
+function entryBytes(entry: WireJournalEntry): number {
+  const { name, value, valueRef, state, error, prompt, signal, children, messages } = entry;
   const reserveBytes = children.length > 0 && state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? CALL_RESERVE_BYTES : 0;
-  const textBytes = Buffer.byteLength(name + value + prompt + (signal?.reason ?? ''));
+  const textBytes =
+    Buffer.byteLength(name + value + prompt + (signal?.reason ?? '')) + (valueRef ? ALWAYS_INLINE_BYTES : 0);
   const ownBytes = textBytes + receivedBytes(messages) + Math.max(reserveBytes, errorBytes(error));
   return children.reduce((sum, child) => sum + calledJobBytes(child), ownBytes);
 }
 
-function calledJobBytes({ state, result, error }: WireCalledJob): number {
-  if (state === 'JOB_STATE_SUCCEEDED' && error === null) return result.length;
+function calledJobBytes({ state, result, resultRef, error }: WireCalledJob): number {
+  if (state === 'JOB_STATE_SUCCEEDED' && error === null) return resultRef ? ALWAYS_INLINE_BYTES : result.length;
   return Math.max(CALLED_JOB_RESERVE_BYTES, errorBytes(error));
 }
 
@@ -143,8 +145,20 @@ function errorBytes(error: WireJournalError | null): number {
 
 function withoutValues(entry: WireJournalEntry): WireJournalEntry {
   const typeOnly = (error: WireJournalError | null) => error && journalError(error.type, '');
-  const children = entry.children.map((child) => ({ ...child, result: Buffer.alloc(0), error: typeOnly(child.error) }));
-  return { ...entry, value: '', error: typeOnly(entry.error), children, messages: entry.messages.map(withoutData) };
+  const children = entry.children.map((child) => ({
+    ...child,
+    result: Buffer.alloc(0),
+    resultRef: null,
+    error: typeOnly(child.error),
+  }));
+  return {
+    ...entry,
+    value: '',
+    valueRef: null,
+    error: typeOnly(entry.error),
+    children,
+    messages: entry.messages.map(withoutData),
+  };
 }
 
 function withoutData(message: WireMailboxMessage): WireMailboxMessage {

@@ -209,8 +209,12 @@ it.each<[string, Run, string]>([
   ['a sleep without a duration', ({ sleep }) => sleep('a', NaN), 'milliseconds'],
   ['a misspelt option', ({ waitForSignal }) => waitForSignal('a', { timeout: 1 } as never), 'unknown option'],
   ['a result that JSON cannot hold', ({ step }) => step('a', () => 1n), 'bigint'],
-  ['a large result', ({ step }) => step('a', large(70_000)), 'more than 65536'],
-  ['a full journal', ({ step }) => Promise.all(times(5).map((name) => step(name, large(60_000)))), 'limit is 262144'],
+  ['a large result', ({ step }) => step('a', large(64 * 1024 * 1024)), 'more than 67108864'],
+  [
+    'a full journal',
+    ({ step }) => Promise.all(times(1_000).map((name) => step(name.padEnd(128), large(500)))),
+    'limit is 262144',
+  ],
   ['too many steps', ({ step }) => Promise.all(times(1_001).map((name) => step(name, () => 1))), 'at most 1000'],
   ['a called job with a unique key', ({ call }) => call('a', double.job(1, { uniqueKey: 'k' })), 'uniqueKey'],
   [

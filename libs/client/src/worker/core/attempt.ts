@@ -14,7 +14,7 @@ import { abortInAttempt } from './attempt-scope.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
 import type { HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
-import { JobCancelled, type DurableStepError } from '../durable/errors.js';
+import { JobCancelled } from '../durable/errors.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
 import { parseEarlierResults } from '../handlers/earlier-results.js';
@@ -24,9 +24,19 @@ import { typedValue } from '../handlers/parameters.js';
 import { AttemptRetries, type Retry } from '../handlers/retries.js';
 import { checkedSnoozeMs, Snoozed } from '../handlers/snooze.js';
 import { logText } from '../handlers/thrown.js';
+import type { AttemptStore } from '../stored-values/attempt-store.js';
+import { loadInputs } from '../stored-values/stored-inputs.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
-export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped' | 'uncaughtError';
+export type EndCause =
+  | 'cancelled'
+  | 'timedOut'
+  | 'leaseLapsed'
+  | 'outdated'
+  | 'notHeld'
+  | 'evicted'
+  | 'stopped'
+  | 'uncaughtError';
 
 /** Each cause in words, for the signal's `reason` and for warnings. */
 export const REASONS: Readonly<Record<EndCause, string>> = {
@@ -34,6 +44,7 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   timedOut: 'the attempt ran out of its time',
   leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
   outdated: 'the attempt is no longer the current one of its job',
+  notHeld: "the cluster has refused a transfer, because the attempt is not this worker's",
   evicted: 'the worker is being drained',
   stopped: 'the worker stopped',
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
@@ -45,6 +56,7 @@ export interface AttemptModules {
   readonly safeguards: readonly Safeguard[];
   readonly logOutput: LogOutput | undefined;
   createDurableRun(attempt: HeldAttempt, assignment: WireAssignment): DurableRun;
+  createStore(attempt: HeldAttempt): AttemptStore;
   /** See {@link GuardedAttempt.failWithUncaught}. */
   failWithUncaught(attempt: HeldAttempt, error: unknown): boolean;
 }
@@ -60,7 +72,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly handlerName: string;
-  readonly payload: Uint8Array;
+  /** Empty until {@link loadInputs} has run, if the payload is in the value store. */
+  payload: Uint8Array;
   /**
    * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
    * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
@@ -68,7 +81,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly leaseMs: number;
   /** The lease that follows from the job's `lostAfterMs`. After a longer silence, even an at-least-once attempt is lost. */
   readonly nominalLeaseMs: number;
-  readonly timeoutMs: number;
+  /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
+  timeoutMs: number;
   readonly killGraceMs: number;
   /** Why the attempt was asked to stop. Undefined if it was not. */
   endCause: EndCause | undefined;
@@ -94,10 +108,12 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   suspendedOn: string | undefined;
   /** The payload with which the handler has asked to restart. Set together with {@link snoozeMs}. */
   restartPayload: Uint8Array | undefined;
+  /** Why the job must wait for the value store. Set together with {@link snoozeMs}. */
+  storeWaitCause: string | undefined;
   /** Whether the attempt was cancelled without a grace period. */
   isForced = false;
-  /** The misuse of durable steps that fails the job. */
-  misuse: DurableStepError | undefined;
+  /** What fails the job for good: a misuse of durable steps, or the loss of a stored value. */
+  misuse: Error | undefined;
   /** Set once the handler has used a durable step or wait. */
   durableRun: DurableRun | undefined;
   /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
@@ -113,6 +129,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
   private knownRetries: AttemptRetries | undefined;
+  private knownStore: AttemptStore | undefined;
+  private timeoutPause: { readonly sinceMs: number; readonly timeoutMs: number; holders: number } | undefined;
 
   constructor(
     private readonly assignment: WireAssignment,
@@ -352,6 +370,59 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     return this.durableRun;
   }
 
+  /** Whether the cluster has a value store. */
+  get hasStore(): boolean {
+    return this.assignment.values;
+  }
+
+  /** Returns the attempt's access to the value store, and creates it on first use. */
+  store(): AttemptStore {
+    this.knownStore ??= this.modules.createStore(this);
+    this.stopTransfers();
+    return this.knownStore;
+  }
+
+  /**
+   * Stops the transfers that the attempt's state no longer allows. The results of a cancelled attempt, and the outcome
+   * of one that was decided before a drain, still count if the store takes them at once.
+   */
+  stopTransfers(): void {
+    const { knownStore, endCause } = this;
+    if (knownStore === undefined || (endCause === undefined && !this.ended)) return;
+    const mayFinish = endCause === 'cancelled' || (endCause === 'evicted' && this.handlerState === 'returned');
+    if (mayFinish && !this.ended && !this.isForced) knownStore.stopWaiting();
+    else knownStore.stop();
+  }
+
+  /** Downloads the payload and the results of earlier steps that are in the value store. @throws StoreProblem */
+  async loadInputs(): Promise<void> {
+    Object.assign(this.assignment, await loadInputs(this.assignment, this.store()));
+    this.payload = this.assignment.spec?.handler?.payload ?? NO_PAYLOAD;
+  }
+
+  /** Keeps the time until `transfer` settles from counting towards the job's timeout. */
+  async withoutTimeout<Result>(transfer: Promise<Result>): Promise<Result> {
+    const { clock } = this.modules;
+    const pause = this.timeoutPause ?? { sinceMs: clock.monotonicMs(), timeoutMs: this.timeoutMs, holders: 0 };
+    this.timeoutPause = pause;
+    pause.holders += 1;
+    this.setTimeoutMs(Infinity);
+    try {
+      return await transfer;
+    } finally {
+      pause.holders -= 1;
+      if (pause.holders === 0) {
+        this.timeoutPause = undefined;
+        this.setTimeoutMs(pause.timeoutMs + clock.monotonicMs() - pause.sinceMs);
+      }
+    }
+  }
+
+  private setTimeoutMs(timeoutMs: number): void {
+    this.timeoutMs = timeoutMs;
+    for (const safeguard of this.safeguards) safeguard.timeoutChanged?.(this);
+  }
+
   /** Updates the counts of tries from the answer to a journal write, because a new entry resets the job's failures. */
   updateTries({ failedAttempts, triesLeft }: WireJournalAnswer): void {
     if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
@@ -403,6 +474,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.endAskedAtMs = nowMs;
     if (cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
     this.abort(REASONS[cause]);
+    this.stopTransfers();
   }
 
   /** Aborts the attempt's signal. Only the first reason is kept. */

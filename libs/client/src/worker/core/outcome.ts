@@ -9,6 +9,9 @@ import type { HandlerResult } from '../handlers/context.js';
 import { addNote } from '../handlers/retries.js';
 import { endOfSnooze, endOfSuspension } from '../handlers/snooze.js';
 import { describeThrown } from '../handlers/thrown.js';
+import type { StoreProblem } from '../stored-values/attempt-store.js';
+import { endOfStoreWait } from '../stored-values/stored-ends.js';
+import { sizeProblem } from '../stored-values/too-large.js';
 
 const encoder = new TextEncoder();
 
@@ -29,10 +32,8 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
   try {
     const bytes = resultBytes(result, attempt.handlerName);
     if (bytes === undefined) return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
-    if (bytes.length > RESULT_MAX_BYTES)
-      return failed(
-        `the handler's result has ${bytes.length} bytes, more than ${RESULT_MAX_BYTES}: store it and return where`,
-      );
+    const problem = bytes.length > RESULT_MAX_BYTES && sizeProblem(bytes.length, RESULT_MAX_BYTES, attempt.hasStore);
+    if (problem) return failed(`the handler's result ${problem}`);
     return { outcome: 'ATTEMPT_STATE_SUCCEEDED', result: bytes };
   } catch (error) {
     return failed(`the handler's ${describeThrown(error).message}`);
@@ -54,6 +55,14 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (advice !== undefined) addNote(end, advice);
   attempt.retries.advise(end, error);
   return end;
+}
+
+/** Builds the outcome of an attempt whose inputs could not be read, or whose outcome could not be stored. */
+export function endOfStoreProblem(attempt: HeldAttempt, problem: StoreProblem): WireAttemptEndInput {
+  if (problem.kind === 'stopped') return endOfCause(attempt.endCause ?? 'stopped');
+  if (problem.kind === 'unavailable') return endOfStoreWait(problem.message);
+  attempt.misuse = problem;
+  return endOfMisuse(attempt, problem);
 }
 
 /** Whether the handler has ended by throwing its cancellation again, which finishes the clean-up. */
@@ -80,8 +89,10 @@ function endOfThrown(thrown: unknown): WireAttemptEndInput {
 }
 
 /** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
-function endAfterSnooze({ endCause, suspendedOn, restartPayload }: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
+function endAfterSnooze(attempt: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
+  const { endCause, suspendedOn, restartPayload, storeWaitCause } = attempt;
   if (endCause !== undefined && endCause !== 'evicted') return endOfCause(endCause);
+  if (storeWaitCause !== undefined) return endOfStoreWait(storeWaitCause);
   if (restartPayload !== undefined) return { outcome: 'ATTEMPT_STATE_FAILED', restart: { payload: restartPayload } };
   return suspendedOn === undefined ? endOfSnooze(snoozeMs) : endOfSuspension(suspendedOn);
 }
@@ -100,6 +111,7 @@ export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
     case 'evicted':
       return { outcome: 'ATTEMPT_STATE_LOST', message: 'drained' };
     case 'outdated':
+    case 'notHeld':
     case 'stopped':
       return { outcome: 'ATTEMPT_STATE_LOST', message: 'the worker gave it up' };
   }
@@ -124,5 +136,6 @@ export function endReport(
   const { jobId, attempt: number, fencingToken, writtenLog } = attempt;
   const startedAtMs = attempt.handlerState === 'waiting' ? undefined : attempt.startedAtMs;
   if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
+  if (end.resultRef) delete end.result;
   return { jobId, attempt: number, fencingToken, startedAtMs, finishedAtMs, end };
 }

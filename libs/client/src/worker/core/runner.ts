@@ -1,20 +1,22 @@
 import { types } from 'node:util';
 import type { Clock } from '@synod/base';
 import type { WorkerLease } from '@synod/rpc';
-import { LONG_ATTEMPT_MS } from '@synod/wire';
+import { LONG_ATTEMPT_MS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../../convert/integers.js';
 import { isPromiseLike } from '../../promises.js';
 import { AttemptRuns, type JournalWriter } from '../durable/attempt-runs.js';
 import { contextOf, type Handler, type HandlerResult } from '../handlers/context.js';
 import { createsOwnContext } from '../handlers/typed-handler.js';
+import { AttemptStore, NO_TRANSFERS, type StoreProblem, type ValueTransfers } from '../stored-values/attempt-store.js';
+import { storeEnd } from '../stored-values/stored-ends.js';
 import { HeldAttempt, REASONS, type AttemptModules, type EndCause } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
-import { runInAttempt } from './attempt-scope.js';
+import { runInAttempt, runOutsideAttempts } from './attempt-scope.js';
 import type { AttemptWarnings } from './attempt-warnings.js';
 import type { LogOutput } from './log-output.js';
-import { endOfCause, endOfError, endOfResult, endReport, startReport } from './outcome.js';
+import { endOfCause, endOfError, endOfResult, endOfStoreProblem, endReport, startReport } from './outcome.js';
 import { RecentLogs } from './recent-logs.js';
 import type { Safeguard } from './safeguard.js';
 import type { StartQueue } from './start-queue.js';
@@ -40,6 +42,8 @@ export interface RunnerModules {
   readonly logOutput?: LogOutput | undefined;
   /** Without a journal, a handler that uses durable steps fails. */
   readonly journal?: JournalWriter;
+  /** Without this, an attempt that needs the value store fails. */
+  readonly values?: ValueTransfers;
 }
 
 /** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
@@ -87,8 +91,17 @@ export class AttemptRunner {
       safeguards,
       logOutput,
       createDurableRun: (attempt, assignment) => runs.create(attempt, assignment),
+      createStore: (attempt) => this.createStore(attempt),
       failWithUncaught: (attempt, error) => this.failWithUncaught(attempt, error),
     };
+  }
+
+  private createStore(attempt: HeldAttempt): AttemptStore {
+    return new AttemptStore(this.modules.values ?? NO_TRANSFERS, {
+      ref: { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken },
+      warn: (message) => attempt.warn(message),
+      onNotHeld: () => runOutsideAttempts(() => this.askToEnd(attempt, 'notHeld')),
+    });
   }
 
   get isEmpty(): boolean {
@@ -127,15 +140,22 @@ export class AttemptRunner {
     this.highestToken = assignment.fencingToken;
     this.held.set(attempt.fencingToken, attempt);
     if (this.isStopped) this.askToEnd(attempt, 'stopped');
-    else void this.run(attempt);
+    else void this.run(attempt, assignment);
   }
 
   /**
    * Takes an attempt from its assignment to its outcome. A handler that ignores its signal stays here, while `sweep`
    * reports the attempt. Every `await` is conditional, because most attempts need few of them, and each costs CPU time.
    */
-  private async run(attempt: HeldAttempt): Promise<void> {
+  private async run(attempt: HeldAttempt, { spec, part, inlineResultMaxBytes }: WireAssignment): Promise<void> {
     const { queue } = this.modules;
+    // The download comes before the queue, which checks that the attempt is still this worker's when it starts.
+    if (spec?.handler?.payloadRef || part?.storedResults.length) {
+      await attempt
+        .loadInputs()
+        .catch((problem: StoreProblem) => this.end(attempt, endOfStoreProblem(attempt, problem)));
+      if (attempt.ended) return;
+    }
     if (queue?.takeFreeSlot(attempt) === false) await queue.turnOf(attempt);
     if (!this.begin(attempt)) return queue?.release(attempt);
 
@@ -165,6 +185,9 @@ export class AttemptRunner {
       const reviewed = safeguard.attemptEnded?.(attempt, end);
       if (reviewed !== undefined) end = await reviewed;
     }
+    // The handler has returned, so the job's timeout doesn't apply to this upload.
+    const stored = storeEnd(end, inlineResultMaxBytes || RESULT_MAX_BYTES, attempt);
+    if (stored !== undefined) end = await stored.catch((problem: StoreProblem) => endOfStoreProblem(attempt, problem));
     this.end(attempt, end);
   }
 
@@ -244,6 +267,7 @@ export class AttemptRunner {
       attempt.durable().finish(end.outcome === 'ATTEMPT_STATE_SUCCEEDED' && attempt.error === undefined);
     }
     attempt.ended = true;
+    attempt.stopTransfers();
     attempt.durableRun?.state.wake();
     if (end.outcome === 'ATTEMPT_STATE_LOST') this.modules.warnings?.lost(attempt, end.message ?? '');
     else this.warnIfSilent(attempt);
@@ -255,10 +279,12 @@ export class AttemptRunner {
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
   }
 
-  /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return. */
+  /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return, and stops their transfers. */
   announceUnfinished(): void {
     for (const attempt of this.held.values()) {
-      if (!attempt.ended) this.modules.events?.emit(attempt, endOfCause('stopped'));
+      if (attempt.ended) continue;
+      this.modules.events?.emit(attempt, endOfCause('stopped'));
+      attempt.store().stop();
     }
   }
 
@@ -288,6 +314,7 @@ export class AttemptRunner {
     const attempt = this.held.get(String(ref.fencingToken));
     if (attempt !== undefined && force) attempt.isForced = true;
     this.askToEnd(attempt, 'cancelled');
+    attempt?.stopTransfers();
   }
 
   /**
@@ -401,8 +428,9 @@ export class AttemptRunner {
   endAll(cause: 'stopped'): void {
     this.isStopped = true;
     for (const attempt of this.held.values()) {
-      // A handler that has returned keeps its outcome.
-      if (attempt.handlerState !== 'returned') this.askToEnd(attempt, cause);
+      // A handler that has returned keeps its outcome, unless that waits for the value store.
+      if (attempt.handlerState === 'returned') attempt.store().stopWaiting();
+      else this.askToEnd(attempt, cause);
     }
   }
 }

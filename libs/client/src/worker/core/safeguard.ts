@@ -16,6 +16,8 @@ export interface Safeguard {
    * resolves with the outcome to report.
    */
   attemptEnded?(attempt: GuardedAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined;
+  /** The `timeoutMs` of a running attempt has changed, because a wait for the value store has begun or ended. */
+  timeoutChanged?(attempt: GuardedAttempt): void;
   /** Called ten times a second, with the attempts that the worker holds, by fencing token. */
   sweep?(attempts: ReadonlyMap<string, GuardedAttempt>): void;
   /** The worker is about to act on its lease or its session. A safeguard that has news of either passes it on now. */

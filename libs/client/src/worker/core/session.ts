@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { VERSION } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import {
+  AttemptValues,
   callOnOwnConnection,
   connect,
   CoordinatorAddresses,
@@ -94,6 +95,7 @@ export class Session {
   private readonly safeguards: readonly Safeguard[];
   private readonly availability: Availability;
   private readonly logs: LogPusher;
+  private readonly values: AttemptValues;
   private readonly stream: WorkerSession;
   private phase: 'idle' | 'running' | 'draining' | 'stopped' = 'idle';
   private extraSlots: ExtraSlots | undefined;
@@ -118,6 +120,7 @@ export class Session {
         this.runner.logOf(jobId, attempt)?.readingFrom(Number(stdoutPosition), Number(stderrPosition)),
       open: (address, over) => callOnOwnConnection(service, address, security, (client) => client.pushLogs(over)),
     });
+    this.values = new AttemptValues(workerId, { coordinators: this.coordinators, security });
     const shared = { clock: systemTime, timers: systemTime, coordinators: this.coordinators };
     // The session and the heartbeats use separate connections, so that heartbeats never queue behind payloads.
     this.heartbeats = new Heartbeats(
@@ -165,6 +168,7 @@ export class Session {
       warnings: this.warnings,
       events: modules.events,
       logOutput: options.logOutput,
+      values: this.values,
       journal: {
         submitMiddleware: options.submitMiddleware,
         isInSession: () => this.stream.isCaughtUp,
@@ -289,7 +293,7 @@ export class Session {
       capacity: this.availability.advertiseCapacity(),
       runsExec: false,
       runsParts: true,
-      features: ['params', 'webhooks', 'journals', 'journalsV2', ...(extraSlots ? ['moreHandlers'] : [])],
+      features: ['params', 'webhooks', 'journals', 'journalsV2', 'values', ...(extraSlots ? ['moreHandlers'] : [])],
       resources: this.options.resources && withoutUnset(this.options.resources),
       handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.options.handlers.keys()].sort()),
       version: VERSION,
@@ -369,6 +373,7 @@ export class Session {
     this.logs.stop();
     if (error !== undefined) this.runner.endAll('stopped');
     this.runner.announceUnfinished();
+    this.values.close();
     this.modules.onStopped(error);
   }
 }

@@ -49,6 +49,7 @@ export class AttemptRuns {
     return new DurableRun({
       handlerName: attempt.handlerName,
       hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
+      hasStore: attempt.hasStore,
       journal: assignment.journal,
       journalScope: journal === undefined ? '' : assignment.journalScope,
       journalVersion,
@@ -73,6 +74,8 @@ export class AttemptRuns {
       clusterTimeMs: () =>
         Number(assignment.assignedAtMs ?? attempt.startedAtMs) + clock.monotonicMs() - attempt.startedMonotonicMs,
       warn: (message) => attempt.warn(message),
+      store: () => attempt.store(),
+      transfer: (start) => workerContext.runInAsyncScope(() => attempt.withoutTimeout(start(attempt.store()))),
       monotonicMs: () => clock.monotonicMs(),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
       leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
@@ -100,6 +103,9 @@ export class AttemptRuns {
     } else if (exit.kind === 'restarted' && isUndecided) {
       attempt.snoozeMs = 0;
       attempt.restartPayload = exit.payload;
+    } else if (exit.kind === 'waitsForStore' && isUndecided) {
+      attempt.snoozeMs = 0;
+      attempt.storeWaitCause = exit.cause;
     } else if (exit.kind === 'snoozed' && isUndecided) {
       attempt.snoozeMs = exit.delayMs;
       if (exit.reason !== undefined) attempt.log(exit.reason);

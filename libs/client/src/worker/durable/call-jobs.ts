@@ -1,5 +1,6 @@
 import type { WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
+import { inParallel } from '../../stored-values/in-parallel.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintOf, inStoredOrder, matchJobs } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
@@ -22,7 +23,7 @@ export async function callJobs(
 ): Promise<unknown[]> {
   run.checked(() => checkCalledJobs(name, jobs, stored?.entry));
   if (jobs.length === 0) return [];
-  const { submitMiddleware, journalVersion } = run.host;
+  const { submitMiddleware, journalVersion, hasStore } = run.host;
   const listed = jobs.map(fingerprintOf);
   const match = matchJobs(listed, stored?.entry.children ?? []);
   if (match.changedJobs > 0) {
@@ -34,14 +35,21 @@ export async function callJobs(
   const fingerprints = journalVersion >= 2 ? inStoredOrder(listed, match) : [];
 
   function send(given: readonly JobSpec[]): Promise<WireJournalAnswer | undefined> {
-    const call = run.checked(() => callOf(name, given, isList));
-    return run.send({ name, call: { ...call, fingerprints } });
+    const { call, payloads } = run.checked(() => callOf(name, given, isList, hasStore));
+    const write = () => run.send({ name, call: { ...call, fingerprints } });
+    return payloads.length === 0 ? write() : upload(payloads).then(write);
+  }
+
+  async function upload(payloads: readonly Uint8Array[]): Promise<void> {
+    const what = `a payload of the call "${name}"`;
+    await run.transfer((store) => inParallel(payloads, (payload) => store.write(what, payload)));
+    run.haltUnlessActive();
   }
 
   function start(): Promise<WireJournalAnswer | undefined> {
     if (submitMiddleware === undefined) return send(specs);
     // The jobs are checked first, so that the middleware never sees a misuse.
-    run.checked(() => callOf(name, specs, isList));
+    run.checked(() => callOf(name, specs, isList, hasStore));
     return submitWithMiddleware(submitMiddleware, { specs, send, jobIdsOf });
   }
 

@@ -2,7 +2,7 @@ import type { Timers } from '@synod/base';
 import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import type { Safeguard } from '../core/safeguard.js';
-import type { DurableStepError } from './errors.js';
+import type { AttemptStore } from '../stored-values/attempt-store.js';
 import type { ReplayLog } from './replay-log.js';
 import type { StepOwner } from './step-values.js';
 
@@ -13,8 +13,9 @@ export type EntryWrite = Omit<WireJournalWriteInput, 'sequence' | 'attempt'>;
 export type Exit =
   | { readonly kind: 'suspended'; readonly waitName: string }
   | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
+  | { readonly kind: 'waitsForStore'; readonly cause: string }
   | { readonly kind: 'restarted'; readonly payload: Uint8Array }
-  | { readonly kind: 'failed'; readonly error: DurableStepError }
+  | { readonly kind: 'failed'; readonly error: Error }
   /** The attempt's outcome was decided elsewhere: it was told to stop, or has asked for a snooze or a retry. */
   | { readonly kind: 'stopped' };
 
@@ -57,6 +58,9 @@ export interface DurableHost extends StepOwner {
   /** A lower bound for the cluster's time, in Unix milliseconds. Known only if the journal has entries. */
   clusterTimeMs(): number;
   warn(message: string): void;
+  store(): AttemptStore;
+  /** Runs a transfer that the handler waits for. Its time doesn't count towards the job's timeout. */
+  transfer<Result>(start: (store: AttemptStore) => Promise<Result>): Promise<Result>;
   /** Sends a write, before any later report on the attempt. Calls `onAnswer` at most once. */
   write(write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void;
   /** Called at most once, when no step runs any more. The handler's pending calls never settle. */

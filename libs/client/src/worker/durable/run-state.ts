@@ -1,9 +1,12 @@
-import type { WireJournalAnswer } from '@synod/wire';
+import type { WireJournalAnswer, WireJournalEntry } from '@synod/wire';
 import { textOf } from '../../values/text-of.js';
 import type { RunningStep } from '../core/attempt-scope.js';
+import type { AttemptStore, StoreProblem } from '../stored-values/attempt-store.js';
 import type { DurablePromise } from './durable-promise.js';
 import { DurableStepError } from './errors.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
+import { JournalReader } from './journal-reader.js';
+import { JournalSize } from './journal-size.js';
 import { ReplayOrder } from './replay-order.js';
 
 /** How long a job snoozes if the cluster has no room for the jobs that it calls. */
@@ -27,17 +30,24 @@ export class RunState {
   /** When the next try of each step that waits for one is due, by the step's name, on the monotonic clock. */
   readonly backOffs = new Map<string, number>();
   readonly waits: { readonly name: string; readonly promise: DurablePromise<unknown> }[] = [];
-  readonly replayOrder = new ReplayOrder(() => this.wake());
+  readonly replayOrder = new ReplayOrder(
+    (entry) => this.load(entry),
+    () => this.wake(),
+  );
+  readonly size: JournalSize;
   /** The step or wait whose result the handler got last. */
   lastResultName = '';
   outlivingStepName: string | undefined;
   private exit: Exit | undefined;
+  private reader: JournalReader | undefined;
   private hasLeft = false;
   /** When the running steps are abandoned, on the monotonic clock. Set once the job has failed for good. */
   private abandonStepsAtMs = Infinity;
   private sleepers: (() => void)[] = [];
 
-  constructor(readonly host: DurableHost) {}
+  constructor(readonly host: DurableHost) {
+    this.size = new JournalSize(host.journal);
+  }
 
   get runningStepNames(): string[] {
     return Array.from(this.steps, ({ name }) => name);
@@ -81,6 +91,7 @@ export class RunState {
   /** Stops waiting for the functions of the running steps. Their outcomes are not stored. */
   abandonSteps(): void {
     for (const step of this.steps) step.abandon();
+    this.host.store().stopWaiting();
   }
 
   /** Records `name` as the last entry whose result the handler got, and returns the result. */
@@ -109,7 +120,9 @@ export class RunState {
   /** Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. */
   async send(write: EntryWrite): Promise<WireJournalAnswer | undefined> {
     const received: { answer?: WireJournalAnswer } = {};
+    if (write.step) this.size.addStep(write.name ?? '', write.step);
     this.host.write(write, (answer) => {
+      if (answer.entry) this.size.addEntry(answer.entry);
       received.answer = answer;
       // The exit is set at once, so that no other branch of the handler starts a step meanwhile.
       const exit = exitAfter(answer);
@@ -118,6 +131,25 @@ export class RunState {
     });
     while (received.answer === undefined && !this.host.isGivenUp()) await this.nextWake();
     return received.answer;
+  }
+
+  /** Runs a transfer. If it fails, the handler is left, because it must not take that for a failure of its own work. */
+  async transfer<Result>(start: (store: AttemptStore) => Promise<Result>): Promise<Result> {
+    try {
+      return await this.host.transfer(start);
+    } catch (error) {
+      // A branch that lost a race can't change the outcome of a handler that has ended.
+      if (this.host.hasHandlerEnded() && this.steps.size === 0) throw new Halt();
+      return this.halt(exitOfProblem(error as StoreProblem));
+    }
+  }
+
+  /** Returns a copy of an entry with its results from the value store. */
+  load(entry: WireJournalEntry): Promise<WireJournalEntry> {
+    return this.transfer((store) => {
+      this.reader ??= new JournalReader(this.host.journal, store);
+      return this.reader.read(entry);
+    });
   }
 
   checkAccepted(answer: WireJournalAnswer | undefined): WireJournalAnswer {
@@ -158,6 +190,11 @@ export class RunState {
     this.exitWith(exit);
     throw new Halt();
   }
+}
+
+function exitOfProblem(problem: StoreProblem): Exit {
+  if (problem.kind === 'final') return { kind: 'failed', error: problem };
+  return problem.kind === 'unavailable' ? { kind: 'waitsForStore', cause: problem.message } : { kind: 'stopped' };
 }
 
 function exitAfter({ outcome, message }: WireJournalAnswer): Exit | undefined {

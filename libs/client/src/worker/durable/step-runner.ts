@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { ValueName } from '@synod/rpc';
 import type { WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
 import { runInStep, type RunningStep } from '../core/attempt-scope.js';
@@ -45,8 +46,7 @@ export class StepRunner {
 
   private async replay(stored: StoredEntry): Promise<unknown> {
     const { run } = this;
-    const { name, state, value, error, tries } = stored.entry;
-    await run.replayOrder.turnOf(stored);
+    const { name, state, value, error, tries } = await run.replayOrder.turnOf(stored);
     if (state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return run.resultOf(name, decodeValue(value));
     if (tries) {
       this.gate.failureThrown(stored.entry);
@@ -130,8 +130,17 @@ export class StepRunner {
   private async storeResult(name: string, result: unknown, facts: WireStepOutcomeInput): Promise<unknown> {
     const { run } = this;
     const value = run.checked(() => encodeStepValue(name, result, run.host));
-    run.checkAccepted(await run.send({ name, step: { ...facts, value } }));
+    const isInline = !run.host.hasStore || run.size.keepsInline(Buffer.byteLength(value));
+    const step = isInline ? { ...facts, value } : { ...facts, valueRef: await this.upload(name, value) };
+    run.checkAccepted(await run.send({ name, step }));
     return run.resultOf(name, decodeValue(value));
+  }
+
+  private async upload(name: string, value: string): Promise<ValueName> {
+    const what = `the result of the step "${name}"`;
+    const ref = await this.run.transfer((store) => store.writeUntilStored(what, Buffer.from(value)));
+    if (this.cancellation.hasHitSteps) throw new Halt();
+    return ref;
   }
 
   /** Calls a step's function as soon as it may start. The step counts as running until `record` has finished. */

@@ -2,29 +2,34 @@ import { types } from 'node:util';
 import { JOURNAL_VALUE_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
 import { placeInHandler, warnOfField } from '../../values/field-warnings.js';
 import { jsonText, writeJson, type WrittenJson } from '../../values/write-json.js';
+import { sizeProblem } from '../stored-values/too-large.js';
 import { DurableStepError } from './errors.js';
 
 export interface StepOwner {
   readonly handlerName: string;
   /** If true, messages name no field of a value, because keys can be data. */
   readonly hasSecretPayload: boolean;
+  /** Whether the cluster has a value store. */
+  readonly hasStore: boolean;
 }
 
 /**
  * Encodes a step's result as JSON, and warns of the fields that JSON changes. `undefined` becomes an empty text.
  * @throws DurableStepError if JSON can't hold the value, or if it is too large
  */
-export function encodeStepValue(name: string, value: unknown, { handlerName, hasSecretPayload }: StepOwner): string {
+export function encodeStepValue(
+  name: string,
+  value: unknown,
+  { handlerName, hasSecretPayload, hasStore }: StepOwner,
+): string {
   if (value === undefined) return '';
   const { text, changes } = writeResult(name, value, hasSecretPayload);
   // The warning doesn't name the step, because a loop over many steps would then warn for each of them.
   const place = { name: 'result', owner: `a step of the handler ${handlerName}` };
   for (const { path, problem } of changes) warnOfField(place, hasSecretPayload ? [] : path, problem);
-  const bytes = Buffer.byteLength(text);
-  if (bytes <= JOURNAL_VALUE_MAX_BYTES) return text;
-  throw new DurableStepError(
-    `the result of the step "${name}" has ${bytes} bytes, more than ${JOURNAL_VALUE_MAX_BYTES}: store it and return where`,
-  );
+  const tooLarge = sizeProblem(Buffer.byteLength(text), JOURNAL_VALUE_MAX_BYTES, hasStore);
+  if (tooLarge === undefined) return text;
+  throw new DurableStepError(`the result of the step "${name}" ${tooLarge}`);
 }
 
 export function decodeValue(text: string): unknown {
@@ -46,10 +51,12 @@ function writeResult(name: string, value: unknown, isSecret: boolean): WrittenJs
  */
 export function encodeRestartPayload(payload: unknown, owner: StepOwner): Uint8Array {
   const bytes = Buffer.from(types.isUint8Array(payload) ? payload : writePayload(payload, owner));
-  if (bytes.length <= PAYLOAD_MAX_BYTES) return bytes;
-  throw new DurableStepError(
-    `the payload of restart has ${bytes.length} bytes, more than ${PAYLOAD_MAX_BYTES}: store it and pass where`,
-  );
+  const tooLarge =
+    owner.hasSecretPayload && bytes.length > PAYLOAD_MAX_BYTES
+      ? `has ${bytes.length} bytes, but a secret payload may have ${PAYLOAD_MAX_BYTES}: store the data and pass where`
+      : sizeProblem(bytes.length, PAYLOAD_MAX_BYTES, owner.hasStore);
+  if (tooLarge === undefined) return bytes;
+  throw new DurableStepError(`the payload of restart ${tooLarge}`);
 }
 
 function writePayload(payload: unknown, { handlerName, hasSecretPayload }: StepOwner): string {

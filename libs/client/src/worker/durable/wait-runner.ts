@@ -1,6 +1,7 @@
 import type { WireJournalAnswer, WireJournalEntry } from '@synod/wire';
 import type { DurableProgress } from '../core/safeguard.js';
 import { isOver, listNames, type StoredEntry } from './entry-names.js';
+import { storedBytesOf } from './journal-reader.js';
 import { nextTurn } from './next-turn.js';
 import type { RunState } from './run-state.js';
 import type { StartGate } from './start-gate.js';
@@ -33,8 +34,7 @@ export class WaitRunner {
     const { run } = this;
     const { name, stored } = wait;
     if (stored !== undefined && isOver(stored.entry)) {
-      await run.replayOrder.turnOf(stored);
-      return this.handOver(stored.entry);
+      return this.handOver(await run.replayOrder.turnOf(stored));
     }
     if (this.waitName !== undefined) {
       run.fail(
@@ -48,7 +48,9 @@ export class WaitRunner {
       if (stored === undefined) this.onNewWait();
       const { entry } = run.checkAccepted(await wait.start());
       // A cancellation is left to the attempt that cleans up.
-      if (entry !== null && isOver(entry) && !entry.cancelled) return this.handOver(entry);
+      if (entry !== null && isOver(entry) && !entry.cancelled) {
+        return this.handOver(storedBytesOf(entry) > 0 ? await run.load(entry) : entry);
+      }
       await this.untilQuiet(wait);
       return run.halt({ kind: 'suspended', waitName: name });
     } finally {

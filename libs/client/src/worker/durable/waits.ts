@@ -4,6 +4,7 @@ import {
   DELAY_MAX_MS,
   MAILBOX_MAX_MESSAGES,
   messageBytes,
+  PAYLOAD_MAX_BYTES,
   RECEIVE_TOPICS_MAX,
   TOPIC_MAX_CHARACTERS,
 } from '@synod/wire';
@@ -18,9 +19,11 @@ import { specToWire } from '../../convert/spec.js';
 import type { JobState } from '../../generated/api-types.js';
 import { parseResult } from '../../job-result.js';
 import { isTopic } from '../../messages.js';
+import { detachLargePayloads } from '../../stored-values/large-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { isObject } from '../../values/plain.js';
 import { isWellFormed } from '../../values/text-of.js';
+import { sizeProblem } from '../stored-values/too-large.js';
 import { CallFailed, DurableStepError, SignalRejected, SignalTimedOut, type CallOutcome } from './errors.js';
 import type { ReceiveOptions, SignalWaitOptions } from './methods.js';
 import { decodeValue } from './step-values.js';
@@ -109,21 +112,32 @@ export function checkCalledJobs(name: string, jobs: readonly HandlerJob[], store
   }
 }
 
+/** A call's write to the journal, and the large payloads that must be uploaded before it is sent. */
+export interface PreparedCall {
+  readonly call: WireCallInput;
+  readonly payloads: readonly Uint8Array[];
+}
+
 /** @throws DurableStepError */
-export function callOf(name: string, jobs: readonly JobSpec[], isList: boolean): WireCallInput {
-  const specs = jobs.map((job, index) => {
-    try {
-      return specToWire(job);
-    } catch (error) {
-      throw new DurableStepError(`job ${index} of the call "${name}" is invalid: ${(error as Error).message}`);
-    }
-  });
+export function callOf(name: string, jobs: readonly JobSpec[], isList: boolean, hasStore: boolean): PreparedCall {
+  const specs = jobs.map((job, index) => refuseIfInvalid(`job ${index} of the call "${name}"`, () => specToWire(job)));
+  const payloads = refuseIfInvalid(`a job of the call "${name}"`, () => detachLargePayloads(specs));
+  const tooLarge = sizeProblem(payloads[0]?.length ?? 0, PAYLOAD_MAX_BYTES, hasStore);
+  if (tooLarge !== undefined) throw new DurableStepError(`a payload of the call "${name}" ${tooLarge}`);
   const call = { specs, isList };
   // A larger message would break the worker's session each time that it is sent.
-  if (messageBytes('Call', call) <= CALL_MAX_BYTES) return call;
+  if (messageBytes('Call', call) <= CALL_MAX_BYTES) return { call, payloads };
   throw new DurableStepError(
     `the jobs of the call "${name}" take more than ${CALL_MAX_BYTES} bytes: store their inputs and pass where`,
   );
+}
+
+function refuseIfInvalid<Value>(what: string, convert: () => Value): Value {
+  try {
+    return convert();
+  } catch (error) {
+    throw new DurableStepError(`${what} is invalid: ${(error as Error).message}`);
+  }
 }
 
 /** Returns the data of a wait for a signal that is over, or throws its error. */

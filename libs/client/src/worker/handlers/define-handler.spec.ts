@@ -20,6 +20,7 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
     safeguards: [],
     logOutput: undefined,
     createDurableRun: jest.fn(),
+    createStore: jest.fn(),
     failWithUncaught: jest.fn(),
   };
   const result = await run(new HeldAttempt(assignment, modules));

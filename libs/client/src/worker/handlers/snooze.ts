@@ -37,7 +37,7 @@ export function endOfSuspension(suspendedOn: string): WireAttemptEndInput {
   return { outcome: 'ATTEMPT_STATE_FAILED', suspendedOn };
 }
 
-/** Whether the outcome is a snooze, a suspension or a restart, which the protocol writes as failures. */
-export function isSnooze({ snoozeMs, suspendedOn, restart }: WireAttemptEndInput): boolean {
-  return snoozeMs !== undefined || suspendedOn !== undefined || restart !== undefined;
+/** Whether the outcome is a snooze, a suspension, a restart or a wait for the value store, which the protocol writes as failures. */
+export function isSnooze({ snoozeMs, suspendedOn, restart, waitsForValueStore }: WireAttemptEndInput): boolean {
+  return snoozeMs !== undefined || suspendedOn !== undefined || restart !== undefined || waitsForValueStore === true;
 }

@@ -83,6 +83,10 @@ export class SharedState {
     Atomics.store(this.integers, row, token);
   }
 
+  moveTimeout(slot: number, timesOutAtMs: number): void {
+    this.floats[HEADER_WORDS + slot * ROW_WORDS + TIMES_OUT_AT] = timesOutAtMs;
+  }
+
   vacate(slot: number): void {
     Atomics.store(this.integers, HEADER_WORDS + slot * ROW_WORDS, 0n);
   }

@@ -134,6 +134,11 @@ export class StandbyThread implements Safeguard {
     return undefined;
   }
 
+  timeoutChanged({ fencingToken, startedMonotonicMs, timeoutMs }: GuardedAttempt): void {
+    const slot = this.slots.get(fencingToken);
+    if (slot !== undefined) this.shared.moveTimeout(slot, startedMonotonicMs + timeoutMs);
+  }
+
   attemptEnded({ fencingToken }: GuardedAttempt): undefined {
     const slot = this.slots.get(fencingToken);
     if (slot === undefined) return;

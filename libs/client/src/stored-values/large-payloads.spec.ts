@@ -1,0 +1,168 @@
+import { randomBytes } from 'node:crypto';
+import { unavailable } from '@synod/rpc';
+import { messageShape, methodShape, PAYLOAD_MAX_BYTES, services, VALUE_MAX_BYTES } from '@synod/wire';
+import type { SynodClient } from '../client.js';
+import { Signal } from '../fake-coordinator.spec-support.js';
+import type { JobSpec } from '../types.js';
+import { FakeStore } from './fake-store.spec-support.js';
+import { refOf } from './large-payloads.js';
+
+const PAYLOAD = randomBytes(PAYLOAD_MAX_BYTES + 1);
+const REF = refOf(PAYLOAD);
+const JOB = { handler: { handler: 'work', payload: PAYLOAD } };
+const WORKFLOW: JobSpec = { workflow: { steps: [{ name: 'first', job: JOB }] }, onFailure: JOB };
+
+type Send = (client: SynodClient) => Promise<unknown>;
+
+/** Each way in which a job leaves the client: its request message, and whether it needs more than the hash. */
+const WAYS_OUT: readonly [name: string, message: string, uploads: 0 | 1, send: Send][] = [
+  ['submit', 'SubmitJobRequest', 1, (client) => client.submit({ ...JOB, onFailure: JOB })],
+  ['submit of a workflow', 'SubmitJobsRequest', 1, (client) => client.submit(WORKFLOW)],
+  ['submitMany', 'SubmitJobsRequest', 1, (client) => client.submitMany([JOB, WORKFLOW])],
+  ['a submitter', 'SubmitJobsRequest', 1, (client) => client.submitter().submitMany([JOB, WORKFLOW])],
+  ['send', 'SendMessageRequest', 1, (client) => client.send({ ...JOB, uniqueKey: 'key' }, 'topic')],
+  ['retry', 'RetryJobRequest', 1, (client) => client.retry('j1', { spec: WORKFLOW })],
+  ['a dry run of retry', 'RetryJobRequest', 0, (client) => client.retry('j1', { spec: WORKFLOW, dryRun: true })],
+  ['plan', 'PlanJobsRequest', 0, (client) => client.plan([WORKFLOW])],
+  ['schedules.set', 'SetScheduleRequest', 1, (client) => client.schedules.set('s', { job: WORKFLOW })],
+  [
+    'definitions.plan',
+    'PlanDefinitionsRequest',
+    0,
+    (client) => client.definitions.plan([{ name: 's', schedule: { job: WORKFLOW } }]),
+  ],
+  [
+    'definitions.apply',
+    'ApplyDefinitionRequest',
+    1,
+    (client) => client.definitions.apply({ name: 's', schedule: { job: WORKFLOW } }),
+  ],
+];
+
+/** The other requests that can hold a job, with the reason why they are not in the list above. */
+const OTHER_REQUESTS = {
+  SubmitStreamRequest: 'it carries the jobs of submit and of a submitter, after their payloads were detached',
+  SessionRequest: "it carries a handler's calls, which worker/stored-values/stored-values.spec.ts tests",
+};
+
+let store: FakeStore;
+beforeEach(() => {
+  store = new FakeStore();
+});
+afterEach(() => store.stop());
+
+/** Lists the fields of the type `target`, as `Message.field`, that a message can hold at any depth. */
+function fieldsOfType(target: string, message: string): string[] {
+  const messages = new Set([message]);
+  const found: string[] = [];
+  for (const name of messages) {
+    for (const field of messageShape(name).fields.filter(({ kind }) => kind === 'message')) {
+      messages.add(field.type);
+      if (field.type === target) found.push(`${name}.${field.name}`);
+    }
+  }
+  return found;
+}
+
+function handlerTasksIn(value: unknown): object[] {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return [];
+  return 'secretPayload' in value ? [value] : Object.values(value).flatMap(handlerTasksIn);
+}
+
+it('every request of the protocol that can hold a job is covered by this file', () => {
+  const requests = Object.entries(services).flatMap(([name, { service }]) =>
+    Object.values<{ path: string }>(service)
+      .filter(({ path }) => path.startsWith('/synod.v1.'))
+      .map(({ path }) => methodShape(name, path.split('/')[2] ?? '').request),
+  );
+  const withJobs = requests.filter((request) => fieldsOfType('JobSpec', request).length > 0);
+  const covered = [...WAYS_OUT.map(([, message]) => message), ...Object.keys(OTHER_REQUESTS)];
+  expect(new Set(withJobs)).toEqual(new Set(covered));
+});
+
+it('a job holds other jobs only in the fields that the search for large payloads follows', () => {
+  expect(fieldsOfType('JobSpec', 'JobSpec').sort()).toEqual(['JobSpec.onFailure', 'Step.job']);
+  expect(fieldsOfType('HandlerTask', 'JobSpec')).toEqual(['JobSpec.handler']);
+});
+
+it.each(WAYS_OUT)('%s sends a %s with references, after %i uploads', async (name, message, uploads, send) => {
+  await send(await store.start({ hasStream: name === 'a submitter' }));
+  const tasks = handlerTasksIn(store.requests.find((sent) => sent.message === message)?.request);
+  expect(tasks.length).toBeGreaterThan(0);
+  for (const task of tasks) {
+    expect(task).toMatchObject({ payload: Buffer.alloc(0), payloadRef: { ...REF, sizeBytes: String(REF.sizeBytes) } });
+  }
+  expect(store.uploads).toBe(uploads);
+  expect([...store.values.keys()]).toEqual(uploads === 0 ? [] : [REF.sha256]);
+  expect(Object.keys(JOB.handler)).toEqual(['handler', 'payload']);
+});
+
+it('a payload at the inline limit is not uploaded', async () => {
+  const client = await store.start();
+  await client.submit({ handler: { handler: 'work', payload: PAYLOAD.subarray(1) } });
+  expect(store.uploads).toBe(0);
+});
+
+it.each([
+  ['is secret', { secretPayload: true }],
+  ['exceeds 64 MiB', { payload: Buffer.alloc(VALUE_MAX_BYTES + 1) }],
+  ['comes with a reference', { payloadRef: REF }],
+])('a large payload that %s is refused before anything is sent', async (_, fields) => {
+  const client = await store.start();
+  const submitted = client.submitMany([JOB, { handler: { ...JOB.handler, ...fields } }]);
+  await expect(submitted).rejects.toMatchObject({ code: 'invalidArgument' });
+  expect([store.uploads, store.requests.length]).toEqual([0, 0]);
+});
+
+it('an older cluster refuses a large payload with the name of the option', async () => {
+  const client = await store.start({ knowsValues: false });
+  const refusal = { code: 'failedPrecondition', message: expect.stringContaining('--value-store') as string };
+  await expect(client.submit(JOB)).rejects.toMatchObject(refusal);
+});
+
+it('an upload is repeated while the store is unavailable, and the job is sent only afterwards', async () => {
+  const client = await store.start();
+  store.failWith(unavailable('VALUE_STORE_UNAVAILABLE', 'The store is down.'), 2);
+  await client.submit(JOB);
+  expect([store.uploads, store.requests.length]).toEqual([1, 1]);
+});
+
+it('closing the client ends an upload', async () => {
+  const client = await store.start();
+  store.onTransfer = () => new Promise(() => client.close());
+  await expect(client.submit(JOB)).rejects.toMatchObject({ code: 'closed' });
+});
+
+it('a schedule that is read and written back keeps its reference without an upload', async () => {
+  const client = await store.start();
+  const job = { handler: { handler: 'work', payloadRef: REF } };
+  store.responses['GetSchedule'] = { schedule: { spec: { timing: { onRequest: true }, job } } };
+  await client.schedules.set('s', (await client.schedules.get('s')).spec);
+  expect(handlerTasksIn(store.requests.at(-1))).toMatchObject([{ payloadRef: { sha256: REF.sha256 } }]);
+  expect(store.uploads).toBe(0);
+});
+
+it('a submitter keeps a small job behind a large one, and closes only after both', async () => {
+  const client = await store.start({ hasStream: true });
+  const arrived = new Signal();
+  const released = new Signal();
+  store.onTransfer = () => {
+    arrived.resolve();
+    return released.happened;
+  };
+  const submitter = client.submitter();
+  void submitter.submit({ ...JOB, uniqueKey: 'key' });
+  void submitter.submit({ handler: { handler: 'small' }, uniqueKey: 'key' });
+  await arrived.happened;
+  released.resolve();
+  await submitter.close();
+  expect(handlerTasksIn(store.requests)).toMatchObject([{ handler: 'work' }, { handler: 'small' }]);
+});
+
+it("a failed upload fails only its own submission among a submitter's jobs", async () => {
+  const submitter = (await store.start({ knowsValues: false, hasStream: true })).submitter();
+  const small = { handler: { handler: 'small' }, uniqueKey: 'key' };
+  const outcomes = await Promise.allSettled([submitter.submit(JOB), submitter.submit(small)]);
+  expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
+  await submitter.close();
+});
