@@ -149,7 +149,7 @@ export { lacksSecretResults, withoutSecretResults } from './model/records/secret
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { hasItems } from './model/storage/children-entry.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
-export { findCalledJobs } from './features/journal-retry/called-jobs.js';
+export { awaitsAfterRetry, findCalledJobs } from './features/journal-retry/called-jobs.js';
 export { cutsJournal } from './features/journal-retry/cut-journal.js';
 export { hasHandlers } from './features/journal-retry/has-handlers.js';
 export { planJournalRetry, refusalOfCalledJobs, retryRefusal } from './features/journal-retry/plan-journal-retry.js';

@@ -2,12 +2,13 @@ import { SynodClientError } from '@synod/client';
 import type { Job, RetryOptions } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { anyDelay } from '@synod/job-file';
+import { CliError } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import { explanationText } from '../output/explanation-text.js';
 import { findUsedDayOf, noteUsedDays } from './rerun-notice.js';
 import { turnNotice } from './turn-notice.js';
-import { retryNotices } from '../output/retry-notices.js';
+import { abandonedText, retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
@@ -32,6 +33,7 @@ interface RetryFlags {
   readonly from?: string;
   readonly fresh?: boolean;
   readonly dryRun?: boolean;
+  readonly force?: boolean;
 }
 
 function addRetry(job: UsageCommand, session: CliSession): void {
@@ -49,15 +51,17 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     .option('--from <name>', 'run this durable step or wait and all later ones again, with new keys')
     .option('--fresh', 'run all durable steps again, with new keys')
     .option('--dry-run', 'print what a finished job would keep and what would run again, and change nothing')
+    .option('--force', 'retry a called job even if its caller has gone on without it')
     .option(...IF_REVISION);
   withExamples(command, [
     ['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output'],
     ['synod job retry ID --from ship --dry-run', 'see which durable steps would run again'],
   ]);
-  command.action(async (jobId: string, given: RetryFlags) => {
+  command.action(async (jobId: string, { force, ...given }: RetryFlags) => {
     checkRetryFlags(given);
     const before = await session.client.get(jobId);
     const flags = retryOptions(before, given);
+    if (!force && !given.dryRun) await refuseIfAbandoned(session, before, flags);
     const { parent, spec } = before;
     // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
@@ -100,6 +104,14 @@ function checkRetryFlags({ from, fresh }: RetryFlags): void {
     const message = '--from keeps the earlier steps and --fresh keeps none: give only one of them';
     throw new UsageError({ code: 'invalidCombination', option: '--fresh' }, message);
   }
+}
+
+/** Stops the retry of a called job whose caller has gone on, because the caller may have compensated for its failure. */
+async function refuseIfAbandoned({ client }: CliSession, job: Job, options: RetryOptions): Promise<void> {
+  if (job.calledBy === undefined || job.finishedAtMs === undefined) return;
+  const { abandonedBy } = await client.retry(job.jobId, { ...options, dryRun: true });
+  if (abandonedBy === undefined) return;
+  throw new CliError('callerWentOn', `${abandonedText(job.jobId, abandonedBy)}; to retry only this job, add --force`);
 }
 
 function retryOptions(job: Job, { from, ...flags }: RetryFlags): RetryOptions {

@@ -186,3 +186,14 @@ describe('the output of a job with a journal', () => {
     expect(await printed({ ...job, journal: null }, 'job logs j1')).toBe('shipped\n');
   });
 });
+
+it('job retry runs a job whose caller has gone on only with --force', async () => {
+  const calledBy = { jobId: 'j1', name: 'ship' };
+  const spec = { handler: { handler: 'ship' } };
+  cli.cluster.jobs.set('j2', { jobId: 'j2', spec, state: 'JOB_STATE_FAILED', finishedAtMs: 1_000, calledBy });
+  await expect(cli.run('job', 'retry', 'j2')).resolves.toBe(1);
+  expect(cli.io.stderr.text).toContain('synod job retry j1 --from ship');
+  expect(cli.cluster.changes).toMatchObject([{ dryRun: true }]);
+  await expect(cli.run('job', 'retry', 'j2', '--force')).resolves.toBe(0);
+  expect(cli.cluster.changes.slice(1)).toEqual([{ retry: 'j2', ifRevision: '0' }]);
+});

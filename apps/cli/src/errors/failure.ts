@@ -38,6 +38,7 @@ export type CliErrorCode =
   | 'joinRefused'
   | 'kubernetesFailed'
   | 'planRefused'
+  | 'callerWentOn'
   | 'jobUnknown'
   | 'contextUnknown'
   | 'recordUnknown'

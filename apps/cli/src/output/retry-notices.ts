@@ -8,7 +8,7 @@ const MAX_NAMED = 20;
 export function retryNotices(jobId: string, result: RetryResult): readonly string[] {
   const { scheduleChanged, correction, plan, journal, abandonedBy } = result;
   const notices = [
-    ...(abandonedBy ? [abandonedNotice(jobId, abandonedBy)] : []),
+    ...(abandonedBy ? [`warning: ${abandonedText(jobId, abandonedBy)}`] : []),
     ...(plan ? planNotices(plan) : []),
     ...(correction ? correctionNotices(correction) : []),
     ...(journal ? journalNotices(journal) : []),
@@ -22,9 +22,9 @@ export function retryNotices(jobId: string, result: RetryResult): readonly strin
   return notices;
 }
 
-function abandonedNotice(jobId: string, call: NonNullable<RetryResult['abandonedBy']>): string {
+export function abandonedText(jobId: string, call: NonNullable<RetryResult['abandonedBy']>): string {
   return (
-    `warning: the caller ${call.jobId} has gone on without job ${jobId}, and won't get its new outcome; ` +
+    `the caller ${call.jobId} has gone on without job ${jobId}, and won't get its new outcome; ` +
     `to repeat the call, use: synod job retry ${call.jobId} --from ${shellWord(call.name)}`
   );
 }

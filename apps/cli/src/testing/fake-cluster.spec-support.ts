@@ -134,7 +134,11 @@ export class FakeCluster {
       retryJob: unary(async ({ jobId, ifRevision, fromEntry, fresh, dryRun }) => {
         const cut = { ...(fromEntry !== '' && { fromEntry }), ...(fresh && { fresh }), ...(dryRun && { dryRun }) };
         this.changes.push({ retry: jobId, ifRevision, ...cut });
-        return { revision: 2, ...(fromEntry !== '' && { journal: { kept: ['charge'], removed: [fromEntry] } }) };
+        return {
+          revision: 2,
+          abandonedBy: this.jobs.get(jobId)?.calledBy ?? null,
+          ...(fromEntry !== '' && { journal: { kept: ['charge'], removed: [fromEntry] } }),
+        };
       }),
       changeJob: unary(async ({ jobId, priority, queue, delayMs, ifRevision }) => {
         this.changes.push({ change: jobId, priority, queue, delayMs, ifRevision });

@@ -1484,8 +1484,8 @@ export interface RetryResult {
   /** Set if the retry concerns a journal. */
   readonly journal?: JournalRetry | undefined;
   /**
-   * Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome. Names
-   * the call.
+   * Set if the job's caller, or a caller further up, has gone on without it and won't get its new outcome. Names
+   * that call.
    */
   readonly abandonedBy?:
     | {

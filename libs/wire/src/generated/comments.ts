@@ -889,7 +889,7 @@ export const comments: Readonly<Record<string, string>> = {
   "RetryJobResponse.correction": "Set if the request had a corrected definition.",
   "RetryJobResponse.plan": "Set if the job is a finished workflow, or one of its steps or items.",
   "RetryJobResponse.journal": "Set if the retry concerns a journal.",
-  "RetryJobResponse.abandonedBy": "Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome. Names the call.",
+  "RetryJobResponse.abandonedBy": "Set if the job's caller, or a caller further up, has gone on without it and won't get its new outcome. Names that call.",
   "JournalRetry": "What a retry keeps of a job's journal. Entries are given by name.",
   "JournalRetry.kept": "The entries whose outcomes the next attempt gets.",
   "JournalRetry.removed": "The entries whose outcomes are removed, so that they run or wait again.",

@@ -1952,8 +1952,8 @@ class RetryResult:
     journal: JournalRetry | None = None
     """Set if the retry concerns a journal."""
     abandoned_by: CalledBy | None = None
-    """Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome.
-    Names the call."""
+    """Set if the job's caller, or a caller further up, has gone on without it and won't get its new
+    outcome. Names that call."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

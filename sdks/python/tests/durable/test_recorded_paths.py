@@ -103,3 +103,15 @@ def test_the_log_tells_of_a_submission_that_was_merged_into_its_own_job() -> Non
         bill.delay()
 
     assert "no job was added" in log_of(bill.job())
+
+
+def test_a_caller_that_has_only_failed_has_not_gone_on_without_its_child() -> None:
+    @synod.task
+    def order() -> None:
+        synod.current_context().call("reserve", invert.job(0))
+
+    client = TestClient()
+    job_id = client.submit(order.job())
+    assert client.wait(job_id).state == "failed"
+    [child] = client.list(parent=job_id)
+    assert client.retry(child.job_id, dry_run=True).abandoned_by is None

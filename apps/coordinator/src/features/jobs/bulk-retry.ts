@@ -3,7 +3,7 @@ import type { JobId, JobRecord } from '@synod/jobs';
 import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
-import { abandoningCall, prepareJournalRetry } from './journal-retry.js';
+import { endedCall, prepareJournalRetry } from './journal-retry.js';
 import type { JournalRetryModules } from './journal-retry.js';
 
 /** The reason why a job was skipped, or undefined if it was retried. */
@@ -27,7 +27,7 @@ export class BulkRetry {
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
     const { part, state } = job;
     // The caller may already have compensated for the job's failure, or have called another job in its place.
-    const call = abandoningCall(this.journals, job);
+    const call = endedCall(this.journals, job);
     if (call !== undefined)
       return `its caller ${call.jobId} no longer waits for it: retry the caller, or use synod job retry`;
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {

@@ -7,6 +7,7 @@ import { retryJob } from './ended-jobs.js';
 import { abandoningCall, journalRetryModules, prepareJournalRetry } from './journal-retry.js';
 
 const HANDLER = aSpec({ task: { kind: 'handler', handler: 'work', payload: '' } });
+const CALL: JournalWrite['entry'] = { kind: 'call', name: 'ship', specs: [HANDLER], isList: false };
 
 function step(name: string): JournalWrite['entry'] {
   return { kind: 'step', name, durationMs: 1, value: '1', isCaught: false };
@@ -29,7 +30,11 @@ class Cluster extends TestParent {
     this.apply({ type: 'openAgentSession', worker, held: [] });
   }
 
-  attempt(jobId: JobId, outcome: 'succeeded' | 'failed', ...entries: readonly JournalWrite['entry'][]): void {
+  attempt(
+    jobId: JobId,
+    outcome: 'succeeded' | 'failed' | 'suspended',
+    ...entries: readonly JournalWrite['entry'][]
+  ): void {
     this.assign(jobId, 'w2');
     const active = this.machine.job(jobId)?.attempts.at(-1);
     if (active === undefined) throw new Error(`${jobId} has no attempt`);
@@ -40,7 +45,8 @@ class Cluster extends TestParent {
       entry,
     }));
     this.apply({ type: 'writeJournal', workerId: 'w2', incarnation: 1, writes });
-    this.finish(jobId, 'w2', { outcome });
+    const suspension = { outcome: 'snoozed', snoozeMs: 0, suspendedOn: entries.at(-1)?.name ?? '' } as const;
+    this.finish(jobId, 'w2', outcome === 'suspended' ? suspension : { outcome });
   }
 
   async prepare(fields: Partial<RetryJob> = {}) {
@@ -70,10 +76,44 @@ it('a retry brings a called job back from the history, and says what it keeps', 
   expect(cluster.machine.job(child)?.state).toBe('ready');
 });
 
-it('the retry of a called job names the call of a handler that no longer waits for it', async () => {
+/** Lets a job call another one and then fail, and returns the id of the called job. */
+async function failDuringCall(cluster: Cluster, callerId: JobId): Promise<JobId> {
+  cluster.attempt(callerId, 'failed', CALL);
+  return calledJobId(cluster, callerId);
+}
+
+async function calledJobId(cluster: Cluster, callerId: JobId): Promise<JobId> {
+  return (await cluster.findJob(callerId))?.journal?.entries[0]?.children?.[0]?.jobId ?? '';
+}
+
+async function abandoningCallOf(cluster: Cluster, jobId: JobId) {
+  return abandoningCall(cluster.journals, (await cluster.findJob(jobId)) as JobRecord);
+}
+
+it('a caller that has only failed has not gone on without its called job', async () => {
   const { cluster, child } = await failedCaller();
-  const called = (await cluster.findJob(child)) as JobRecord;
-  expect(abandoningCall(cluster.journals, called)).toEqual({ jobId: cluster.jobId, name: 'label', index: 0 });
+  await expect(abandoningCallOf(cluster, child)).resolves.toBeUndefined();
+});
+
+it("a workflow's step has gone on without its called job only once it has succeeded under its new id", async () => {
+  const cluster = new Cluster(aWorkflow(aStep('order', [], { job: HANDLER as Step['job'] })));
+  const child = await failDuringCall(cluster, (await cluster.job('order')).jobId);
+  await expect(abandoningCallOf(cluster, child)).resolves.toBeUndefined();
+  await retryJob(cluster.changing, (await cluster.prepare({ fresh: true })).command);
+  cluster.attempt((await cluster.job('order')).jobId, 'succeeded');
+  await expect(abandoningCallOf(cluster, child)).resolves.toMatchObject({ name: 'ship' });
+});
+
+it("the retry of a called job names the call of its caller's caller, if that handler has gone on", async () => {
+  const cluster = new Cluster(HANDLER);
+  cluster.attempt(cluster.jobId, 'suspended', CALL);
+  const grandchild = await failDuringCall(cluster, await calledJobId(cluster, cluster.jobId));
+  cluster.attempt(cluster.jobId, 'failed', { kind: 'caught', name: 'ship' });
+  await expect(abandoningCallOf(cluster, grandchild)).resolves.toEqual({
+    jobId: cluster.jobId,
+    name: 'ship',
+    index: 0,
+  });
 });
 
 it('a retry names the failures that it keeps, and counts the messages that it returns to the mailbox', async () => {

@@ -1,5 +1,6 @@
 import { CommandRefusedError } from '@synod/contracts';
 import {
+  awaitsAfterRetry,
   cutsJournal,
   DURABLE_STEPS_LEVEL,
   EMPTY_JOURNAL,
@@ -45,14 +46,36 @@ export function journalRetryModules({
   };
 }
 
-/** Returns the call that created a finished job, if its handler no longer waits for the outcome of a retry. */
-export function abandoningCall(
-  { isInOpenCall }: JournalRetryModules,
-  job: JobRecord,
-): Pick<CalledBy, 'jobId' | 'name' | 'index'> | undefined {
+type Call = Pick<CalledBy, 'jobId' | 'name' | 'index'>;
+
+/** Returns the call that created a finished job, if that call is over. */
+export function endedCall({ isInOpenCall }: JournalRetryModules, job: JobRecord): Call | undefined {
   if (job.calledBy === undefined || !isFinal(job) || isInOpenCall(job.jobId, job.calledBy)) return undefined;
   const { jobId, name, index } = job.calledBy;
   return { jobId, name, index };
+}
+
+/**
+ * Returns the call whose handler has gone on without a finished job. A caller that has only ended with the job hasn't
+ * gone on, because its retry takes the job's new outcome. In that case its own caller may have gone on.
+ */
+export async function abandoningCall(modules: JournalRetryModules, job: JobRecord): Promise<Call | undefined> {
+  const call = endedCall(modules, job);
+  if (call === undefined) return undefined;
+  const caller = await findCaller(modules, job.calledBy as CalledBy);
+  if (caller === undefined || !awaitsAfterRetry(caller, job.jobId, modules.featureLevel())) return call;
+  return abandoningCall(modules, caller);
+}
+
+/** A caller that is a step or an array task gets a new id with each retry, so it is found by its place. */
+async function findCaller(modules: JournalRetryModules, { jobId, place }: CalledBy): Promise<JobRecord | undefined> {
+  if (place === undefined) return modules.findAnyJob(jobId);
+  const parent = await modules.findAnyJob(place.parent);
+  return parent && modules.findAnyJob(nameOfChild(parent, place.index, place.item));
+}
+
+function nameOfChild({ jobId, spec }: JobRecord, index: number, item: number | undefined): string {
+  return `${jobId}.${stepsOf(spec)[index]?.name ?? index}${item === undefined ? '' : `.${item}`}`;
 }
 
 /** What a retry does with journals. The API's message JournalRetry describes the fields. */
@@ -115,12 +138,11 @@ export async function prepareJournalRetry(
 /** Reads the journal of the child job that the command names. Its parent doesn't keep every child's journal. */
 async function journalOfNamedChild(
   { findAnyJob }: JournalRetryModules,
-  { jobId, spec }: JobRecord,
+  parent: JobRecord,
   { part, item }: RetryJob,
 ): Promise<Journal | undefined> {
-  if (part === undefined || !hasHandlers(spec)) return undefined;
-  const name = `${jobId}.${stepsOf(spec)[part]?.name ?? part}${item === undefined ? '' : `.${item}`}`;
-  const child = await findAnyJob(name);
+  if (part === undefined || !hasHandlers(parent.spec)) return undefined;
+  const child = await findAnyJob(nameOfChild(parent, part, item));
   if (child === undefined || child.parts !== undefined || child.spec.task.kind !== 'handler') return undefined;
   const isPlaceholder = child.jobId.includes('.');
   if (isPlaceholder || lacksSecrets(child.spec)) return undefined;

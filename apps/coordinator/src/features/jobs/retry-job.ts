@@ -42,7 +42,7 @@ export async function handleRetry(
     job === undefined
       ? { command: planned.command, journal: undefined }
       : await prepareJournalRetry(journals, job, planned.command);
-  const abandonedBy = job && abandoningCall(journals, job);
+  const abandonedBy = job && (await abandoningCall(journals, job));
   const revision = dryRun ? (job?.revision ?? 0) : await retryJob(modules, command);
   if (job === undefined) return { revision };
   if (command.corrected === undefined || plan === undefined) {

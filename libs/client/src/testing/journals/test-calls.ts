@@ -2,7 +2,7 @@ import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES, RESULT_MAX_BYTES } 
 import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
 import type { RetryResult } from '../../generated/api-types.js';
 import { validStart } from '../../values/text-of.js';
-import type { TestJob } from '../test-job.js';
+import { hasFinished, type TestJob } from '../test-job.js';
 import { receivedRef } from '../test-values.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
 
@@ -17,14 +17,15 @@ export function isPending({ state }: WireCalledJob): boolean {
   return state === 'JOB_STATE_UNSPECIFIED';
 }
 
-/** Returns the call that has created a job, if the caller will never get another outcome of that job. */
+/** Returns the call whose handler has gone on without a job. If the caller has only failed, its own caller may have. */
 export function abandoningCall({ caller, job }: TestJob): RetryResult['abandonedBy'] {
   if (caller === undefined) return undefined;
   const { name = '', index = 0 } = job.calledBy ?? {};
   const call = caller.journal.find(name);
   const child = call?.children[index];
   const isAwaited = child?.jobId === job.jobId && !call?.caught && (isPending(child) || child.error !== null);
-  return isAwaited ? undefined : { jobId: caller.job.jobId, name, index };
+  if (!isAwaited) return { jobId: caller.job.jobId, name, index };
+  return hasFinished(caller) ? abandoningCall(caller) : undefined;
 }
 
 /** Says why a cluster would refuse a new call. Returns undefined if it would not. */

@@ -68,6 +68,13 @@ export function* findCalledJobs(
   return { jobs, retried, recreated, stopping, cleanedUp, isTooLarge: false };
 }
 
+/** Whether the caller has finished, and its plain retry would take the outcome of the job that it has called. */
+export function awaitsAfterRetry(caller: JobRecord, calledJobId: JobId, featureLevel: number): boolean {
+  if (!FINAL_JOB_STATES.has(caller.state)) return false;
+  const journal = cutJournal(journalForRetry(caller, featureLevel), caller.state === 'succeeded', {});
+  return unsuccessfulJobIds(journal).includes(calledJobId);
+}
+
 function unsuccessfulJobIds({ entries }: Journal): readonly JobId[] {
   const children = entries.filter(isOpenCall).flatMap((call) => call.children ?? []);
   return children.filter((child) => !hasResult(child)).flatMap(({ jobId }) => jobId ?? []);

@@ -114,12 +114,18 @@ class InMemoryRetries(InMemoryWaits):
                     self._refuse_if_undone(self._jobs[child.job_id])
 
     def _abandoned_call(self, job: Job) -> CalledBy | None:
-        """The call that has created the job, if the caller no longer waits for it."""
+        """The call whose handler has gone on without the job. A caller that has only failed has not gone on."""
         if (call := job.called_by) is None:
             return None
-        entry = self._records[call.job_id].entries.get(call.name)
-        is_awaited = entry and entry.state == "waiting" and any(it.job_id == job.job_id for it in entry.children)
-        return None if is_awaited else call
+        entries = self._records[call.job_id].entries
+        entry = entries.get(call.name)
+        if entry is None or all(it.job_id != job.job_id for it in entry.children):
+            return call
+        caller = self._jobs.get(call.job_id)
+        if caller is None or caller.finished_at is None:
+            return None if entry.state == "waiting" else call
+        is_resumed = caller.state != "succeeded" and call.name in _names_to_reopen(list(entries.values()))
+        return self._abandoned_call(caller) if is_resumed and job.state != "succeeded" else call
 
 
 def _plan_of(job: Job, record: JournalRecord, options: RetryOptions) -> JournalRetry:
