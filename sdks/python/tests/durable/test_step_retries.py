@@ -166,3 +166,24 @@ def test_a_call_that_an_older_cluster_lacks_names_the_level(monkeypatch: pytest.
     monkeypatch.setattr(LocalStore, "version", 0)
     with pytest.raises(synod.DurableStepError, match="feature level 14"):
         call(synod.Context(job_id="j1"))
+
+
+def test_a_step_queued_behind_a_failing_one_does_not_start_so_a_plain_retry_repairs_the_job() -> None:
+    service = Service(failures=1)
+
+    @synod.task
+    async def pay() -> None:
+        semaphore = asyncio.Semaphore(1)
+
+        async def limited(name: str) -> None:
+            async with semaphore:
+                await synod.current_async_context().step(name, service.call, retry={"max_attempts": 1})
+
+        await asyncio.gather(limited("first"), limited("second"))
+
+    client = TestClient()
+    job_id = client.submit(pay.job())
+    assert client.wait(job_id).state == "failed"
+    assert len(service.keys) == 1
+    client.retry(job_id)
+    assert client.wait(job_id).state == "succeeded"

@@ -48,6 +48,10 @@ export class StartGate {
 
   async prepare(): Promise<void> {
     if (this.unmarkedFailures.length > 0 && this.run.replayOrder.isIdle) {
+      // A concurrency limiter asks for its next step while the failure is still on its way to end the handler. That
+      // step must not start, because a plain retry would then keep the failure.
+      await nextTurn();
+      this.run.haltUnlessActive();
       await Promise.all(this.unmarkedFailures.splice(0).map((name) => this.store({ name, caught: true })));
       return;
     }

@@ -49,6 +49,20 @@ it('a plain retry gives a step new tries only if the handler has not gone on', a
   expect(refund).toHaveBeenCalledTimes(2);
 });
 
+it('a step that is queued behind a failing one does not start, so that a plain retry repairs the job', async () => {
+  const first = jest.fn().mockImplementationOnce(unavailable);
+  const second = jest.fn(() => 2);
+  const client = clientOf(async ({ step }) => {
+    const running = step('first', first, { retry: { maxAttempts: 1 } });
+    const startSecond = () => step('second', second);
+    await Promise.all([running.then(startSecond, startSecond), running]);
+  });
+  const { jobId } = await finish(client);
+  expect(second).not.toHaveBeenCalled();
+  await client.retry(jobId);
+  expect((await client.wait(jobId)).state).toBe('succeeded');
+});
+
 it.each([
   { retries: 3 },
   { retry: 3 },

@@ -200,7 +200,7 @@ class Journal:
             await self.finish_replays(runtime)
         while True:
             caught = list(self._held_errors)
-            if caught:
+            if caught or self._thrown_failures:
                 # An error that is on its way out of a `gather` or a task group ends the handler first.
                 await runtime.let_other_tasks_run()
             with self._lock:
