@@ -1,6 +1,7 @@
 """A replay takes the path that the handler took before, or its log says why it may not have."""
 
 import asyncio
+from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
@@ -115,3 +116,17 @@ def test_a_caller_that_has_only_failed_has_not_gone_on_without_its_child() -> No
     assert client.wait(job_id).state == "failed"
     [child] = client.list(parent=job_id)
     assert client.retry(child.job_id, dry_run=True).abandoned_by is None
+
+
+@pytest.mark.parametrize("is_secret", [False, True])
+def test_the_log_has_the_error_of_a_failed_try_unless_the_payload_is_secret(is_secret: bool) -> None:
+    @synod.handler("parse")
+    def parse(card: str) -> None:
+        with suppress(synod.StepFailed):
+            synod.current_context().step("parse", lambda: int(card), retry={"max_attempts": 1})
+
+    client = TestClient(parse)
+    job_id = client.submit(parse.job("card-4711", secret_payload=is_secret))
+    log = client.wait(job_id).attempts[-1].stdout_tail.decode()
+    assert "ValueError" in log
+    assert ("card-4711" in log) is not is_secret

@@ -73,6 +73,7 @@ export class AttemptRuns {
       leavesCleanUpToNextAttempt: () => journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.isForced,
       clusterTimeMs: () =>
         Number(assignment.assignedAtMs ?? attempt.startedAtMs) + clock.monotonicMs() - attempt.startedMonotonicMs,
+      log: (message) => attempt.log(message),
       warn: (message) => attempt.warn(message),
       store: () => attempt.store(),
       transfer: (start) => workerContext.runInAsyncScope(() => attempt.withoutTimeout(start(attempt.store()))),

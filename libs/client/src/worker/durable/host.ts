@@ -57,6 +57,8 @@ export interface DurableHost extends StepOwner {
   monotonicMs(): number;
   /** A lower bound for the cluster's time, in Unix milliseconds. Known only if the journal has entries. */
   clusterTimeMs(): number;
+  /** Writes a line to the attempt's log. */
+  log(message: string): void;
   warn(message: string): void;
   store(): AttemptStore;
   /** Runs a transfer that the handler waits for. Its time doesn't count towards the job's timeout. */

@@ -30,6 +30,21 @@ it.each([new UnrecoverableError('no'), new TypeError('no')])('a step is not trie
   expect(job.journal?.entries).toMatchObject([{ state: 'failed', tries: 1 }]);
 });
 
+it.each([false, true])(
+  'the log has the cause of a failed step, unless secretPayload is true: %s',
+  async (secretPayload) => {
+    const request = () => Promise.reject(new TypeError('fetch failed', { cause: new Error('refused') }));
+    const client = clientOf(({ step }) => step('ask', request, { retry: { maxAttempts: 2 } }).catch(() => 1));
+    const job = program.job();
+    const { jobId } = await finish(client, { ...job, handler: { ...job.handler, secretPayload } });
+    let log = '';
+    for await (const { data } of client.logs(jobId)) log += Buffer.from(data).toString();
+    expect(log).toContain('try 2 of step "ask" failed, and was its last: TypeError');
+    expect(log.includes('fetch failed')).toBe(!secretPayload);
+    expect(log.includes('caused by Error: refused')).toBe(!secretPayload);
+  },
+);
+
 it('a try that returns after its timeout fails', async () => {
   const job = await finish(
     clientOf(({ step }) => step('ask', untilAborted, { timeoutMs: 1, retry: { maxAttempts: 2 } })),

@@ -4,6 +4,7 @@ import type { WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
 import { runInStep, type RunningStep } from '../core/attempt-scope.js';
 import { isUnrecoverable } from '../handlers/retries.js';
+import { describeThrown } from '../handlers/thrown.js';
 import { backOff } from './back-off.js';
 import type { Cancellation } from './cancellation.js';
 import { isOver, type StoredEntry } from './entry-names.js';
@@ -120,11 +121,22 @@ export class StepRunner {
     const retryInMs = isUnrecoverable(ending.thrown)
       ? undefined
       : retryDelayMs(policy, this.keyOf(name), facts.tries, error.type);
+    this.logFailedTry(name, facts.tries, ending.thrown, retryInMs);
     const { entry } = run.checkAccepted(await run.send({ name, step: { ...facts, error, retryInMs } }));
     if (entry?.cancelled) run.halt({ kind: 'suspended', waitName: name });
     if (retryInMs !== undefined) return { retryInMs };
     this.gate.failureThrown({ name });
     throw stepFailure(name, entry?.error ?? error, facts.tries);
+  }
+
+  /** `StepFailed` must be equal in every replay, so only the log has the stack and the causes of the last error. */
+  private logFailedTry(name: string, tries: number, thrown: unknown, retryInMs: number | undefined): void {
+    const { host } = this.run;
+    const { name: errorName = 'Error', message, stack } = describeThrown(thrown);
+    const isLast = retryInMs === undefined;
+    const sequel = isLast ? 'was its last' : `the next is in ${retryInMs / 1_000} s`;
+    const details = isLast && stack !== undefined ? stack : `${errorName}: ${message}`;
+    host.log(`try ${tries} of step "${name}" failed, and ${sequel}: ${host.hasSecretPayload ? errorName : details}`);
   }
 
   private async storeResult(name: string, result: unknown, facts: WireStepOutcomeInput): Promise<unknown> {

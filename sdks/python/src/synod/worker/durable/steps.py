@@ -146,8 +146,9 @@ def _failed_try(running: RunningStep, error: Exception, policy: StepPolicy, jour
     stored = StoredError("timedOut", str(error)) if is_timeout else stored_errors.store_try(error)
     delay_ms = policy.delay_ms_after(tries, stored.type)
     sequel = "was its last" if delay_ms is None else f"the next is in {delay_ms / 1000:g} s"
-    journal.context.log(f"try {tries} of step {running.name!r} failed, and {sequel}: {stored.type}: {stored.message}")
-    if delay_ms is None and not is_timeout:
+    detail = "" if journal.store.is_secret else f": {stored.message}"
+    journal.context.log(f"try {tries} of step {running.name!r} failed, and {sequel}: {stored.type}{detail}")
+    if delay_ms is None and not is_timeout and not journal.store.is_secret:
         # StepFailed has no cause, because a replay would lack it. So only the log has this traceback.
         journal.context.log("".join(traceback.format_exception(error)).rstrip())
     return StepWrite(running.name, running.duration_ms, error=stored, tries=tries, retry_in_ms=delay_ms)
