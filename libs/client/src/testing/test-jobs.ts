@@ -181,14 +181,12 @@ export class TestJobs {
     const { spec, job, children } = found;
     if (hasFinished(found)) return true;
     if (job.cancelRequested && !force) return false;
+    const needsCleanUp = !job.cancelRequested && Number(spec.cleanUpTimeoutMs) > 0 && job.attempts.length > 0;
     Object.assign(job, { cancelRequested: true, cancelReason: job.cancelReason || reason });
     found.isForced = force;
-    if (force) {
-      endCleanUp(found, 'CLEAN_UP_STATE_ABORTED');
-    } else if (Number(spec.cleanUpTimeoutMs) > 0 && job.attempts.length > 0) {
-      beginCleanUp(found);
-      this.journals.cancelWaits(found);
-    }
+    if (needsCleanUp) beginCleanUp(found);
+    if (force) endCleanUp(found, 'CLEAN_UP_STATE_ABORTED');
+    else if (needsCleanUp) this.journals.cancelWaits(found);
     if (children === undefined) this.stop(found);
     else this.parents.advance(found);
     return false;

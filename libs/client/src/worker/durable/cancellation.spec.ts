@@ -79,6 +79,14 @@ it('only a forced cancellation ends a clean-up', async () => {
   expect(await client.get(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'aborted' } });
 });
 
+it('a job whose first cancellation is forced shows that it has not cleaned up', async () => {
+  const client = clientOf(({ receive }) => receive('confirm'));
+  const { jobId } = await client.submit(booking);
+  await suspended(client, jobId);
+  await client.cancel(jobId, { force: true });
+  expect(await client.get(jobId)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'aborted' } });
+});
+
 it('without cleanUpTimeoutMs, a step after the cancellation is refused with a warning', async () => {
   const client = clientOf(({ step }) => step('book', untilAborted).then(() => step('undo', unavailable)));
   const { jobId } = await client.submit(program.job());
