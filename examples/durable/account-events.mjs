@@ -15,13 +15,14 @@ export function publish(client, account, event) {
   return client.send(job, 'event', event, { idempotencyKey: `account-${account}/${event.id}` });
 }
 
+/** `ledger.append` must skip events whose `id` it knows. After a restore, the step's key may have served another batch. */
 export function accountEventsHandler(ledger) {
   return accountEvents.handler(async ({ payload: { account }, receive, step, restart }) => {
     const messages = await receive('batch', { max: BATCH_SIZE, timeoutMs: IDLE_MS });
     // If an event arrives just now, the job restarts instead of succeeding, because it has a unique key.
     if (messages.length === 0) return;
     const events = messages.map(({ data }) => data);
-    await step('append', ({ key, signal }) => ledger.append({ account, events }, { key, signal }), PERSISTENT);
+    await step('append', ({ signal }) => ledger.append({ account, events }, { signal }), PERSISTENT);
     await restart({ account });
   });
 }
