@@ -21,6 +21,7 @@ const SCOPES = {
   wire: ['base'],
   contracts: ['base', 'consensus', 'jobs', 'wire'],
   'task-store': ['base', 'contracts', 'wire'],
+  'value-store': ['base', 'outbound', 'rpc'],
   cron: ['base'],
   observability: ['base'],
   config: ['base'],

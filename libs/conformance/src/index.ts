@@ -14,3 +14,5 @@ export { taskStoreConformance } from './task-store-conformance.js';
 export type { TaskStoreSubject } from './task-store-conformance.js';
 export { findServer, memcachedKind, RealServer, redisKind, sentinelKind, zooKeeperKind } from './real-server.js';
 export type { ServerKind, ServerName } from './real-server.js';
+export { findS3Server, s3Environment, S3Server } from './s3-server.js';
+export { valueStoreConformance } from './value-store-conformance.js';

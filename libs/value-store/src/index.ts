@@ -1,0 +1,6 @@
+export { parseLocation } from './location.js';
+export type { StoreLocation } from './location.js';
+export { openValueStore } from './open-value-store.js';
+export type { ValueStoreOptions } from './open-value-store.js';
+export { ValueStoreError } from './value-store.js';
+export type { StoredObject, ValueStore } from './value-store.js';

@@ -1,0 +1,191 @@
+import type { Readable } from 'node:stream';
+import {
+  AbortMultipartUploadCommand,
+  CompleteMultipartUploadCommand,
+  CreateMultipartUploadCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListMultipartUploadsCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3ServiceException,
+  UploadPartCommand,
+} from '@aws-sdk/client-s3';
+import type { CompletedPart, ListObjectsV2CommandOutput, S3Client } from '@aws-sdk/client-s3';
+import type { ProxySettings } from '@synod/outbound';
+import type { S3Location } from './location.js';
+import { regroup } from './regroup.js';
+import { createS3Client } from './s3-client.js';
+import { withTimeLimit } from './time-limit.js';
+import type { TimeLimit } from './time-limit.js';
+import { missing, unavailable, ValueStoreError } from './value-store.js';
+import type { StoredObject, ValueStore } from './value-store.js';
+
+/** The smallest part that S3 allows. A write holds one part in memory. */
+const PART_BYTES = 5 * 1024 * 1024;
+/** Completing an upload may take this many times as long as other requests, because some servers copy its parts. */
+const COMPLETION_FACTOR = 10;
+
+type Send<Result> = (options: { readonly abortSignal: AbortSignal }) => Promise<Result>;
+
+/** Keeps objects in a bucket of an S3-compatible server. */
+export class S3Store implements ValueStore {
+  private constructor(
+    private readonly client: S3Client,
+    private readonly location: S3Location,
+    private readonly limit: TimeLimit,
+  ) {}
+
+  static async open(location: S3Location, limit: TimeLimit, proxy: ProxySettings | undefined): Promise<S3Store> {
+    return new S3Store(await createS3Client(proxy), location, limit);
+  }
+
+  async create(): Promise<void> {
+    // A prefix needs no creating.
+  }
+
+  async write(key: string, body: AsyncIterable<Uint8Array>, sizeBytes: number): Promise<void> {
+    if (sizeBytes > PART_BYTES) return this.writeInParts(key, body);
+    for await (const whole of regroup(body, sizeBytes)) {
+      const command = new PutObjectCommand({ ...this.addressOf(key), Body: whole });
+      await this.request((options) => this.client.send(command, options));
+    }
+  }
+
+  async *read(key: string): AsyncGenerator<Uint8Array, void, undefined> {
+    const body = await this.open(key);
+    if (body === undefined) throw missing(key);
+    const chunks = body[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
+    try {
+      for (;;) {
+        const { done, value } = await this.request(() => chunks.next());
+        if (done === true) return;
+        yield value;
+      }
+    } finally {
+      body.destroy();
+    }
+  }
+
+  /** This uses GET, because the answer to a HEAD request doesn't tell a missing object from a missing bucket. */
+  async has(key: string): Promise<boolean> {
+    try {
+      for await (const _chunk of this.read(key)) break;
+      return true;
+    } catch (error) {
+      if (error instanceof ValueStoreError && error.code === 'missing') return false;
+      throw error;
+    }
+  }
+
+  async *list(folder: string): AsyncGenerator<StoredObject, void, undefined> {
+    for await (const { Contents = [] } of this.pages(`${folder}/`)) {
+      for (const { Key = '' } of Contents) yield { key: this.withoutPrefix(Key) };
+    }
+  }
+
+  async *listUploads(folder: string): AsyncGenerator<StoredObject, void, undefined> {
+    const { Bucket, Key: Prefix } = this.addressOf(`${folder}/`);
+    let after = {};
+    for (;;) {
+      const command = new ListMultipartUploadsCommand({ Bucket, Prefix, ...after });
+      const page = await this.request((options) => this.client.send(command, options));
+      for (const { Key = '', UploadId = '' } of page.Uploads ?? []) {
+        yield { key: this.withoutPrefix(Key), uploadId: UploadId };
+      }
+      if (page.IsTruncated !== true) return;
+      after = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker };
+    }
+  }
+
+  async *folders(): AsyncGenerator<string, void, undefined> {
+    for await (const { CommonPrefixes = [] } of this.pages('')) {
+      for (const { Prefix = '' } of CommonPrefixes) yield this.withoutPrefix(Prefix).slice(0, -1);
+    }
+  }
+
+  async delete({ key, uploadId }: StoredObject): Promise<void> {
+    const address = this.addressOf(key);
+    if (uploadId === undefined) {
+      const command = new DeleteObjectCommand(address);
+      await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchKey')));
+    } else {
+      const command = new AbortMultipartUploadCommand({ ...address, UploadId: uploadId });
+      await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchUpload')));
+    }
+  }
+
+  close(): void {
+    this.client.destroy();
+  }
+
+  private async writeInParts(key: string, body: AsyncIterable<Uint8Array>): Promise<void> {
+    const create = new CreateMultipartUploadCommand(this.addressOf(key));
+    const { UploadId = '' } = await this.request((options) => this.client.send(create, options));
+    const upload = { ...this.addressOf(key), UploadId };
+    try {
+      const parts: CompletedPart[] = [];
+      for await (const part of regroup(body, PART_BYTES)) {
+        const PartNumber = parts.length + 1;
+        const command = new UploadPartCommand({ ...upload, PartNumber, Body: part });
+        const { ETag } = await this.request((options) => this.client.send(command, options));
+        parts.push({ PartNumber, ETag });
+      }
+      const complete = new CompleteMultipartUploadCommand({ ...upload, MultipartUpload: { Parts: parts } });
+      await this.request((options) => this.client.send(complete, options), COMPLETION_FACTOR * this.limit.timeoutMs);
+    } catch (error) {
+      // The caller doesn't wait for a store that may hang. If the upload stays, `listUploads` finds it later.
+      this.delete({ key, uploadId: UploadId }).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  private async open(key: string): Promise<Readable | undefined> {
+    const command = new GetObjectCommand(this.addressOf(key));
+    const object = await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchKey')));
+    return object?.Body as Readable | undefined;
+  }
+
+  private async *pages(keyPrefix: string): AsyncGenerator<ListObjectsV2CommandOutput, void, undefined> {
+    const { Bucket, Key: Prefix } = this.addressOf(keyPrefix);
+    let ContinuationToken: string | undefined;
+    do {
+      const command = new ListObjectsV2Command({ Bucket, Prefix, Delimiter: '/', ContinuationToken });
+      const page = await this.request((options) => this.client.send(command, options));
+      yield page;
+      ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+    } while (ContinuationToken !== undefined);
+  }
+
+  private addressOf(key: string): { readonly Bucket: string; readonly Key: string } {
+    return { Bucket: this.location.bucket, Key: `${this.location.prefix}${key}` };
+  }
+
+  private withoutPrefix(fullKey: string): string {
+    return fullKey.slice(this.location.prefix.length);
+  }
+
+  private request<Result>(send: Send<Result>, timeoutMs = this.limit.timeoutMs): Promise<Result> {
+    return withTimeLimit({ timers: this.limit.timers, timeoutMs }, (abortSignal) =>
+      send({ abortSignal }).catch((error: unknown) => {
+        throw unavailable(describe(error as NodeJS.ErrnoException), error);
+      }),
+    );
+  }
+}
+
+function ignore(name: string): (error: Error) => undefined {
+  return (error) => {
+    if (error.name !== name) throw error;
+    return undefined;
+  };
+}
+
+function describe(error: NodeJS.ErrnoException): string {
+  if (error.name === 'CredentialsProviderError') {
+    return `no credentials (${error.message}): set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`;
+  }
+  // A failure to connect to a host with several addresses has a code, but no message.
+  const [message = ''] = (error.message || (error.code ?? error.name)).split('\n');
+  return error instanceof S3ServiceException ? `${error.name}: ${message}` : message;
+}
