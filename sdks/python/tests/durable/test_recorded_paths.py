@@ -48,13 +48,18 @@ def test_a_retry_keeps_a_failed_call_after_which_a_step_was_stopped() -> None:
     assert client.result(job_id) == "refunded"
 
 
-@pytest.mark.parametrize(("replayed", "warnings"), [([4, 1, 2], 0), ([4, 9, 2], 1)])
-def test_call_all_matches_its_jobs_in_any_order_and_warns_of_a_changed_one(replayed: list[int], warnings: int) -> None:
+@pytest.mark.parametrize(
+    ("replayed", "priority", "warnings"), [([4, 1, 2], 1, 0), ([4, 9, 2], 1, 1), ([4, 1, 2], 2, 1)]
+)
+def test_call_all_matches_its_jobs_in_any_order_and_warns_of_a_changed_one(
+    replayed: list[int], priority: int, warnings: int
+) -> None:
     @synod.task
     def invert_all() -> None:
         context = synod.current_context()
         numbers = [1, 2, 4] if context.attempt == 1 else replayed
-        context.log(context.call_all("all", map(invert.with_options(priority=context.attempt).job, numbers)))
+        task = invert.with_options(priority=1 if context.attempt == 1 else priority)
+        context.log(context.call_all("all", map(task.job, numbers)))
 
     log = log_of(invert_all.job())
     assert "[0.25, 1.0, 0.5]" in log

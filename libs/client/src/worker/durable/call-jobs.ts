@@ -28,7 +28,7 @@ export async function callJobs(
   const match = matchJobs(listed, stored?.entry.children ?? []);
   if (match.changedJobs > 0) {
     run.host.warn(
-      `the call "${name}" differs from its record in the handler or payload of ${match.changedJobs} of its ${jobs.length} jobs, which get the results of the recorded jobs by position: compute the payloads in a step`,
+      `the call "${name}" differs from its record in the handler, payload or options of ${match.changedJobs} of its ${jobs.length} jobs, which get the results of the recorded jobs: compute what varies in a step`,
     );
   }
   const specs = inStoredOrder(jobs, match);

@@ -11,7 +11,7 @@ const HASH_CHARACTERS = 12;
 export interface CallMatch {
   /** For each listed job, the index of its stored job. */
   readonly storedIndexes: readonly number[];
-  /** How many listed jobs have a stored job with another handler or payload. */
+  /** How many listed jobs have a stored job with another handler, payload or options. */
   readonly changedJobs: number;
 }
 
@@ -58,8 +58,8 @@ export function matchJobs(fingerprints: readonly string[], stored: readonly Wire
   }
 
   pairByPrefix(2 * HASH_CHARACTERS);
-  pairByPrefix(HASH_CHARACTERS);
   const changedJobs = unpairedListed.size;
+  pairByPrefix(HASH_CHARACTERS);
   pairByPrefix(0);
   return { storedIndexes, changedJobs };
 }

@@ -4,16 +4,19 @@ import { clientOf, double, finish, program, unavailable } from './programs.spec-
 const warnings = collectWarnings();
 
 it.each([
-  { replayed: [3, 1, 2], results: [6, 2, 4], warningCount: 0 },
-  { replayed: [3, 9, 2], results: [6, 2, 4], warningCount: 1 },
+  { replayed: [3, 1, 2], priority: 1, warningCount: 0 },
+  { replayed: [3, 9, 2], priority: 1, warningCount: 1 },
+  { replayed: [3, 1, 2], priority: 2, warningCount: 1 },
 ])(
-  'callAll matches the list $replayed with the jobs that it created for 1, 2 and 3',
-  async ({ replayed, results, warningCount }) => {
+  'callAll matches the list $replayed of priority $priority with the jobs that it created for 1, 2 and 3',
+  async ({ replayed, priority, warningCount }) => {
     const client = clientOf(({ attempt, callAll }) => {
-      const jobs = (attempt === 1 ? [1, 2, 3] : replayed).map((item) => double.job(item, { priority: attempt }));
-      return callAll('all', jobs);
+      const options = { priority: attempt === 1 ? 1 : priority };
+      const jobs = (attempt === 1 ? [1, 2, 3] : replayed).map((item) => double.job(item, options));
+      // A process warns only once of each name.
+      return callAll(`all of priority ${priority}`, jobs);
     });
-    expect(await client.run(program.job())).toEqual(results);
+    expect(await client.run(program.job())).toEqual([6, 2, 4]);
     expect(warnings).toHaveLength(warningCount);
   },
 );

@@ -72,8 +72,8 @@ def _stored_order(entry: Entry | None, prints: Sequence[str], journal: Journal) 
     order, changed = fingerprints.match([child.fingerprint for child in entry.children], prints)
     if changed:
         journal.context._warn(
-            f"{changed} of the {len(prints)} jobs of {entry.name!r} differ in handler or payload from the recorded "
-            "ones, and get those jobs' results in order: build jobs from the payload and the results of steps"
+            f"{changed} of the {len(prints)} jobs of {entry.name!r} differ in handler, payload or options from the "
+            "recorded ones, and get those jobs' results: build jobs from the payload and the results of steps"
         )
     return order
 

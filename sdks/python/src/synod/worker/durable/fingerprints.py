@@ -25,7 +25,7 @@ def of_spec(spec: Mapping[str, Any]) -> str:
 
 
 def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int]:
-    """Returns the index of the present job for each stored one, and how many pairs differ in handler or payload."""
+    """Returns the index of the present job for each stored one, and how many pairs differ."""
     pairs: dict[int, int] = {}
     # Equal jobs are paired first, then those that differ only in options, and then the rest, each time in order.
     for length in (2 * _HALF_CHARACTERS, _HALF_CHARACTERS, 0):
@@ -37,7 +37,7 @@ def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int
         for position, fingerprint in enumerate(stored):
             if position not in pairs and (candidates := unpaired[fingerprint[:length]]):
                 pairs[position] = candidates.popleft()
-    changed = sum(stored[old][:_HALF_CHARACTERS] != present[new][:_HALF_CHARACTERS] for old, new in pairs.items())
+    changed = sum(stored[old] != present[new] for old, new in pairs.items())
     return [pairs[position] for position in range(len(stored))], changed
 
 
