@@ -42,6 +42,7 @@ import {
 import { readRetryAdvice } from './retry-advice.js';
 import { JOB_ID_RULE } from './rules.js';
 import { runInputsToWire, withScheduledTime } from './run-inputs.js';
+import { readStoredResults, readValueRef } from './values.js';
 import { Violations } from './violations.js';
 
 const ATTEMPT_RULE = { min: 1, max: 0xffff_ffff };
@@ -110,17 +111,27 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     ...(wire.causedByHost ? { causedByHost: true } : {}),
   };
   if (wire.end?.restart && report.end?.outcome === 'failed')
-    return Object.assign(report, readRestart(wire.end.restart.payload, report.end));
+    return Object.assign(report, readRestart(wire.end.restart, report.end));
   const advice = wire.end?.retryAdvice;
   return advice && report.end ? Object.assign(report, readRetryAdvice(advice, report.end)) : report;
 }
 
-/** A payload that is too large fails the attempt, because the worker would resend a refused report forever. */
-function readRestart(payload: Buffer, reported: AttemptEnd): Pick<AttemptReport, 'end' | 'restartPayload'> {
-  const { suspendedOn: _suspendedOn, snoozeMs: _snoozeMs, ...end } = reported;
+/** An invalid payload fails the attempt, because the worker would resend a refused report forever. */
+function readRestart(
+  { payload, payloadRef }: NonNullable<WireAttemptEnd['restart']>,
+  reported: AttemptEnd,
+): Pick<AttemptReport, 'end' | 'restartPayload' | 'restartPayloadRef'> {
+  const { suspendedOn: _suspendedOn, snoozeMs: _snoozeMs, waitsForValueStore: _waits, ...end } = reported;
+  if (payloadRef) {
+    const problems = new Violations();
+    const restartPayloadRef = readValueRef(payloadRef, 'restart.payload_ref', problems);
+    if (payload.length > 0) problems.add('restart', 'payload_ref', 'is given together with payload');
+    if (problems.any) return { end: invalidReportEnd(end, problems) };
+    return { end: { restarted: true, ...end }, restartPayload: '', restartPayloadRef };
+  }
   if (payload.length <= PAYLOAD_MAX_BYTES)
     return { end: { restarted: true, ...end }, restartPayload: base64FromBytes(payload) };
-  const message = `The payload of the restart takes ${payload.length} bytes; at most ${PAYLOAD_MAX_BYTES} are allowed: keep large data in a store.`;
+  const message = `The payload of the restart takes ${payload.length} bytes; at most ${PAYLOAD_MAX_BYTES} are allowed, unless the coordinators have a --value-store and the worker uploads it.`;
   return { end: { ...end, message } };
 }
 
@@ -147,6 +158,8 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
     // Keep the spread last: on Node 20, each property after a leading spread takes about a microsecond.
     ...(wire.errorType === '' ? {} : { errorType: wire.errorType.slice(0, ERROR_TYPE_MAX_CHARACTERS) }),
   };
+  if (outcome === 'succeeded' && (wire.resultRef || wire.outputs.length > 0)) return withStoredResults(end, wire);
+  if (wire.waitsForValueStore && outcome === 'failed') return { waitsForValueStore: true, ...end };
   // A name has up to two UTF-16 code units for each character.
   if (wire.suspendedOn && outcome === 'failed') {
     return { suspendedOn: wire.suspendedOn.slice(0, 2 * JOURNAL_NAME_MAX_CHARACTERS), ...end };
@@ -154,6 +167,18 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
   if (wire.snoozeMs === undefined || outcome !== 'failed') return end;
   // A snooze that is too long is shortened, because refusing the report would lose the attempt's outcome.
   return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
+}
+
+/** An invalid reference fails the attempt, because the worker would resend a refused report forever. */
+function withStoredResults(end: AttemptEnd, wire: WireAttemptEnd): AttemptEnd {
+  const problems = new Violations();
+  const stored = readStoredResults(wire, problems);
+  return problems.any ? invalidReportEnd(end, problems) : { ...end, ...stored };
+}
+
+function invalidReportEnd(end: AttemptEnd, problems: Violations): AttemptEnd {
+  const message = `its worker sent an invalid report: ${problems.summary}`.slice(0, MESSAGE_MAX_CHARACTERS);
+  return { ...end, outcome: 'failed', message, result: '' };
 }
 
 function truncateTail(tail: Buffer): Buffer {

@@ -10,6 +10,7 @@ import type { Rule } from './reader.js';
 import { readRemoteFiles } from './remote-files.js';
 import { USER_RULE } from './rules.js';
 import { checkNamedValues, secretReferences, secretNames, unmasked } from './secrets.js';
+import { readOutputPaths } from './values.js';
 import type { Violations } from './violations.js';
 
 const ANY_TEXT = { maxCharacters: Number.MAX_SAFE_INTEGER };
@@ -29,29 +30,33 @@ const readDirectory = path(text(ANY_TEXT));
 const readSecretReferences = secretReferences(secretVariableProblem);
 const readSecretNames = secretNames(secretVariableProblem);
 
-const readFields = messageReader<ExecTask>('ExecTask', {
-  kind: () => 'exec',
-  command: path(text(ANY_TEXT)),
-  args: readArguments,
-  env: readVariables,
-  cwd: readDirectory,
-  stdin: unmasked(base64(PAYLOAD_MAX_BYTES)),
-  user: text(USER_RULE),
-  limits: inside(readExecLimits),
-  secrets: readSecretReferences,
-  secretEnv: readSecretNames,
-  script: orNone(readScript),
-  files: readBundles,
-  fetch: readRemoteFiles,
-  image: readImage,
-  pull: enumValue(pullPolicies, undefined),
-  mounts: readMounts,
-  network: enumValue(containerNetworks, undefined),
-});
+const readFields = messageReader<ExecTask>(
+  'ExecTask',
+  {
+    kind: () => 'exec',
+    command: path(text(ANY_TEXT)),
+    args: readArguments,
+    env: readVariables,
+    cwd: readDirectory,
+    stdin: unmasked(base64(PAYLOAD_MAX_BYTES)),
+    user: text(USER_RULE),
+    limits: inside(readExecLimits),
+    secrets: readSecretReferences,
+    secretEnv: readSecretNames,
+    script: orNone(readScript),
+    files: readBundles,
+    fetch: readRemoteFiles,
+    image: readImage,
+    pull: enumValue(pullPolicies, undefined),
+    mounts: readMounts,
+    network: enumValue(containerNetworks, undefined),
+  },
+  ['outputs'],
+);
 
 export function readExecTask(wire: object, prefix: string, violations: Violations): ExecTask {
   const task = readFields(wire, prefix, violations);
-  const { command } = wire as { readonly command?: unknown };
+  const { command, outputs } = wire as { readonly command?: unknown; readonly outputs?: ArrayLike<unknown> | null };
   if (task.script === undefined && task.image === undefined && (command ?? '') === '') {
     violations.add(prefix, 'command', 'is missing: give a value, or give a script');
   } else if (task.script !== undefined && task.command !== '') {
@@ -67,7 +72,8 @@ export function readExecTask(wire: object, prefix: string, violations: Violation
   checkEnvironment(task, prefix, violations);
   checkFilesAndCwd(task, prefix, violations);
   checkContainer(task, prefix, violations);
-  return task;
+  if (!outputs || outputs.length === 0) return task;
+  return { ...task, outputs: readOutputPaths(outputs, prefix, violations) };
 }
 
 function readScript(value: unknown, violations: Violations, prefix: string, field: string): string {

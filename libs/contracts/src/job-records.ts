@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { JobRecord, JobSpec, RunInputs, RunTimes, Task } from '@synod/jobs';
+import type { AttemptEnd, JobRecord, JobSpec, RunInputs, RunTimes, Task } from '@synod/jobs';
 import {
   childName,
   countAllowedFailures,
@@ -151,10 +151,9 @@ const MAX_SUMMARY_VALUE_CHARACTERS = 100;
 /** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
 export function summaryOf(record: ShownJob): ShownJob {
   const { onFailure: _, inputs, ...spec } = record.spec;
-  const attempts = record.attempts.slice(-1).map((attempt) => {
-    const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
-    return { ...attempt, end };
-  });
+  const attempts = record.attempts
+    .slice(-1)
+    .map((attempt) => ({ ...attempt, end: attempt.end && endSummary(attempt.end) }));
   const signal = record.signal && { signal: { ...record.signal, data: '' } };
   // The record may be a summary already.
   const runTimes = record.runTimes ?? runTimesOf(record);
@@ -167,6 +166,10 @@ export function summaryOf(record: ShownJob): ShownJob {
     ...signal,
     ...journal,
   };
+}
+
+function endSummary({ resultRef: _resultRef, outputs: _outputs, ...end }: AttemptEnd): AttemptEnd {
+  return { ...end, result: '', stdoutTail: '', stderrTail: '' };
 }
 
 function inputsSummary({ params, webhook: _, ...others }: RunInputs): RunInputs {
@@ -188,8 +191,10 @@ function taskSummary(task: Task): Task {
       return { ...task, args: cut(task.args), env: {}, stdin: '' };
     case 'http':
       return { ...task, headers: {}, body: '' };
-    case 'handler':
-      return { ...task, payload: '' };
+    case 'handler': {
+      const { payloadRef: _, ...handler } = task;
+      return { ...handler, payload: '' };
+    }
     case 'wait':
       return task;
     case 'workflow':

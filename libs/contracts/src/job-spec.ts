@@ -1,4 +1,4 @@
-import type { HandlerTask, JobSpec, Parameter, Task } from '@synod/jobs';
+import type { JobSpec, Parameter, Task } from '@synod/jobs';
 import {
   featureLabels,
   featureOfLabel,
@@ -24,6 +24,7 @@ import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import { constraints, wantedResources } from './demands.js';
 import { executionModes } from './enums.js';
 import { readExecTask } from './exec-task.js';
+import { readHandlerTask, readLargeHandlerTask } from './handler-task.js';
 import { readHttpTask } from './http-task.js';
 import {
   DEFAULT_QUEUE,
@@ -49,11 +50,10 @@ import { checkReferences } from './parameter-references.js';
 import { hasParameters, readSubmittedParameters, refuseParameters } from './parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
 import { checkPoll, readPollPolicy } from './poll-policy.js';
-import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
+import { inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
-import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from './rules.js';
+import { labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from './rules.js';
 import { specParametersToWire } from './run-inputs.js';
-import { unmasked } from './secrets.js';
 import { checkWait, readWaitTask } from './signals.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { onFailureInheritance } from './step-inheritance.js';
@@ -79,7 +79,11 @@ export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
  * cluster's settings. The default placement policy is not included: it is looked up later, when the job is assigned to
  * a worker.
  */
-export type SpecDefaults = (queue: string) => Pick<JobSpec, 'lostAfterMs'>;
+export interface SpecDefaults {
+  (queue: string): Pick<JobSpec, 'lostAfterMs'>;
+  /** Decides the advice for a payload that is too large. Absent if the cluster is unknown. */
+  readonly hasValueStore?: boolean;
+}
 
 const CLUSTER_DEFAULT = { lostAfterMs: LOST_AFTER_DEFAULT_MS };
 export const CLUSTER_DEFAULTS: SpecDefaults = () => CLUSTER_DEFAULT;
@@ -130,12 +134,6 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     'paramValues',
   ],
 );
-
-const readHandlerTask = messageReader<HandlerTask>('HandlerTask', {
-  kind: () => 'handler',
-  handler: text(HANDLER_RULE),
-  payload: unmasked(base64(PAYLOAD_MAX_BYTES)),
-});
 
 /**
  * Validates and converts a job spec, like {@link jobSpecFromWire}, but doesn't throw. Each problem is added to
@@ -248,6 +246,9 @@ function readTask(wire: WireJobSpec, prefix: string, violations: Violations, def
     return NO_TASK;
   }
   if (exec) return readExecTask(exec, pathOf(prefix, 'exec'), violations);
+  if (handler?.payloadRef || (handler && handler.payload?.length > PAYLOAD_MAX_BYTES)) {
+    return readLargeHandlerTask(handler, pathOf(prefix, 'handler'), violations, defaults.hasValueStore);
+  }
   if (handler) return readHandlerTask(handler, pathOf(prefix, 'handler'), violations);
   if (http) return readHttpTask(http, pathOf(prefix, 'http'), violations);
   if (wait) return readWaitTask(wait, pathOf(prefix, 'wait'), violations);

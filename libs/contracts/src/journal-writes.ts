@@ -32,6 +32,7 @@ import { SUBMIT_MAX_BYTES } from './limits.js';
 import { readTopic } from './messages.js';
 import { SIGNAL_NAME_PATTERN } from './signals.js';
 import { boundOf, specBytes, specBytesBound } from './spec-bytes.js';
+import { readValueRef } from './values.js';
 import { shown, Violations } from './violations.js';
 
 const NAME_PATTERN = new RegExp(`^\\P{Cc}{1,${JOURNAL_NAME_MAX_CHARACTERS}}$`, 'u');
@@ -120,7 +121,7 @@ function readStep(name: string, wire: NonNullable<WireJournalWrite['step']>, vio
   const { value, isCaught, tries, retryInMs } = wire;
   const sizeBytes = Buffer.byteLength(value);
   if (sizeBytes > JOURNAL_VALUE_MAX_BYTES) {
-    const most = `at most ${JOURNAL_VALUE_MAX_BYTES} are allowed: keep large data in a store, and return its address`;
+    const most = `at most ${JOURNAL_VALUE_MAX_BYTES} are allowed, unless the coordinators have a --value-store and the worker uploads it`;
     violations.add('', 'value', `takes ${sizeBytes} bytes; ${most}`);
   } else if (value !== '' && !isJson(value)) {
     violations.add('', 'value', 'must be JSON text');
@@ -130,6 +131,10 @@ function readStep(name: string, wire: NonNullable<WireJournalWrite['step']>, vio
   const step: StepWrite = wire.error
     ? { kind: 'step', name, durationMs, value: '', error: readError(wire.error), isCaught: isCaught && !tries }
     : { kind: 'step', name, durationMs, value, isCaught: false };
+  if (wire.valueRef && !wire.error) {
+    if (value !== '') violations.add('', 'value_ref', 'is given together with value: keep one');
+    Object.assign(step, { valueRef: readValueRef(wire.valueRef, 'value_ref', violations) });
+  }
   if (retryInMs === undefined) return tries ? { tries, ...step } : step;
   if (!tries || !wire.error) violations.add('', 'retry_in_ms', 'is only for a failed try: give tries and error too');
   return { tries, retryInMs: readWaitMs('retry_in_ms', retryInMs, violations), ...step };

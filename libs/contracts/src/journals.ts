@@ -8,7 +8,7 @@ import type {
   KeptSignal,
   MailboxMessage,
 } from '@synod/jobs';
-import { ENUM_NAMES } from '@synod/wire';
+import { ENUM_NAMES, writeValueRef } from '@synod/wire';
 import type {
   WireCleanUpInput,
   WireJournalAnswerInput,
@@ -94,14 +94,16 @@ export function journalEntryToWire(entry: JournalEntry): WireJournalEntryInput {
     startedAtMs: entry.startedAtMs,
     finishedAtMs: entry.finishedAtMs,
     value: entry.value,
+    valueRef: entry.valueRef && writeValueRef(entry.valueRef),
     error: entry.error,
     untilMs: entry.untilMs,
     prompt: entry.prompt,
     signal: entry.signal,
-    children: entry.children?.map(({ jobId, state, result, error, fingerprint }) => ({
+    children: entry.children?.map(({ jobId, state, result, resultRef, error, fingerprint }) => ({
       jobId,
       state: state && jobStates.toWire[state],
       result: bytesFromBase64(result),
+      resultRef: resultRef && writeValueRef(resultRef),
       error,
       fingerprint,
     })),

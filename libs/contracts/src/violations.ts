@@ -48,13 +48,17 @@ export class Violations {
     this.#omitted += nested.#omitted;
   }
 
-  /** Throws `invalidRequest` if any violation was added. */
-  throwIfAny(): void {
-    if (this.#found.length === 0) return;
+  /** One sentence that lists the first violations. */
+  get summary(): string {
     const listed = this.#found.slice(0, 3).map(({ field, description }) => `${field}: ${description}`);
     const more = this.#found.length + this.#omitted - listed.length;
-    const message = more > 0 ? `${listed.join('; ')}; and ${more} more.` : `${listed.join('; ')}.`;
-    throw new ContractError({ code: 'invalidRequest', violations: this.#found }, message);
+    return more > 0 ? `${listed.join('; ')}; and ${more} more.` : `${listed.join('; ')}.`;
+  }
+
+  /** Throws `invalidRequest` if any violation was added. */
+  throwIfAny(): void {
+    if (this.#found.length > 0)
+      throw new ContractError({ code: 'invalidRequest', violations: this.#found }, this.summary);
   }
 
   text(prefix: string, field: string, value: unknown, rule: TextRule): string {

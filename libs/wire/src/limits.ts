@@ -20,6 +20,8 @@ export const EARLIER_RESULTS_MAX_BYTES = 256 * MIB;
 export const ALWAYS_INLINE_BYTES = 64;
 /** The maximum number of paths in a command's `outputs`. */
 export const OUTPUTS_MAX = 32;
+/** The maximum length of a path in a command's `outputs`. */
+export const OUTPUT_PATH_MAX_BYTES = KIB;
 /** The maximum size of all outputs of one attempt. */
 export const OUTPUTS_MAX_BYTES = 5 * 1024 * MIB;
 

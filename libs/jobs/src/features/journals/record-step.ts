@@ -17,7 +17,7 @@ export function recordStep(
   written: StepWrite,
   stored: JournalEntry | undefined,
 ): JournalWriteResult {
-  const { name, value, error, isCaught, tries, retryInMs } = written;
+  const { name, value, valueRef, error, isCaught, tries, retryInMs } = written;
   if (stored !== undefined && stored.state !== 'waiting') return WRITE_ACCEPTED;
   if (tries !== undefined && stored?.tries !== undefined && tries <= stored.tries) return WRITE_ACCEPTED;
   const step: JournalEntry = {
@@ -30,7 +30,7 @@ export function recordStep(
     value,
     ...(tries !== undefined && { tries }),
   };
-  if (error === undefined) return recordEntry(state, job, step);
+  if (error === undefined) return recordEntry(state, job, valueRef ? { ...step, valueRef } : step);
   if (tries !== undefined && retryInMs !== undefined) {
     const { finishedAtMs: _, ...tried } = step;
     return recordEntry(state, job, { ...tried, state: 'waiting', value: '', error, untilMs: entry.timeMs + retryInMs });

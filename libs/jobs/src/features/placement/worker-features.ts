@@ -37,6 +37,7 @@ export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
 /** Returns the features that a worker must support to run this task with this timeout. */
 export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeature[] {
   const features: WorkerFeature[] = [];
+  if (task.kind === 'handler' && task.payloadRef !== undefined) features.push('values');
   if (task.kind === 'http' && task.maxSnoozes !== undefined) features.push('snoozing');
   if (task.kind !== 'exec' && task.kind !== 'http') return features;
   // Older agents refuse a timeout that exceeds one timer. Handler workers have always accepted it.
@@ -47,6 +48,7 @@ export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeatur
   if (task.files !== undefined) features.push('files');
   if (task.fetch !== undefined) features.push('fetch');
   if (task.image !== undefined) features.push('containers');
+  if (task.outputs !== undefined) features.push('values');
   return features;
 }
 

@@ -42,6 +42,7 @@ import {
   renewValueUploadCommand,
   setValueStoreCommand,
 } from '../records/value-store.js';
+import { valueRef } from '../records/value-ref.js';
 
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.
@@ -311,6 +312,8 @@ const attemptReport = record({
   undeliveredBy: added(since(13, text)),
   /** With `end.restarted`, the payload of the job's next attempts. If absent, the payload stays. */
   restartPayload: added(since(14, base64), 'restartPayload'),
+  /** Set if that payload is in the value store. `restartPayload` is then empty. */
+  restartPayloadRef: added(since(14, valueRef), 'restartPayloadRef'),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single
