@@ -82,7 +82,7 @@ export function jobSpecFromWire(wire: WireJobSpec, field = 'spec'): JobSpec {
 export interface SpecDefaults {
   (queue: string): Pick<JobSpec, 'lostAfterMs'>;
   /** Decides the advice for a payload that is too large. Absent if the cluster is unknown. */
-  readonly hasValueStore?: boolean;
+  readonly hasValueStore?: () => boolean;
 }
 
 const CLUSTER_DEFAULT = { lostAfterMs: LOST_AFTER_DEFAULT_MS };
@@ -247,7 +247,7 @@ function readTask(wire: WireJobSpec, prefix: string, violations: Violations, def
   }
   if (exec) return readExecTask(exec, pathOf(prefix, 'exec'), violations);
   if (handler?.payloadRef || (handler && handler.payload?.length > PAYLOAD_MAX_BYTES)) {
-    return readLargeHandlerTask(handler, pathOf(prefix, 'handler'), violations, defaults.hasValueStore);
+    return readLargeHandlerTask(handler, pathOf(prefix, 'handler'), violations, defaults.hasValueStore?.());
   }
   if (handler) return readHandlerTask(handler, pathOf(prefix, 'handler'), violations);
   if (http) return readHttpTask(http, pathOf(prefix, 'http'), violations);

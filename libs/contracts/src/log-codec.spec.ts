@@ -32,6 +32,7 @@ import {
   mayBeSubmission,
   stampCommand,
 } from './index.js';
+import { GOLDEN_VALUE_REF_COMMANDS } from './golden-value-refs.spec-support.js';
 import { GOLDEN_VALUE_STORE_COMMANDS } from './golden-value-store.spec-support.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
@@ -58,6 +59,7 @@ const GOLDEN = [
   ...GOLDEN_CLUSTER_TIME_COMMANDS,
   ...GOLDEN_JOURNAL_V2_COMMANDS,
   ...GOLDEN_VALUE_STORE_COMMANDS,
+  ...GOLDEN_VALUE_REF_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

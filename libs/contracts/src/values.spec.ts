@@ -45,7 +45,7 @@ describe('a payload in the value store', () => {
 describe('the refusal of an inline payload that is too large', () => {
   function refusal(hasValueStore: boolean, secretPayload = false): string {
     const spec = { handler: { handler: 'embed', payload: Buffer.alloc(PAYLOAD_MAX_BYTES + 1), secretPayload } };
-    const defaults = Object.assign((queue: string) => CLUSTER_DEFAULTS(queue), { hasValueStore });
+    const defaults = Object.assign((queue: string) => CLUSTER_DEFAULTS(queue), { hasValueStore: () => hasValueStore });
     return contractError(() => submitJobFromWire(overTheWire('SubmitJobRequest', { spec }), defaults)).message;
   }
 

@@ -154,7 +154,8 @@ export { cutsJournal } from './features/journal-retry/cut-journal.js';
 export { hasHandlers } from './features/journal-retry/has-handlers.js';
 export { planJournalRetry, refusalOfCalledJobs, retryRefusal } from './features/journal-retry/plan-journal-retry.js';
 export { MAX_MAILBOX_BYTES, MAX_MAILBOX_MESSAGES } from './model/records/mailbox.js';
-export { specToPlace } from './model/records/journal-needs.js';
+export { MAX_EARLIER_RESULT_BYTES } from './model/records/kept-values.js';
+export { specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
   CallWrite,
@@ -225,6 +226,7 @@ export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
 export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
 export type { Output, ValueRef } from './model/records/value-ref.js';
+export { VALUES_LEVEL } from './model/records/feature-levels.js';
 export { valuesOf, valuesOfEnd, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
 export {
   MAX_ADOPTED_FOLDERS,

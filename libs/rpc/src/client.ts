@@ -10,6 +10,7 @@ import type {
 } from '@grpc/grpc-js';
 import { parseAddress } from './address.js';
 import { BackgroundCredentials } from './background-credentials.js';
+import { USER_AGENT } from './known-fields.js';
 import { withToken } from './bearer.js';
 import { clusterKeyIn } from './cluster-key.js';
 import { HandshakeLimitedCredentials, limitWaitForConnection } from './connect-limit.js';
@@ -51,6 +52,7 @@ export interface ConnectOptions {
 }
 
 const CHANNEL_OPTIONS: ChannelOptions = {
+  'grpc.primary_user_agent': USER_AGENT,
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
   'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
   'grpc.keepalive_time_ms': CLIENT_KEEPALIVE_TIME_MS,

@@ -21,6 +21,8 @@ export {
   fieldsUnknownTo,
   KNOWN_FIELDS_HEADER,
   knownFieldsMetadata,
+  knowsValueRefs,
+  valueRefsUnknown,
 } from './known-fields.js';
 export { invitesCallers, LEADER_HEALTH_NAME } from './leader-probe.js';
 export { LeaderSeeker } from './leader-seeker.js';

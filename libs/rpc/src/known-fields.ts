@@ -3,6 +3,7 @@
  * Such a write looks like one that removes the fields on purpose, so a client says in a header which fields it knows.
  */
 import { Metadata } from '@grpc/grpc-js';
+import { VERSION } from '@synod/base';
 import { addedFieldsIn, addedFieldsOf } from '@synod/wire';
 import type { CallContext } from './call-context.js';
 import { failedPrecondition } from './rpc-error.js';
@@ -13,6 +14,13 @@ export const KNOWN_FIELDS_HEADER = 'synod-known-fields';
 
 /** The header value of a caller that sees every field, whatever its version. */
 export const ALL_FIELDS = '*';
+
+const USER_AGENT_PREFIX = 'synod-js/';
+/** Starts the user agent that gRPC sends with every call anyway. Versions before 0.4 don't set one. */
+export const USER_AGENT = USER_AGENT_PREFIX + VERSION;
+
+/** The field by which a caller says that it knows references to stored values. */
+const VALUE_REF_FIELD = 'ValueRef.sha256';
 
 /** Returns the metadata for a call that replaces a stored message of one of these types, such as `ScheduleSpec`. */
 export function knownFieldsMetadata(...messages: readonly string[]): Metadata {
@@ -43,5 +51,21 @@ export function clientTooOld(subject: string, dropped: readonly string[]): RpcEr
     'CLIENT_TOO_OLD',
     `${subject} uses ${dropped.join(', ')}, which this client doesn't know and would remove. Nothing was ` +
       `changed: upgrade the client. Your own gRPC client can send the header "${KNOWN_FIELDS_HEADER}: ${dropped.join(',')}".`,
+  );
+}
+
+/** Whether the caller looks for a reference when a payload or a result is empty. */
+export function knowsValueRefs(call: Pick<CallContext, 'metadata'>): boolean {
+  if (call.metadata.get('user-agent').some((agent) => agent.toString().startsWith(USER_AGENT_PREFIX))) return true;
+  const known = fieldsInHeader(call, KNOWN_FIELDS_HEADER);
+  return known.includes(ALL_FIELDS) || known.includes(VALUE_REF_FIELD);
+}
+
+/** The refusal to show `subject`, such as "Job j1", to a caller for whom {@link knowsValueRefs} is false. */
+export function valueRefsUnknown(subject: string): RpcError {
+  return failedPrecondition(
+    'CLIENT_TOO_OLD',
+    `${subject} has a payload or a result in the value store, which this client can't read: upgrade the client. ` +
+      `Your own gRPC client can send the header "${KNOWN_FIELDS_HEADER}: ${VALUE_REF_FIELD}".`,
   );
 }

@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import type { RingOptions } from '@synod/hashing';
-import { isSchedulable, placementOf, specToPlace, workerFits } from '@synod/jobs';
+import { isSchedulable, placementOf, specToPlace, VALUES_LABEL, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { futureJobClass, mayStartAtOnce } from './future-job.js';
 import { ClassMerge } from './order/class-merge.js';
@@ -26,7 +26,7 @@ export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 > &
-  Partial<Pick<JobsView, 'sharing' | 'workerHolds'>>;
+  Partial<Pick<JobsView, 'sharing' | 'workerHolds' | 'values'>>;
 
 export interface PlannerOptions {
   /**
@@ -138,7 +138,8 @@ export class Planner {
         merge.advance();
         continue;
       }
-      if (!this.hasQueueRoom(view, readyClass.queue)) {
+      const lacksStore = VALUES_LABEL in readyClass.workerLabels && !isValueStoreAvailable(view);
+      if (lacksStore || !this.hasQueueRoom(view, readyClass.queue)) {
         merge.dropClass();
         continue;
       }
@@ -185,6 +186,7 @@ export class Planner {
     spec: JobSpec,
   ): ProposedAssignment | undefined {
     if (!mayStartAtOnce(spec) || !this.hasQueueRoom(view, spec.queue)) return undefined;
+    if (VALUES_LABEL in spec.workerLabels && !isValueStoreAvailable(view)) return undefined;
     if (placementOf(spec, view.queuePlacement(spec.queue)).policy !== 'leastLoaded') return undefined;
     const rivals = this.classesToPlan(view);
     if (rivals === undefined || rivals.some(({ queue }) => queue === spec.queue)) return undefined;
@@ -239,6 +241,7 @@ export class Planner {
     if (view.readyCount() === 0) return classes;
     let jobsRead = 0;
     for (const readyClass of view.readyClasses()) {
+      if (VALUES_LABEL in readyClass.workerLabels && !isValueStoreAvailable(view)) continue;
       for (const { jobId } of readyClass.jobs()) {
         jobsRead += 1;
         if (jobsRead > MAX_JOBS_READ_PER_SUBMISSION) return undefined;
@@ -352,6 +355,11 @@ export class Planner {
     this.lastView = undefined;
     this.workersRevision = -1;
   }
+}
+
+/** While this is false, the jobs that need the value store are passed over, as if their queue were paused. */
+function isValueStoreAvailable({ values }: PlannerView): boolean {
+  return values?.store()?.available === true;
 }
 
 /**

@@ -603,7 +603,8 @@ export interface Hindrance {
   /**
    * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
    * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call`, `message`,
-   * `stepBackOff` or `ahead`. The field `message` explains the code. New codes may be added.
+   * `stepBackOff`, `valueStore`, `valueStoreUnavailable` or `ahead`. The field `message` explains the code. New
+   * codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */

@@ -2,9 +2,9 @@ import { assert } from '@synod/base';
 import { refusedWrite, WRITE_ACCEPTED } from '../model/commands/journal-commands.js';
 import type { JournalWriteResult } from '../model/commands/journal-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { JOURNALS_V2_LEVEL } from '../model/records/feature-levels.js';
+import { JOURNALS_V2_LEVEL, VALUES_LEVEL } from '../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../model/records/job.js';
-import { featureOfJournal } from '../model/records/journal-needs.js';
+import { featuresOfJournal } from '../model/records/journal-needs.js';
 import { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../model/records/journal-sizes.js';
 import { withEntry } from '../model/records/journal.js';
 import type { Journal, JournalEntry } from '../model/records/journal.js';
@@ -16,7 +16,7 @@ import type { JobEntry } from '../model/storage/job-entry.js';
  */
 export function replaceJournal({ jobs, backlog }: JobsState, job: JobEntry, journal: Journal | undefined): void {
   assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => job.jobId);
-  const changesClass = featureOfJournal(journal) !== featureOfJournal(job.journal);
+  const changesClass = featuresOfJournal(journal) !== featuresOfJournal(job.journal);
   if (changesClass) backlog.shared.count(job, -1);
   backlog.countAttempts(job, -1);
   jobs.setJournal(job, journal);
@@ -44,7 +44,11 @@ export function resetTries(job: JobEntry): void {
 }
 
 /** Says which limit a journal exceeds with its new entry `name`. Returns undefined if it exceeds none. */
-export function exceededLimit({ featureLevel }: JobsState, journal: Journal, name: string): string | undefined {
+export function exceededLimit(
+  { featureLevel, valueStore }: JobsState,
+  journal: Journal,
+  name: string,
+): string | undefined {
   if (journal.entries.length > MAX_JOURNAL_ENTRIES) {
     // Replies are part of the state, so their texts depend on the feature level too.
     const advice = featureLevel >= JOURNALS_V2_LEVEL ? 'call restart to empty the journal' : 'continue in another job';
@@ -52,5 +56,7 @@ export function exceededLimit({ featureLevel }: JobsState, journal: Journal, nam
   }
   const bytes = journalBytes(journal);
   if (bytes <= MAX_JOURNAL_BYTES) return undefined;
-  return `with "${name}", the job's journal would take ${bytes} bytes, and the limit is ${MAX_JOURNAL_BYTES}: keep large data in a store, and return its address`;
+  const lacksStore = featureLevel >= VALUES_LEVEL && valueStore.record?.marker === undefined;
+  const remedy = lacksStore ? ', or start the coordinators with --value-store' : '';
+  return `with "${name}", the job's journal would take ${bytes} bytes, and the limit is ${MAX_JOURNAL_BYTES}: keep large data in a store, and return its address${remedy}`;
 }

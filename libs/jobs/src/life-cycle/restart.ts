@@ -3,9 +3,11 @@ import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd, Base64 } from '../model/records/job.js';
 import { EMPTY_JOURNAL } from '../model/records/journal.js';
+import type { Journal } from '../model/records/journal.js';
+import { withValuesNeeded } from '../model/records/journal-needs.js';
+import type { ValueRef } from '../model/records/value-ref.js';
 import { hasMessageFor } from '../model/records/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { payloadOf, withPayload } from '../model/storage/payloads.js';
 import { redefineJob } from './redefine-job.js';
 import { replaceJournal, resetTries } from './replace-journal.js';
 import { refuseAttemptEnd } from './suspend.js';
@@ -27,15 +29,20 @@ export function restartAttempt(
   entry: EntryContext,
   job: JobEntry,
   request: AttemptEnd,
-  { finishedAtMs, restartPayload }: AttemptReport,
+  { finishedAtMs, restartPayload, restartPayloadRef }: AttemptReport,
 ): void {
-  const { errorType: _, ...end } = request;
+  const { errorType: _errorType, resultRef: _resultRef, ...end } = request;
   if (job.cancelRequested) {
     const message = 'it asked to restart while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }
   if (job.spec.task.kind !== 'handler' || job.spec.mode === 'atMostOnce') {
     const message = 'it asked to restart, which only a handler job can do, and not in mode atMostOnce';
+    return refuseAttemptEnd(state, entry, job, { ...end, message }, finishedAtMs);
+  }
+  const payloadRef = end.restarted && restartPayloadRef;
+  if (payloadRef !== undefined && job.spec.task.secretPayload) {
+    const message = 'it asked to restart with a large payload, but a secret payload never goes to the value store';
     return refuseAttemptEnd(state, entry, job, { ...end, message }, finishedAtMs);
   }
 
@@ -46,19 +53,29 @@ export function restartAttempt(
   resetTries(job);
   const journal = job.journal ?? EMPTY_JOURNAL;
   const payload = end.restarted && restartPayload;
-  replaceJournal(state, job, {
-    ...journal,
-    entries: [],
-    restarts: (journal.restarts ?? 0) + 1,
-    ...(job.part !== undefined && payload !== undefined && { payload }),
-  });
+  const emptied = { ...journal, entries: [], restarts: (journal.restarts ?? 0) + 1 };
+  const keepsPayload = job.part !== undefined && payload !== undefined;
+  replaceJournal(state, job, keepsPayload ? withKeptPayload(emptied, payload, payloadRef) : emptied);
   (entry.abandonedCalls ??= []).push({ caller: job, journal });
   state.parents.childMoved(job, 'ready');
   endWait(state, entry, job);
-  if (payload !== undefined) replacePayload(state, job, payload);
+  if (payload !== undefined) replacePayload(state, job, payload, payloadRef);
 }
 
-export function replacePayload(state: JobsState, job: JobEntry, payload: Base64): void {
-  if (payload === payloadOf(job.spec)) return;
-  redefineJob(state, job, { shared: state.specs.share(withPayload(job.spec, payload)), keepsPlace: true });
+function withKeptPayload({ payloadRef: _, ...journal }: Journal, payload: Base64, payloadRef?: ValueRef): Journal {
+  return { ...journal, payload, ...(payloadRef && { payloadRef }) };
+}
+
+/** Gives a handler job another payload. With `payloadRef`, `payload` is empty. */
+export function replacePayload(state: JobsState, job: JobEntry, payload: Base64, payloadRef?: ValueRef): void {
+  const { spec: before } = job;
+  if (before.task.kind !== 'handler') return;
+  const { payloadRef: refBefore, ...task } = before.task;
+  if (payload === task.payload && payloadRef?.sha256 === refBefore?.sha256) return;
+  const spec = withValuesNeeded(
+    { ...before, task: { ...task, payload, ...(payloadRef && { payloadRef }) } },
+    payloadRef !== undefined || state.parents.hasStoredInputs(job),
+  );
+  // A job that needs other workers than before belongs to another class, and so can't keep its place.
+  redefineJob(state, job, { shared: state.specs.share(spec), keepsPlace: spec.workerLabels === before.workerLabels });
 }

@@ -11,6 +11,7 @@ import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import { advanceCalls } from '../features/calls/advance-calls.js';
+import { inlineResultShare } from '../features/calls/inline-results.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
@@ -393,6 +394,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   journalScope(job: ScopedJob): string {
     return journalScopeOf(this.state.parents, job);
+  }
+
+  inlineResultShare(calledBy: CalledBy): number | undefined {
+    return inlineResultShare(this.state, calledBy);
   }
 
   isInOpenCall(jobId: JobId, calledBy: CalledBy): boolean {

@@ -236,6 +236,8 @@ const CODES: Readonly<
       | 'call'
       | 'message'
       | 'stepBackOff'
+      | 'valueStore'
+      | 'valueStoreUnavailable'
       | 'snooze'
       | 'uniqueKey'
     >,

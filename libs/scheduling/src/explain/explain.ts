@@ -10,6 +10,7 @@ import { snoozeReason } from './snooze-reason.js';
 import { suspensionReasons } from './suspension-reasons.js';
 import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
+import { valueStoreNote, valueStoreReasons, valueStoreWaitReason } from './value-store-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
 
@@ -47,7 +48,8 @@ export function explainJob(
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
   const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
-  return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances) + journalNotes(job), hindrances };
+  const summary = summaryOf(job, hindrances) + journalNotes(job) + valueStoreNote(view, job);
+  return { state: job.state, jobsBefore, summary, hindrances };
 }
 
 /** Explains a running workflow or array by the pending reasons of its child jobs. */
@@ -119,7 +121,7 @@ function pendingReasonsOf(
   const limits = limitReasons(view, job, place);
   const { reason, ...availability } = workerAvailability(view, placed, isReachable, nowMs);
   const workers = reason === undefined ? [] : [reason];
-  const pause = pauseReasons(view, job);
+  const pause = [...pauseReasons(view, job), ...valueStoreReasons(view, job)];
   const isAlone = [wait, limits, workers, pause].every(({ length }) => length === 0);
   return [...wait, ...orderReasons(view, job, place, availability, isAlone), ...limits, ...workers, ...pause];
 }
@@ -128,6 +130,7 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
   if (waitReason === 'overlap') return turnReason(view, job);
   if (waitReason === 'snooze') return snoozeReason(job);
+  if (waitReason === 'valueStore') return valueStoreWaitReason(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';
   const lastEnd = attempts.at(-1)?.end;
   if (code === 'backOff' && lastEnd?.outcome === 'lost' && lastEnd.errorType === 'undelivered') {
@@ -148,7 +151,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   if (stalled !== undefined && hindrances[0]?.code !== 'overlap') return stalled;
   const [first] = hindrances;
   if (first !== undefined && WAITS.has(first.code)) return first;
-  const paused = hindrances.find(({ code }) => code === 'queuePaused');
+  const paused = hindrances.find(({ code }) => code === 'queuePaused' || code === 'valueStoreUnavailable');
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
@@ -167,6 +170,7 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'call',
   'message',
   'stepBackOff',
+  'valueStore',
   'scheduleRun',
   'uniqueKey',
 ]);

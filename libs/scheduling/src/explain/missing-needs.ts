@@ -42,6 +42,14 @@ export function missingNeeds(
       remedy: `start a worker with a newer Synod library${flagsOf(labelsFor(spec))}`,
     };
   }
+  if (features.includes('values') && !able.some(({ labels }) => supportsFeature(labels, 'values'))) {
+    const upgraded = task.kind === 'handler' ? 'a worker with a newer Synod library' : 'an upgraded worker agent';
+    return {
+      message:
+        'the job has outputs, or a payload, results or files in the value store, and the online workers that could run it lack the feature values',
+      remedy: `start ${upgraded}${flagsOf(labelsFor(spec))}`,
+    };
+  }
   if (!able.some((worker) => workerFits(worker, { task, workerLabels: featureLabels(features) }))) {
     return {
       message: `the online workers are too old to support ${features.join(' and ')}`,

@@ -11,6 +11,8 @@ export interface PendingReason {
     | 'call'
     | 'message'
     | 'stepBackOff'
+    | 'valueStore'
+    | 'valueStoreUnavailable'
     | 'scheduleRun'
     | 'scheduleRunStalled'
     | 'queuePaused'

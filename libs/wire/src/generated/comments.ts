@@ -969,7 +969,7 @@ export const comments: Readonly<Record<string, string>> = {
   "PlannedJob.message": "A human-readable reason for the outcome.",
   "PlannedJob.workers": "Unset for a `wait` step, which needs no worker.",
   "Hindrance": "One reason why a job can't start yet.",
-  "Hindrance.code": "A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call`, `message`, `stepBackOff` or `ahead`. The field `message` explains the code. New codes may be added.",
+  "Hindrance.code": "A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call`, `message`, `stepBackOff`, `valueStore`, `valueStoreUnavailable` or `ahead`. The field `message` explains the code. New codes may be added.",
   "Hindrance.message": "A human-readable description of the reason.",
   "Hindrance.remedy": "What the user can do to let the job start, such as a command to run.",
   "Hindrance.untilMs": "When this obstacle to starting the job will go away by itself, in Unix milliseconds. Unset if unknown.",

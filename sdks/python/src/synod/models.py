@@ -2108,8 +2108,8 @@ class Hindrance:
     code: str = ""
     """A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`,
     `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`,
-    `sleep`, `call`, `message`, `stepBackOff` or `ahead`. The field `message` explains the code. New
-    codes may be added."""
+    `sleep`, `call`, `message`, `stepBackOff`, `valueStore`, `valueStoreUnavailable` or `ahead`. The
+    field `message` explains the code. New codes may be added."""
     message: str = ""
     """A human-readable description of the reason."""
     remedy: str = ""

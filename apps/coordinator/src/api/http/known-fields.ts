@@ -1,7 +1,14 @@
 import { ALL_FIELDS } from '@synod/rpc';
 import { addedFieldsOf } from '@synod/wire';
 
-const ADDED_IN_0_4 = ['JobSpec.cleanUpTimeoutMs'];
+const ADDED_IN_0_4 = [
+  'JobSpec.cleanUpTimeoutMs',
+  'ExecTask.outputs',
+  'HandlerTask.payloadRef',
+  'ValueRef.sha256',
+  'ValueRef.sizeBytes',
+  'ValueRef.expired',
+];
 
 /** The fields of definitions that each version of the Python library lacks, by its `User-Agent`. That of 0.2 has no version. */
 const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([

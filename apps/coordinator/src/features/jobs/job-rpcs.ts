@@ -23,6 +23,7 @@ import { notKeptOf, ofPage } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, patienceOf, readableBy } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { showValuesOfJob } from '../../api/shown-values.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
@@ -130,7 +131,9 @@ export function jobRpcs(modules: JobRpcModules) {
         const known = await knownJob(modules, jobId, call);
         const record = await withRunInputs(known, modules.findJob, (spec) => maySeeSpec(call, spec));
         await memory.count(estimateShownJob(record));
-        const [job] = await withPendingReasons(viewOfCaller(modules.view, call), [jobToWire(record)]);
+        const converted = jobToWire(record);
+        showValuesOfJob(modules.view, converted, call);
+        const [job] = await withPendingReasons(viewOfCaller(modules.view, call), [converted]);
         return { job: job ?? null };
       }),
     },
@@ -250,6 +253,7 @@ async function listVisible(
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
   const visible = jobs.filter(({ spec }) => isVisible(spec));
+  if (!query.summary) for (const job of visible) showValuesOfJob(modules.view, job, call);
   return { jobs: await withPendingReasons(viewOfCaller(modules.view, call), visible), nextPageToken, notKept };
 }
 

@@ -1,5 +1,5 @@
 import type { Timers } from '@synod/base';
-import { estimateShownJob, jobToWire } from '@synod/contracts';
+import { estimateShownJob, jobToWire, payloadAndResultRefs } from '@synod/contracts';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import type { WireJobEndInput } from '@synod/wire';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
@@ -96,8 +96,11 @@ export class StreamedEnds {
     const bytes = estimateShownJob(job);
     const fits = bytes <= MAX_JOB_BYTES && this.readyBytes + bytes <= MAX_MESSAGE_JOB_BYTES;
     if (!fits || this.modules.isStreamFull()) return { requestId };
+    const converted = jobToWire(job);
+    // GetJob checks whether the caller knows references.
+    if (payloadAndResultRefs(converted).length > 0) return { requestId };
     this.readyBytes += bytes;
-    return { requestId, job: jobToWire(job) };
+    return { requestId, job: converted };
   }
 
   private send(end: WireJobEndInput): void {

@@ -25,6 +25,7 @@ import { time } from '../../api/http/query-time.js';
 import { expectReply, leaderWaitMs, patienceOf } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { showValuesOfSchedule } from '../../api/shown-values.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
@@ -117,6 +118,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         checkSpec(call, record.spec.job);
         await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
         const schedule = toWire(modules, record, view.scheduleJobs(scheduleId));
+        showValuesOfSchedule(view, schedule, call);
         if (record.spec.webhook === undefined) return { schedule };
         const webhookRefusals = await modules.gatherWebhookRefusals?.(scheduleId, readPoint);
         return { schedule: { ...schedule, webhookRefusals } };

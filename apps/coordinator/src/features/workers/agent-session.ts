@@ -146,6 +146,8 @@ export class AgentSession {
   private description: WorkerDescription | undefined;
   /** Set if this coordinator copies output, and the worker assists with that. */
   private copier: OutputCopier | undefined;
+  /** True if the worker has the feature `values`. */
+  private readsValues = false;
   private reportsInFlight = 0;
   private resume: (() => void) | undefined;
   /**
@@ -205,7 +207,10 @@ export class AgentSession {
     if (attempts.length === 0) return;
     const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
-    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport()));
+    const values = this.readsValues ? { hasStore: view.values.store() !== undefined, view } : undefined;
+    this.send(
+      assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport(), values),
+    );
   }
 
   /** Called when the stream has room again. */
@@ -265,6 +270,7 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
+    this.readsValues = supportsFeature(worker.labels, 'values');
     this.copier = hello.assistsCopies ? this.modules.outputCopier?.() : undefined;
     // Reject a worker that has already worked for a restored cluster that replaced this one, because the worker would
     // refuse our jobs. Do so before the session opens and jobs are assigned. To detect the case, compare `base`, the

@@ -9,7 +9,7 @@ import {
   triesLeft,
 } from '@synod/contracts';
 import type { ReadJournalWrite } from '@synod/contracts';
-import { findEntry, MAX_FEATURE_LEVEL, neededFeatureLevel } from '@synod/jobs';
+import { findEntry, MAX_FEATURE_LEVEL, neededFeatureLevel, supportsFeature } from '@synod/jobs';
 import type {
   AttemptReport,
   Command,
@@ -23,6 +23,7 @@ import type {
 import { messageBytes } from '@synod/wire';
 import type { WireJournalAnswerInput, WireJournalWrite, WireSessionResponseInput } from '@synod/wire';
 import { queueDefaults } from '../../api/queue-defaults.js';
+import { entryForOlderWorker } from './older-workers.js';
 
 /** The most bytes of writes that go into one log command, unless there is only one: half of a log entry's limit. */
 const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
@@ -32,7 +33,7 @@ const MAX_ANSWERS_BYTES = 2 * 1024 * 1024;
 const ANSWER_FRAME_BYTES = 48;
 
 export interface JournalWriterModules {
-  readonly view: Pick<JobsView, 'activeAttempt' | 'featureLevel' | 'queue'>;
+  readonly view: Pick<JobsView, 'activeAttempt' | 'featureLevel' | 'queue' | 'values'>;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
@@ -53,7 +54,7 @@ export class JournalWriter {
    * of its writes, in order. Rejects if the log can't take the writes, or if the worker may not write at all.
    */
   async write(
-    { workerId, incarnation }: WorkerDescription,
+    { workerId, incarnation, labels }: WorkerDescription,
     wires: readonly WireJournalWrite[],
   ): Promise<Iterable<WireSessionResponseInput>> {
     const read = this.read(wires);
@@ -64,7 +65,7 @@ export class JournalWriter {
       const replies = await Promise.all(
         chunks.map((chunk) => this.modules.propose({ type: 'writeJournal', workerId, incarnation, writes: chunk })),
       );
-      return answerMessages(this.answers(read, replies.flatMap(resultsOf)));
+      return answerMessages(this.answers(read, replies.flatMap(resultsOf), labels));
     } finally {
       this.count(writes, -1);
     }
@@ -92,13 +93,14 @@ export class JournalWriter {
   private *answers(
     read: readonly ReadJournalWrite[],
     results: readonly JournalWriteResult[],
+    workerLabels: WorkerDescription['labels'],
   ): Generator<WireJournalAnswerInput> {
     let next = 0;
     for (const item of read) {
       if (item.write === undefined) {
         yield journalAnswerToWire(item.sequence, { outcome: 'refused', message: item.problem });
       } else {
-        yield this.answer(item.sequence, item.write, results[next] as JournalWriteResult);
+        yield this.answer(item.sequence, item.write, results[next] as JournalWriteResult, workerLabels);
         next += 1;
       }
     }
@@ -109,7 +111,12 @@ export class JournalWriter {
    * read from the state, which may be newer than the write. If the attempt has ended since, the worker must stop it, as
    * for a stale write.
    */
-  private answer(sequence: string, write: JournalWrite, result: JournalWriteResult): WireJournalAnswerInput {
+  private answer(
+    sequence: string,
+    write: JournalWrite,
+    result: JournalWriteResult,
+    workerLabels: WorkerDescription['labels'],
+  ): WireJournalAnswerInput {
     if (result.outcome !== 'accepted') return journalAnswerToWire(sequence, result);
     const attempt = this.modules.view.activeAttempt(write.jobId);
     if (attempt === undefined || compareFencingTokens(attempt.fencingToken, write.fencingToken) !== 0) {
@@ -120,7 +127,8 @@ export class JournalWriter {
     answer.failedAttempts = failedAttempts;
     answer.triesLeft = triesLeft(spec, failedAttempts);
     const stored = needsStoredEntry(write) ? findEntry(journal, write.entry.name) : undefined;
-    if (stored !== undefined) answer.entry = journalEntryToWire(stored);
+    if (stored === undefined) return answer;
+    answer.entry = journalEntryToWire(supportsFeature(workerLabels, 'values') ? stored : entryForOlderWorker(stored));
     return answer;
   }
 }

@@ -3,9 +3,10 @@ import { assignmentToWire } from '@synod/contracts';
 import type { AssignedAttempt, JournalSupport } from '@synod/contracts';
 import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, JobId, JobSpec, JobsView } from '@synod/jobs';
-import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
+import { messageBytes, REPLY_ITEM_MAX_BYTES, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
 import { withCheckTimeout } from './check-timeout.js';
+import { journalForOlderWorker } from './older-workers.js';
 
 /** The target size of a message with assignments: a quarter of the transport's limit. */
 const ASSIGNMENTS_BYTES = 2 * 1024 * 1024;
@@ -22,6 +23,8 @@ export const MAX_DECODED_BYTES = 1024 * 1024;
 const REPORT_FRAME_BYTES = 400;
 /** The estimated size in the log of a handler's advice on a retry, with its default policy. */
 const RETRY_ADVICE_BYTES = 300;
+/** The estimated size in the log of a reference to a stored value, or of an output without its path. */
+const REFERENCE_BYTES = 160;
 /** The most bytes that one UTF-16 code unit takes when it is escaped in JSON. */
 const ESCAPED_BYTES = 6;
 
@@ -34,11 +37,17 @@ export interface SessionJournals extends Pick<JournalSupport, 'version' | 'nowMs
   readonly scopePrefix: string;
 }
 
+/** What a worker with the feature `values` needs to know. */
+export interface SessionValues {
+  readonly hasStore: boolean;
+  readonly view: Pick<JobsView, 'inlineResultShare'>;
+}
+
 /**
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
  * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
  *
- * `journals` is given if both the cluster and the worker support journals.
+ * `journals` is given if both the cluster and the worker support journals, and `values` if the worker has that feature.
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
@@ -46,8 +55,10 @@ export function* assignmentMessages(
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
   journals?: SessionJournals,
+  values?: SessionValues,
 ): Generator<WireSessionResponseInput, void, undefined> {
   const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
+  const offerValues = values?.hasStore ? valuesOffer(values) : undefined;
   let assignments: WireAssignmentInput[] = [];
   let bytes = 0;
   let before: AssignedAttempt | undefined;
@@ -63,11 +74,15 @@ export function* assignmentMessages(
           ? before.spec
           : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
+      if (values === undefined && attempt.journal !== undefined) {
+        attempt = { ...attempt, journal: journalForOlderWorker(attempt.journal) };
+      }
       if (journals !== undefined && spec.task.kind === 'handler') {
         const { scopePrefix, version, nowMs } = journals;
         support = { scope: `${scopePrefix}/${view.journalScope(active)}`, version, nowMs };
       }
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
+      offerValues?.(wire, active);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);
@@ -80,6 +95,7 @@ export function* assignmentMessages(
       yield { assignments: { assignments } };
       assignments = [];
       if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, support);
+      offerValues?.(wire, active);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);
@@ -87,6 +103,19 @@ export function* assignmentMessages(
     storedSpecBefore = active.spec;
   }
   if (assignments.length > 0) yield { assignments: { assignments } };
+}
+
+/** Returns a function that lets an assignment's worker store values. It looks at each caller's journal only once. */
+function valuesOffer({ view }: SessionValues): (wire: WireAssignmentInput, active: ActiveAttempt) => void {
+  let last: { readonly callerId: JobId; readonly shareBytes: number | undefined } | undefined;
+  return (wire, { calledBy }) => {
+    wire.values = true;
+    if (calledBy === undefined) return;
+    if (last?.callerId !== calledBy.jobId)
+      last = { callerId: calledBy.jobId, shareBytes: view.inlineResultShare(calledBy) };
+    const { shareBytes } = last;
+    if (shareBytes !== undefined && shareBytes < RESULT_MAX_BYTES) wire.inlineResultMaxBytes = shareBytes;
+  };
 }
 
 function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): AssignedAttempt {
@@ -105,10 +134,12 @@ export function reportChunks(reports: readonly AttemptReport[]): (readonly Attem
   return [...splitBySize(reports, MAX_REPORT_BYTES, reportBytesBound)];
 }
 
-function reportBytesBound({ end, retryAdvice, restartPayload = '' }: AttemptReport): number {
+function reportBytesBound({ end, retryAdvice, restartPayload = '', restartPayloadRef }: AttemptReport): number {
   if (end === undefined) return REPORT_FRAME_BYTES;
   const base64 = end.result.length + end.stdoutTail.length + end.stderrTail.length + restartPayload.length;
   const text = end.message.length + end.signal.length + (end.errorType?.length ?? 0) + (end.suspendedOn?.length ?? 0);
   const advice = retryAdvice === undefined ? 0 : RETRY_ADVICE_BYTES;
-  return REPORT_FRAME_BYTES + advice + base64 + ESCAPED_BYTES * text;
+  let references = (end.resultRef ?? restartPayloadRef) === undefined ? 0 : REFERENCE_BYTES;
+  for (const { path } of end.outputs ?? []) references += REFERENCE_BYTES + ESCAPED_BYTES * path.length;
+  return REPORT_FRAME_BYTES + advice + base64 + references + ESCAPED_BYTES * text;
 }

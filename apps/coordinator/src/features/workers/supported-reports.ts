@@ -4,6 +4,7 @@ import {
   JOURNALS_V2_LEVEL,
   RETRY_ADVICE_LEVEL,
   SHARING_LEVEL,
+  VALUES_LEVEL,
 } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
@@ -13,6 +14,7 @@ import type { AttemptReport } from '@synod/jobs';
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
+  if (featureLevel < VALUES_LEVEL) supported = supported.map(withoutValues);
   if (featureLevel < JOURNALS_V2_LEVEL) supported = supported.map(withoutRestart);
   if (featureLevel < DURABLE_STEPS_LEVEL) supported = supported.map(withoutSuspension);
   if (featureLevel < RETRY_ADVICE_LEVEL) supported = supported.map(withoutAdvice);
@@ -21,9 +23,17 @@ export function supportedReports(reports: AttemptReport[], featureLevel: number)
   return supported;
 }
 
+function withoutValues(report: AttemptReport): AttemptReport {
+  if (report.end === undefined) return report;
+  const { resultRef, outputs, waitsForValueStore, ...end } = report.end;
+  if ((resultRef ?? outputs ?? waitsForValueStore) === undefined) return report;
+  const message = `stored values need feature level ${VALUES_LEVEL}: upgrade all coordinators`;
+  return { ...report, end: { ...end, outcome: 'failed', message } };
+}
+
 function withoutRestart(report: AttemptReport): AttemptReport {
   if (report.end?.restarted === undefined) return report;
-  const { restartPayload: _payload, ...rest } = report;
+  const { restartPayload: _payload, restartPayloadRef: _payloadRef, ...rest } = report;
   const { restarted: _restarted, ...end } = report.end;
   return {
     ...rest,

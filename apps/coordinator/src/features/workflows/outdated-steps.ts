@@ -56,6 +56,7 @@ export class OutdatedSteps {
     for (const index of indexes) {
       const outdated =
         this.byDecision(index) ??
+        this.byOutputs(index) ??
         this.byApproval(index) ??
         this.byGate(index, gates) ??
         (keepResults ? undefined : this.byValues(index));
@@ -101,6 +102,14 @@ export class OutdatedSteps {
       requirementsOf(stepSpec(spec, stepAt(before, index))),
       requirementsOf(stepSpec(corrected, stepAt(after, index))),
     );
+  }
+
+  /** A step that has succeeded has stored only the outputs that it had then. */
+  private byOutputs(index: number): Outdated | undefined {
+    const { before, after } = this;
+    const added = outputsOf(stepAt(after, index)).find((path) => !outputsOf(stepAt(before, index)).includes(path));
+    if (added === undefined || !hasSuccess(before, index)) return undefined;
+    return { kind: 'decision', reason: `has the new output ${added}` };
   }
 
   private byApproval(index: number): Outdated | undefined {
@@ -173,6 +182,10 @@ export function hasSuccess(parts: ChildrenEntry, index: number): boolean {
   const { tasks } = parts.noteOf(index);
   if (parts.states.get(index) === 'succeeded') return true;
   return tasks !== undefined && new ChildStates(tasks.size, tasks.states).counts.succeeded > 0;
+}
+
+function outputsOf({ job: { task } }: Step): readonly string[] {
+  return (task.kind === 'exec' && task.outputs) || [];
 }
 
 function stepAt({ steps }: ChildrenEntry, index: number): Step {

@@ -20,6 +20,7 @@ const LASTING: Codes = new Set([
   'workersUnfit',
   'workersClosed',
   'clusterFull',
+  'valueStoreUnavailable',
   'scheduleRunStalled',
 ]);
 /** The waits that the job's own definition asks for. */

@@ -51,6 +51,7 @@ function outcomeOf(job: FinishedJob, freeBytes: number, callSize: number): Parti
   const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, freeBytes);
   const end = job.attempts.at(-1)?.end;
   if (job.state === 'succeeded') {
+    if (end?.resultRef !== undefined) return { state: 'succeeded', result: '', resultRef: end.resultRef };
     const result = end?.result ?? '';
     const resultBytes = base64Bytes(result);
     if (resultBytes <= roomBytes) return { state: 'succeeded', result };

@@ -2,6 +2,7 @@ import type { ProposedWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { mintJobId } from '../../model/records/job-id.js';
+import { VALUES_LABEL } from '../../model/records/journal-needs.js';
 import { placementOf } from '../../model/records/placement.js';
 import type { WorkerDescription } from '../../model/records/worker.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -30,6 +31,7 @@ export function assignOnSubmission(state: JobsState, entry: EntryContext): void 
     if (job?.state !== 'ready' || worker === undefined) continue;
     const { policy } = placementOf(job.terms, state.queues.find(job.terms.queue)?.setup?.settings.placement);
     if (policy !== 'leastLoaded' || hasRival(state, entry, job, worker)) continue;
+    if (VALUES_LABEL in job.terms.workerLabels && !state.valueStore.record?.available) continue;
     // No job may fail here, because nothing would start the child jobs of its `onFailure` job after the last command.
     if (refusalOfTask(state, job.spec.task, job.spec.queue) !== undefined) continue;
     assign(state, entry, Object.assign({ jobId, jobRevision: job.revision }, proposed));
@@ -44,6 +46,7 @@ function hasRival(state: JobsState, entry: EntryContext, job: JobEntry, worker: 
   for (const other of state.jobs.ready.classes()) {
     const isJobAlone = other.ready.size === 1 && other.ready.first()?.handle === job.handle;
     if (isJobAlone || state.queues.block(other.queue, entry.timeMs) !== undefined) continue;
+    if (VALUES_LABEL in other.workerLabels && !state.valueStore.record?.available) continue;
     if (other.queue === job.terms.queue || workerFits(worker, other)) return true;
   }
   return false;

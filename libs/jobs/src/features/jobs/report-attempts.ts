@@ -16,6 +16,8 @@ import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
 import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
 import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
+import { awaitValueStore } from '../../life-cycle/await-value-store.js';
+import { withCheckedOutputs } from './check-outputs.js';
 import { checkSuspendedCall } from '../calls/record-outcomes.js';
 import { withoutForeignValues } from '../values/check-attempts.js';
 
@@ -99,14 +101,20 @@ function applyToActive(
     loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
   } else if (end.restarted || (end.outcome === 'succeeded' && job.journal !== undefined && hasMissedMessage(job))) {
     restartAttempt(state, entry, job, end, report);
+  } else if (end.waitsForValueStore) {
+    awaitValueStore(state, entry, job, end, finishedAtMs);
   } else if (asksToSuspend(end)) {
     suspendAttempt(state, entry, job, end, finishedAtMs);
     checkSuspendedCall(state, entry, job);
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {
-    const answer = notYetAnswer(job.spec, end);
-    if (answer === undefined) finishAttempt(state, entry, job, end, finishedAtMs, report.retryAdvice);
+    const { spec } = job;
+    const { task } = spec;
+    const hasOutputs = end.outputs !== undefined || (task.kind === 'exec' && task.outputs !== undefined);
+    const checked = hasOutputs && end.outcome === 'succeeded' ? withCheckedOutputs(task, end) : end;
+    const answer = notYetAnswer(spec, end);
+    if (answer === undefined) finishAttempt(state, entry, job, checked, finishedAtMs, report.retryAdvice);
     else finishCheck(state, entry, job, end, answer, finishedAtMs);
   }
   return 'applied';
@@ -125,6 +133,7 @@ function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry
     return end.exitCode === known.exitCode && end.result === known.result;
   }
   if (known.restarted) return end.restarted === true || end.outcome === 'succeeded';
+  if (known.waitsForValueStore) return end.waitsForValueStore === true;
   if (asksToSuspend(known)) return end.suspendedOn === known.suspendedOn;
   if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
   return (
@@ -135,6 +144,7 @@ function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry
     // a lost attempt, compare only the start of the stored message.
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
+    end.resultRef?.sha256 === known.resultRef?.sha256 &&
     end.stdoutTail === known.stdoutTail &&
     end.stderrTail === known.stderrTail
   );

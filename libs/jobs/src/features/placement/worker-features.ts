@@ -14,7 +14,8 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
  * which says that the worker lists only some of its handlers for now. A job needs `journals` once it has a journal
- * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`).
+ * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`). It needs `values` if
+ * its task, its journal or the steps before it give it a stored value, or if it has outputs.
  */
 export type WorkerFeature =
   | 'scripts'

@@ -24,9 +24,9 @@ export function problemOfValues(state: JobsState, job: JobEntry, values: readonl
 
 /** Returns the report, or a failure in its place if it names a value that the attempt may not name. */
 export function withoutForeignValues(state: JobsState, job: JobEntry, report: AttemptReport): AttemptReport {
-  const { end } = report;
+  const { end, restartPayloadRef } = report;
   if (end === undefined) return report;
-  const named = valuesOfEnd(end);
+  const named = restartPayloadRef ? [restartPayloadRef, ...valuesOfEnd(end)] : valuesOfEnd(end);
   const problem = named.length === 0 ? undefined : problemOfValues(state, job, named);
   if (problem === undefined) return report;
   const { exitCode, signal, stdoutTail, stderrTail } = end;

@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobId, JobSpec } from '../../model/records/job.js';
-import { specToPlace } from '../../model/records/journal-needs.js';
+import { specToPlace, VALUES_LABEL } from '../../model/records/journal-needs.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/worker.js';
 import type { WorkerHold } from '../../model/records/worker-hold.js';
@@ -26,7 +26,7 @@ export interface WorkerHoldsView {
   stored(): readonly WorkerHold[];
   /** The holds whose job lacks nothing but room, and whose worker takes jobs and can run that job. */
   inForce(): readonly HoldInForce[];
-  /** Returns undefined if the job is not ready, if its queue is paused, or if it waits for its limit key. */
+  /** Returns undefined if the job is not ready, if its queue is paused, or if it waits for its limit key or the value store. */
   contender(jobId: JobId): Contender | undefined;
 }
 
@@ -54,6 +54,7 @@ function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
   if (job?.state !== 'ready' || state.queues.isParked(job)) return undefined;
   const { classKey } = job;
   const spec = specToPlace(job);
+  if (VALUES_LABEL in spec.workerLabels && !state.valueStore.record?.available) return undefined;
   const block = state.queues.block(spec.queue, state.timeMs);
   if (block === 'queuePaused') return undefined;
   const maxPriority = state.queues.find(spec.queue)?.setup?.settings.maxPriority ?? Infinity;

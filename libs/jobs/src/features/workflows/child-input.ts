@@ -5,10 +5,12 @@ import { inputsOf } from '../parameters/run-inputs.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
-import { graphOf, reachable } from '../../model/records/step-graph.js';
+import { earlierSteps } from '../../model/records/step-graph.js';
+import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
+import type { StoredInputs } from '../../model/tables/jobs/stored-inputs.js';
 
 /** The input that a child job of a workflow or job array receives, in addition to its job spec. */
-export interface PartInput {
+export interface PartInput extends Partial<StoredInputs> {
   /**
    * The id of the outermost parent job. A workflow step with `forEach` runs one job per item; for those jobs, this is
    * the id of the workflow, not of the step.
@@ -26,13 +28,6 @@ export interface PartInput {
 }
 
 /**
- * A workflow step receives the results of the steps that it depends on, directly or indirectly. This limits only the
- * indirect dependencies: the direct ones are always included. Without a limit, a long chain of steps would take
- * quadratic time.
- */
-const MAX_EARLIER_STEPS = 100;
-
-/**
  * Returns what an unfinished child job of a workflow or array receives as input, such as its index or the results of
  * earlier steps.
  */
@@ -41,20 +36,21 @@ export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const { parts, part: outer } = job;
   const inputs = inputsOf(job);
   const { parent, index, step } = place;
-  if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), inputs };
+  if (step !== undefined)
+    return { parent, step, results: resultsBefore(parts, index), inputs, ...storedInputsOf(parts, index) };
   const own = { parent, index, size: parts.states.size, item: parts.items[index], inputs };
   return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
 }
 
 function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<string, string>> {
-  const { before } = graphOf(parts.steps);
-  const earlier = [...reachable(before, before[index] ?? [], MAX_EARLIER_STEPS)];
+  const isRequest = parts.steps[index]?.job.task.kind === 'http';
   const results: [name: string, text: string][] = [];
-  for (const at of earlier) {
+  for (const at of earlierSteps(parts.steps, index)) {
     if (!parts.hasResult(at)) continue;
     const { name } = parts.steps[at] as Step;
-    const { result, outcomes } = parts.noteOf(at);
-    results.push([name, result]);
+    const { result, outcomes, values } = parts.noteOf(at);
+    // A request gets no stored results, so it must not get their empty placeholders either.
+    if (!isRequest || !values?.some((kept) => kept.result !== undefined)) results.push([name, result]);
     if (outcomes !== undefined) results.push([name + OUTCOMES_SUFFIX, outcomes]);
   }
   return Object.fromEntries(results);

@@ -6,6 +6,7 @@ import type { Comparison, Condition } from '../../model/records/conditions.js';
 import type { Step } from '../../model/records/job.js';
 import type { RunInputs } from '../../model/records/parameter.js';
 import { asJson, excerpt, plainText, valueAt } from '../../model/records/result-values.js';
+import { storedResultAt } from '../../model/records/kept-values.js';
 import { graphOf } from '../../model/records/step-graph.js';
 import type { ChildNote, ChildrenRecord } from '../../model/records/workflow.js';
 import { comparisonHolds, truthOf } from './evaluate-condition.js';
@@ -99,7 +100,7 @@ class ConditionReader {
   private read(comparison: Comparison): Reading {
     const { step, sign, literal } = comparison;
     const isParameter = readsParameter(this.steps, comparison);
-    const source = isParameter ? this.parameterOf(comparison) : this.resultOf(step);
+    const source = isParameter ? this.parameterOf(comparison) : this.resultOf(comparison);
     if (source === undefined) return { truth: UNKNOWN };
     this.readUnits += source.length;
     const json = asJson(source);
@@ -127,10 +128,12 @@ class ConditionReader {
     return parameter && JSON.stringify(parameter.value);
   }
 
-  private resultOf(step: string): string | undefined {
+  private resultOf({ step, path }: Comparison): string | undefined {
     const index = graphOf(this.steps).indexOf.get(step);
     if (index === undefined || this.states.get(index) !== 'succeeded') return undefined;
-    return this.notes.get(index)?.result ?? '';
+    const note = this.notes.get(index);
+    if (note === undefined) return '';
+    return storedResultAt(note, path) === undefined ? note.result : undefined;
   }
 }
 

@@ -1,4 +1,5 @@
-import { specToPlace } from '../../model/records/journal-needs.js';
+import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
+import { specToPlace, withValuesNeeded } from '../../model/records/journal-needs.js';
 import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -54,6 +55,8 @@ export const MAX_STEPS_PER_ENTRY = 1_000;
  * steps. After one entry has read this many characters of results, the creation of further child jobs is postponed.
  */
 const MAX_READ_UNITS = 2 ** 19;
+/** Collecting a step's stored inputs reads no text, so it is much faster than reading results of the same size. */
+const VALUE_UNITS_PER_READ_UNIT = 32;
 /**
  * Limits the memory that a workflow's running `forEach` steps use. Each such step copies its list of items from the
  * result of an earlier step. This is the maximum total length of those results, in characters. Above the limit, the
@@ -83,7 +86,7 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     const step = parts.steps[index] as Step;
     if (step.forEach !== undefined && (loopUnits ??= unitsOfLoops(parent)) > MAX_LOOP_UNITS) return;
     const units = readUnitsOf(parts, index, parent.spec.inputs);
-    entry.readUnits = (entry.readUnits ?? 0) + units;
+    entry.readUnits = (entry.readUnits ?? 0) + units + Math.floor(parts.valueUnits / VALUE_UNITS_PER_READ_UNIT);
     const decision = decideStep(parts, index, state.featureLevel, parent.spec.inputs);
     if (decision.state !== 'ready') {
       const isAllowed = decision.state === 'failed' && step.allowFailure && !hasItems(step);
@@ -93,7 +96,8 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     }
     if (!claimTurn(state, entry, parent)) return;
     if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
-    const spec = state.specs.share(forThisRun(parent, stepSpec(parent.spec, step)));
+    const defined = forThisRun(parent, stepSpec(parent.spec, step));
+    const spec = state.specs.share(storedInputsOf(parts, index) ? withValuesNeeded(defined, true) : defined);
     const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
     entry.createdSteps = (entry.createdSteps ?? 0) + 1;
     parts.note(index, { jobId: job.jobId });

@@ -13,6 +13,8 @@ import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
 import { MAX_ITEMS } from '../../model/records/workflow.js';
 import { excerpt, itemsOf, plainText } from '../../model/records/result-values.js';
+import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/kept-values.js';
+import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { graphOf } from '../../model/records/step-graph.js';
 
 type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
@@ -26,9 +28,18 @@ export function decideStep(
 ): StepDecision {
   const step = parts.steps[index] as Step;
   const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
-  return (
-    byNeeds(parts, step, index) ?? byCondition(parts, step, isExact, inputs) ?? byItems(parts, step, isExact, inputs)
-  );
+  const decision =
+    byNeeds(parts, step, index) ?? byCondition(parts, step, isExact, inputs) ?? byItems(parts, step, isExact, inputs);
+  return (decision.state === 'ready' && byStoredResults(parts, index)) || decision;
+}
+
+function byStoredResults(parts: ChildrenEntry, index: number): NotRun | undefined {
+  const bytes = storedInputsOf(parts, index)?.storedResults.reduce((sum, { value }) => sum + value.sizeBytes, 0) ?? 0;
+  if (bytes <= MAX_EARLIER_RESULT_BYTES) return undefined;
+  return {
+    state: 'failed',
+    reason: `the results of the steps before it take ${bytes} bytes, and a step can receive at most ${MAX_EARLIER_RESULT_BYTES}: return less, or pass the data as the outputs of commands`,
+  };
 }
 
 /**

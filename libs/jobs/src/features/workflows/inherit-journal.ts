@@ -31,7 +31,7 @@ export function inheritJournal(
   if (journal !== undefined) parts.replaceNote(index, note);
   replaceJournal(state, job, { ...(journal ?? EMPTY_JOURNAL), ...(scope !== undefined && { scope }) });
   adoptCalledJobs(state, job);
-  if (journal?.payload !== undefined) replacePayload(state, job, journal.payload);
+  if (journal?.payload !== undefined) replacePayload(state, job, journal.payload, journal.payloadRef);
   resumeCleanUp(state, entry, job);
 }
 

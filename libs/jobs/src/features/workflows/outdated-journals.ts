@@ -26,7 +26,8 @@ export function dropOutdatedJournals(
       before.kind === 'handler' &&
       after.kind === 'handler' &&
       after.handler === before.handler &&
-      after.payload === before.payload;
+      after.payload === before.payload &&
+      after.payloadRef?.sha256 === before.payloadRef?.sha256;
     if (isSameTask && hasSameValues && keepsItems(index)) continue;
     const note = parts.noteOf(index);
     const hadJournal =

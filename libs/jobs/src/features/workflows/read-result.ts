@@ -5,6 +5,7 @@ import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { pathText } from '../../model/records/conditions.js';
 import type { ResultPath } from '../../model/records/conditions.js';
 import { asJson, excerpt, valueAt } from '../../model/records/result-values.js';
+import { storedResultAt } from '../../model/records/kept-values.js';
 import { graphOf } from '../../model/records/step-graph.js';
 
 /** The decision that a step doesn't run. */
@@ -23,6 +24,13 @@ export function readResult(parts: ChildrenEntry, source: ResultPath, isExact: bo
   if (!parts.hasResult(index)) return { state: 'skipped', reason: `${step} has no result` };
   if (path.length > 0 && failedItemIndexes(parts.noteOf(index)).has(Number(path[0]))) {
     return { state: 'skipped', reason: `${step}.${path[0]} has no result` };
+  }
+  const stored = storedResultAt(parts.noteOf(index), path);
+  if (stored !== undefined) {
+    return {
+      state: 'failed',
+      reason: `${pathText(source)} can't be used, because a result of ${step} (${stored.sizeBytes} bytes) is in the value store, too large to be read by the cluster: add a step that returns only what is needed`,
+    };
   }
   const result = asJson(parts.noteOf(index).result);
   if (isExact && readsTruncatedBody(parts.steps[index] as Step, result, path)) {

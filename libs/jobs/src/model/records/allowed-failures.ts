@@ -51,13 +51,13 @@ export function failedItemIndexes({ allowedFailures, outcomes }: ChildNote): Rea
 
 /**
  * Returns a step's tasks in the form that the step's `note` keeps for a retry. After allowed failures, the note's own
- * result already lists the results of the tasks. A second copy might not fit, and the retry would repeat all tasks.
+ * result already lists the results of the tasks, and the note has their values. A second copy might not fit, and the retry would repeat all tasks.
  */
 export function withoutListedResults(tasks: TasksRecord, note: ChildNote): TasksRecord {
   if (!listsTaskResults(note)) return tasks;
   const notes = tasks.notes
     .filter(({ lastRun, journal, journalScope }) => (lastRun ?? journal ?? journalScope) !== undefined)
-    .map((task) => ({ ...task, result: '' }));
+    .map(({ values: _, ...task }) => ({ ...task, result: '' }));
   return { ...tasks, notes };
 }
 
@@ -66,8 +66,12 @@ export function keptTasksOf(note: ChildNote): TasksRecord | undefined {
   const { tasks } = note;
   if (tasks === undefined || !listsTaskResults(note)) return tasks;
   const kept = new Map(tasks.notes.map((task) => [task.index, task]));
+  const valuesByItem = new Map(note.values?.map(({ item, ...values }) => [item, [values]]));
   const notes = membersOf(note.result).flatMap((result, index) => {
     const task = kept.get(index);
+    const values = valuesByItem.get(index);
+    if (values !== undefined)
+      return { index, jobId: '', reason: '', ...task, result: result === 'null' ? '' : result, values };
     return result === 'null' ? (task ?? []) : { index, jobId: '', reason: '', ...task, result };
   });
   return { ...tasks, notes };

@@ -54,7 +54,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 14,
     starts:
-      'one budget for all work of a log entry, the same rules for a definition however it enters, and resetting cluster time',
+      'one budget for all work of a log entry, the same rules for a definition however it enters, resetting cluster time, and large values and outputs in a value store',
   },
 ];
 
@@ -198,6 +198,9 @@ export const ENTRY_BUDGET_LEVEL = 14;
 
 /** The feature level from which journals have messages, restarts, retries of steps and clean-ups. */
 export const JOURNALS_V2_LEVEL = 14;
+
+/** The feature level from which payloads, results and outputs may be in a value store. */
+export const VALUES_LEVEL = 14;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 14;

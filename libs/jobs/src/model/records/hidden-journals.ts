@@ -11,7 +11,7 @@ export function hidesJournal({ task }: Pick<JobSpec, 'task'>): boolean {
 }
 
 /** Returns the journal without its values, results and error messages. Names, times and the types of errors stay. */
-export function journalWithoutValues(journal: Journal): Journal {
+export function journalWithoutValues({ payloadRef: _, ...journal }: Journal): Journal {
   return {
     ...journal,
     ...(journal.mailbox && { mailbox: journal.mailbox.map(messageWithoutData) }),
@@ -37,7 +37,7 @@ export function childrenWithoutValues(spec: JobSpec, children: ChildrenRecord): 
   return { ...children, notes };
 }
 
-function entryWithoutValues(entry: JournalEntry): JournalEntry {
+function entryWithoutValues({ valueRef: _, ...entry }: JournalEntry): JournalEntry {
   const { error, signal, children, messages } = entry;
   return {
     ...entry,
@@ -54,7 +54,7 @@ function messageWithoutData(message: MailboxMessage): MailboxMessage {
 }
 
 /** A fingerprint is a short hash of a payload, which may repeat the secret. */
-function childWithoutResult({ fingerprint: _, ...child }: CalledJob): CalledJob {
+function childWithoutResult({ fingerprint: _fingerprint, resultRef: _resultRef, ...child }: CalledJob): CalledJob {
   return { ...child, result: '', ...(child.error && { error: errorWithoutTexts(child.error) }) };
 }
 

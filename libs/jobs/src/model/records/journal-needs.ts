@@ -4,12 +4,29 @@ import type { Journal } from './journal.js';
 /** The prefix of the internal labels that stand for a worker's features. */
 export const FEATURE_LABEL_PREFIX = '!supports.';
 
-/** Returns the feature that a worker needs in order to follow this journal, if any. */
-export function featureOfJournal(journal: Journal | undefined): 'journals' | 'journalsV2' | undefined {
+/** The label of a job that needs the value store, and of a worker that can use it. */
+export const VALUES_LABEL = `${FEATURE_LABEL_PREFIX}values`;
+
+type JournalFeature = 'journals' | 'journalsV2';
+
+/**
+ * Returns the features that a worker needs in order to follow this journal, if any. They are separated by a space, so
+ * that they can be compared cheaply.
+ */
+export function featuresOfJournal(
+  journal: Journal | undefined,
+): JournalFeature | `${JournalFeature} values` | undefined {
   if (journal === undefined) return undefined;
   const { entries, mailbox, restarts, cleanUp } = journal;
-  if ((mailbox ?? restarts ?? cleanUp) !== undefined) return 'journalsV2';
-  if (entries.some(({ kind, tries }) => kind === 'receive' || tries !== undefined)) return 'journalsV2';
+  let isV2 = (mailbox ?? restarts ?? cleanUp) !== undefined;
+  let hasValues = false;
+  for (const { kind, tries, valueRef, children } of entries) {
+    isV2 ||= kind === 'receive' || tries !== undefined;
+    hasValues ||= valueRef !== undefined;
+    if (children !== undefined) for (const { resultRef } of children) hasValues ||= resultRef !== undefined;
+  }
+  if (hasValues) return isV2 ? 'journalsV2 values' : 'journals values';
+  if (isV2) return 'journalsV2';
   return entries.length > 0 ? 'journals' : undefined;
 }
 
@@ -19,6 +36,17 @@ export function featureOfJournal(journal: Journal | undefined): 'journals' | 'jo
  */
 export function specToPlace(job: { readonly spec: JobSpec; readonly journal?: Journal | undefined }): JobSpec {
   const { spec } = job;
-  const feature = spec.cleanUpTimeoutMs === undefined ? featureOfJournal(job.journal) : 'journalsV2';
-  return feature ? { ...spec, workerLabels: { ...spec.workerLabels, [FEATURE_LABEL_PREFIX + feature]: '' } } : spec;
+  const features = featuresOfJournal(job.journal);
+  const cleansUp = spec.cleanUpTimeoutMs !== undefined;
+  if (features === undefined && !cleansUp) return spec;
+  const journalFeature = cleansUp || features?.startsWith('journalsV2') ? 'journalsV2' : 'journals';
+  const placed = { ...spec, workerLabels: { ...spec.workerLabels, [FEATURE_LABEL_PREFIX + journalFeature]: '' } };
+  return features?.endsWith('values') ? withValuesNeeded(placed, true) : placed;
+}
+
+/** Returns the spec with or without the requirement that its worker can use the value store. */
+export function withValuesNeeded(spec: JobSpec, isNeeded: boolean): JobSpec {
+  if (isNeeded === VALUES_LABEL in spec.workerLabels) return spec;
+  const { [VALUES_LABEL]: _, ...others } = spec.workerLabels;
+  return { ...spec, workerLabels: isNeeded ? { ...others, [VALUES_LABEL]: '' } : others };
 }

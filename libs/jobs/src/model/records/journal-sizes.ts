@@ -10,6 +10,9 @@ export const MAX_JOURNAL_BYTES = 256 * 1024;
 /** What a received message takes beside its topic and data. It bounds the number of messages in a journal. */
 const RECEIVED_MESSAGE_BYTES = 32;
 
+/** What a reference to a stored value is charged. */
+export const VALUE_REF_BYTES = 96;
+
 const BEYOND_ASCII = /[^\0-\x7f]/;
 
 /** Each write adds up the sizes of all entries, so each entry is measured only once. */
@@ -48,6 +51,14 @@ export function receivedBytes(message: MailboxMessage): number {
 /** Fingerprints take memory, but don't count towards `MAX_JOURNAL_BYTES`, which calls could fill before they had any. */
 export function fingerprintBytes({ children }: JournalEntry): number {
   return children?.reduce((sum, { fingerprint = '' }) => sum + fingerprint.length, 0) ?? 0;
+}
+
+/** References to stored results take memory, but don't count towards `MAX_JOURNAL_BYTES`. */
+export function referenceBytes({ valueRef, children }: JournalEntry): number {
+  let bytes = valueRef === undefined ? 0 : VALUE_REF_BYTES;
+  if (children !== undefined)
+    for (const { resultRef } of children) if (resultRef !== undefined) bytes += VALUE_REF_BYTES;
+  return bytes;
 }
 
 /** A job keeps its reserve until it has a result, so a retry that runs it again needs no more room. */

@@ -3,7 +3,7 @@
 import type { AttemptEnd, JobRecord, JobSpec, Task, WorkflowTask } from './job.js';
 import type { Journal, JournalEntry } from './journal.js';
 import type { ValueRef } from './value-ref.js';
-import type { ChildNote } from './workflow.js';
+import type { ChildNote, KeptValues } from './workflow.js';
 
 export const NO_VALUES: readonly ValueRef[] = [];
 
@@ -53,7 +53,13 @@ export function valuesOfEntry({ valueRef, children }: JournalEntry): readonly Va
 
 /** Returns the values that a parent keeps for one child job, including those of a step's items. */
 export function valuesOfNote(note: ChildNote): readonly ValueRef[] {
-  return joinValues(valuesOfJournal(note.journal), note.tasks?.notes.flatMap(valuesOfNote) ?? NO_VALUES);
+  const journaled = valuesOfJournal(note.journal);
+  const own = note.values === undefined ? journaled : joinValues(journaled, note.values.flatMap(valuesOfKept));
+  return joinValues(own, note.tasks?.notes.flatMap(valuesOfNote) ?? NO_VALUES);
+}
+
+function valuesOfKept({ result, outputs = [] }: KeptValues): readonly ValueRef[] {
+  return [...(result ? [result] : []), ...outputs.map(({ value }) => value)];
 }
 
 export function joinValues(first: readonly ValueRef[], second: readonly ValueRef[]): readonly ValueRef[] {

@@ -23,11 +23,12 @@ function hasSecretJob({ children }: JournalEntry): boolean {
 }
 
 function masked(child: CalledJob): CalledJob {
-  const { secret, result, error } = child;
-  if (!secret) return child;
+  if (!child.secret) return child;
+  const { resultRef, ...shown } = child;
+  const { result, error } = shown;
   return {
-    ...child,
-    result: result === '' ? '' : SECRET_MASK_BASE64,
+    ...shown,
+    result: result === '' && resultRef === undefined ? '' : SECRET_MASK_BASE64,
     ...(error && { error: { ...error, message: SECRET_MASK } }),
   };
 }

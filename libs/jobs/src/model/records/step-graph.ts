@@ -60,6 +60,19 @@ export function stagesOf({ before, behind }: StepGraph): ReadonlyMap<number, num
 }
 
 /**
+ * A workflow step receives the results of the steps that it depends on, directly or indirectly. This limits only the
+ * indirect dependencies: the direct ones are always included. Without a limit, a long chain of steps would take
+ * quadratic time.
+ */
+const MAX_EARLIER_STEPS = 100;
+
+/** Returns the indexes of the steps whose results the step at `index` receives. */
+export function earlierSteps(steps: readonly Step[], index: number): ReadonlySet<number> {
+  const { before } = graphOf(steps);
+  return reachable(before, before[index] ?? [], MAX_EARLIER_STEPS);
+}
+
+/**
  * Searches the step graph breadth-first. Returns the indexes in `from`, followed by at most `most` other steps that can
  * be reached from them along `edges`.
  */

@@ -13,6 +13,7 @@ export const waitReason = word(
   'call',
   'message',
   'stepBackOff',
+  'valueStore',
 );
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
@@ -36,6 +37,7 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   delay: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   backOff: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   snooze: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
+  valueStore: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   overlap: { endTime: 'never', canExpire: true, outlastsNewDelay: true, waitsOnlyForKey: false },
   uniqueKey: { endTime: 'never', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: true },
   scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },

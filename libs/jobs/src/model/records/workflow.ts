@@ -15,6 +15,7 @@ import { signalRecord } from './signal.js';
 import { awaitedRun } from './awaited-run.js';
 import { journal } from './journal.js';
 import { turnState } from './run-lanes.js';
+import { output, valueRef } from './value-ref.js';
 
 // Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
 // ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
@@ -34,7 +35,8 @@ export const MAX_ITEMS = 10_000;
 
 /**
  * The most text that one workflow may store as the results of its steps, in UTF-16 code units. A later step receives
- * these results in its assignment, so they must fit into one message to the worker.
+ * these results in its assignment, so they must fit into one message to the worker. References to stored results and
+ * to outputs count too.
  */
 export const MAX_RESULT_UNITS = 2 * 2 ** 20;
 
@@ -97,6 +99,19 @@ const journalFields = {
   journalScope: added(text, 'journalScope'),
 };
 
+const keptValues = record({
+  /** In the note of a step with items, the index of the item that has stored these values. */
+  item: optional(count),
+  /** The result. The note's own `result` is then empty, or has `null` for the item. */
+  result: optional(valueRef),
+  outputs: optional(list(output)),
+});
+/** What one successful job has put into the value store. Available since feature level 14. */
+export type KeptValues = ValueOf<typeof keptValues>;
+
+/** The values of the child job, or those of a step's items in their order. If present, the list is not empty. */
+const noteValues = added(hashedOnce(list(keptValues)), 'values');
+
 const taskNote = record({
   index: count,
   /** The id of the step's job, once the job has been created. */
@@ -113,7 +128,7 @@ const tasksRecord = record({
   size: count,
   /** The state of each task, in the encoding of the class `ChildStates`. */
   states: texts,
-  notes: list(record({ ...taskNote.fields, ...journalFields })),
+  notes: list(record({ ...taskNote.fields, ...journalFields, values: noteValues })),
   /** For a broadcast, the worker of each task. Other items are not stored, because the step's spec determines them. */
   workerIds: texts,
   /** As in `ChildrenRecord`. */
@@ -150,6 +165,7 @@ const childNote = record({
   missingJournal: added(missingJournal, 'missingJournal'),
   /** The keys of the last signals for a step's handler. Kept through a retry. Available since feature level 13. */
   handlerSignalKeys: added(texts, 'handlerSignalKeys'),
+  values: noteValues,
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

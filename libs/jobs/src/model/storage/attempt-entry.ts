@@ -1,5 +1,5 @@
 import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken, Firing, JobSpec } from '../records/job.js';
-import type { Journal } from '../records/journal.js';
+import type { CalledBy, Journal } from '../records/journal.js';
 import type { WorkerChoice } from '../records/placement.js';
 import type { JobEntry } from './job-entry.js';
 import type { AttemptRef } from '../commands/commands.js';
@@ -29,6 +29,7 @@ export interface ActiveAttempt extends AttemptRef {
   /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
   readonly failedAttempts?: number;
   readonly journal?: Journal;
+  readonly calledBy?: CalledBy;
 }
 
 /** The mutable form of an attempt, used inside the state machine. Queries get an {@link AttemptRecord} instead. */
@@ -116,6 +117,7 @@ export class AttemptEntry {
     if (this.gpus !== undefined) active.gpus = this.gpus;
     if (this.prefetched) active.prefetched = true;
     if (job.failedAttempts > 0) active.failedAttempts = job.failedAttempts;
+    if (job.calledBy !== undefined) active.calledBy = job.calledBy;
     if (job.journal === undefined) return active;
     active.journal = job.journal;
     active.cancelRequested = job.isAttemptCancelled;

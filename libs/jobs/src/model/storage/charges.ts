@@ -5,7 +5,13 @@
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
 import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
-import { entryBytes, fingerprintBytes, messageBytes } from '../records/journal-sizes.js';
+import {
+  entryBytes,
+  fingerprintBytes,
+  messageBytes,
+  referenceBytes,
+  VALUE_REF_BYTES,
+} from '../records/journal-sizes.js';
 import type { Journal, MailboxMessage } from '../records/journal.js';
 import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
@@ -96,12 +102,20 @@ export function journalCharge(journal: Journal | undefined): number {
   return lastJournal.bytes;
 }
 
-function measureJournal({ entries, keptSignals, signalKeys = [], mailbox = [], payload = '' }: Journal): number {
-  let bytes = keptSignalBytes(keptSignals) + payload.length;
+function measureJournal({
+  entries,
+  keptSignals,
+  signalKeys = [],
+  mailbox = [],
+  payload = '',
+  payloadRef,
+}: Journal): number {
+  let bytes = keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
   for (const message of mailbox) bytes += messageCharge(message);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0) + (entry.messages?.length ?? 0);
     bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + fingerprintBytes(entry) + signalCharge(entry.signal);
+    if ((entry.valueRef ?? entry.children) !== undefined) bytes += referenceBytes(entry);
   }
   for (const { signal } of keptSignals) bytes += signalCharge(signal);
   for (const key of signalKeys) bytes += key.length;
@@ -117,8 +131,9 @@ function signalCharge(signal: Signal | undefined): number {
   return signal === undefined ? 0 : JOURNAL_ITEM_BYTES + senderBytes(signal);
 }
 
-export function attemptCharge({ message, result, stdoutTail, stderrTail }: AttemptEnd): number {
-  return ATTEMPT_BYTES + message.length + result.length + stdoutTail.length + stderrTail.length;
+export function attemptCharge({ message, result, resultRef, outputs, stdoutTail, stderrTail }: AttemptEnd): number {
+  const storedBytes = (resultRef ? VALUE_REF_BYTES : 0) + (outputs ? valueBytes(outputs) : 0);
+  return ATTEMPT_BYTES + message.length + result.length + storedBytes + stdoutTail.length + stderrTail.length;
 }
 
 /** Returns the charge of the results that a workflow keeps for later steps, from their size in UTF-16 code units. */
@@ -186,7 +201,7 @@ function textBytes(spec: JobSpec): number {
 function taskBytes(task: Task): number {
   switch (task.kind) {
     case 'handler':
-      return task.handler.length + decodedBytes(task.payload);
+      return task.handler.length + (task.payloadRef ? VALUE_REF_BYTES : decodedBytes(task.payload));
     case 'http':
       return task.url.length + mapBytes(task.headers) + mapBytes(task.secrets) + decodedBytes(task.body);
     case 'exec':
@@ -199,6 +214,7 @@ function taskBytes(task: Task): number {
         valueBytes(task.files) +
         valueBytes(task.fetch) +
         valueBytes(task.mounts) +
+        (task.outputs ? valueBytes(task.outputs) : 0) +
         mapBytes(task.env) +
         mapBytes(task.secrets) +
         decodedBytes(task.stdin)

@@ -6,6 +6,7 @@ import { hasEnded, ChildStates } from '../records/child-states.js';
 import type { PartState } from '../records/child-states.js';
 import type { ChildNote, ChildrenRecord, MissingJournal, PendingChange, TasksRecord } from '../records/workflow.js';
 import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js';
+import { unitsOfKeptValues } from '../records/kept-values.js';
 import { isParent } from '../records/is-parent.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
@@ -24,7 +25,10 @@ const NOTE_UNITS = 64;
 /** Estimates the stored size of a step's progress, in UTF-16 code units. */
 export function unitsOfTasks({ states, notes, workerIds }: TasksRecord): number {
   const textUnits = [...states, ...workerIds].reduce((sum, { length }) => sum + length, 0);
-  return notes.reduce((sum, { result }) => sum + NOTE_UNITS + result.length, textUnits);
+  return notes.reduce(
+    (sum, { result, values }) => sum + NOTE_UNITS + result.length + (values ? unitsOfKeptValues(values) : 0),
+    textUnits,
+  );
 }
 
 interface StepOrder {
@@ -64,6 +68,8 @@ export class ChildrenEntry {
   /** The indexes of the live child jobs whose handlers are suspended. Their state in `states` is `ready`. */
   readonly suspended = new Set<number>();
   resultUnits = 0;
+  /** The part of `resultUnits` that references to stored results and to outputs take. */
+  valueUnits = 0;
   /** The total size of the notes' `tasks`. See {@link unitsOfTasks}. */
   taskUnits = 0;
   /** The total size of the journals in the notes, including those of the steps' items. */
@@ -287,6 +293,11 @@ export class ChildrenEntry {
   private countNote(note: ChildNote | undefined, sign: 1 | -1): void {
     if (note === undefined) return;
     this.resultUnits += sign * (note.result.length + (note.outcomes?.length ?? 0));
+    if (note.values !== undefined) {
+      const units = sign * unitsOfKeptValues(note.values);
+      this.valueUnits += units;
+      this.resultUnits += units;
+    }
     if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
     this.journalBytes += sign * journalBytesOfNote(note);
     if (note.lastRun !== undefined) this.rememberedRuns += sign;

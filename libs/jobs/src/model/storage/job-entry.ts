@@ -1,6 +1,6 @@
 import { jobRecord } from '../records/job.js';
 import type { Firing, JobId, JobRecord, JobSpec, JobState } from '../records/job.js';
-import { featureOfJournal } from '../records/journal-needs.js';
+import { featuresOfJournal } from '../records/journal-needs.js';
 import type { WaitReason } from '../records/wait-reasons.js';
 import { mintJobId } from '../records/job-id.js';
 import { expiryMs } from '../records/job-times.js';
@@ -193,9 +193,9 @@ export class JobEntry implements Summed {
 
   /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
   get classKey(): string {
-    const feature = featureOfJournal(this.journal);
-    if (feature === undefined) return this.specClassKey;
-    return `${this.specClassKey} with ${feature === 'journals' ? 'journal' : feature}`;
+    const features = featuresOfJournal(this.journal);
+    if (features === undefined) return this.specClassKey;
+    return `${this.specClassKey} with ${features === 'journals' ? 'journal' : features}`;
   }
 
   /** Replaces the job's spec, and optionally the record of who submitted it. Call it through `redefineJob`. */
@@ -248,7 +248,8 @@ export class JobEntry implements Summed {
   get leavesNoRecord(): boolean {
     if (this.part?.quiet === undefined || hasEntries(this.journal) || this.journal?.mailbox) return false;
     const end = this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
-    return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
+    if (end?.outcome !== 'succeeded' || (end.resultRef ?? end.outputs) !== undefined) return false;
+    return end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
 
   /** The total length of all strings in the job's record, in UTF-16 units. */

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { parseJobId } from '../../records/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/job.js';
-import { featureOfJournal } from '../../records/journal-needs.js';
+import { featuresOfJournal } from '../../records/journal-needs.js';
 import type { WaitReason } from '../../records/wait-reasons.js';
 import { FINAL_JOB_STATES } from '../../records/job.js';
 import { EMPTY_JOURNAL, withoutWaitsFor } from '../../records/journal.js';
@@ -262,7 +262,7 @@ export class JobTable {
 
   /** Replaces the journal of an unfinished job. A ready job moves to another class if that changes what it needs. */
   setJournal(job: JobEntry, journal: Journal | undefined): void {
-    const isRefiled = job.state === 'ready' && featureOfJournal(journal) !== featureOfJournal(job.journal);
+    const isRefiled = job.state === 'ready' && featuresOfJournal(journal) !== featuresOfJournal(job.journal);
     if (isRefiled) this.queues.of(job).moved(job, 'ready', undefined);
     job.journal = journal;
     if (isRefiled) this.queues.of(job).moved(job, undefined, 'ready');

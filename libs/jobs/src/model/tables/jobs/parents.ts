@@ -5,14 +5,18 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { PartState } from '../../records/child-states.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflow.js';
-import type { ChildPlace } from '../../records/workflow.js';
+import { keptValuesOfEnd, NO_KEPT_VALUES, unitsOfKeptValues } from '../../records/kept-values.js';
+import type { ChildPlace, KeptValues } from '../../records/workflow.js';
 import { asJson, resultText } from '../../records/result-values.js';
 import { graphOf } from '../../records/step-graph.js';
 import { resultOfWait } from '../../records/awaited-run.js';
+import { storedInputsOf } from './stored-inputs.js';
 
 export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
 
 const MAX_REASON_CHARACTERS = 200;
+/** A parent keeps the values that no later step needs only up to this size, so they leave room for those that one does. */
+const MAX_UNNEEDED_VALUE_UNITS = MAX_RESULT_UNITS / 4;
 
 export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
@@ -65,6 +69,15 @@ export class Parents {
     return this.changingAncestor(parent) ?? (parent.parts.pendingChange && parent);
   }
 
+  /** Whether this unfinished step, or the step that it is an item of, gets stored results or outputs. */
+  hasStoredInputs({ part }: JobEntry): boolean {
+    if (part === undefined) return false;
+    const parent = this.of(part);
+    return part.step === undefined
+      ? this.hasStoredInputs(parent)
+      : storedInputsOf(parent.parts, part.index) !== undefined;
+  }
+
   /** Whether a workflow or array above this unfinished job may yet move it to another queue. */
   mayMove({ part }: JobEntry): boolean {
     if (part === undefined) return false;
@@ -111,8 +124,7 @@ export class Parents {
    */
   childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
-    const problem =
-      wanted === 'succeeded' && this.isResultRead(parent, part) ? keepResult(parent.parts, part, job) : '';
+    const problem = wanted === 'succeeded' ? this.keepResultAndValues(parent, part, job) : '';
     if (problem !== '') job.cancelReason = problem;
     const final = problem === '' ? wanted : 'failed';
     this.changed.add(parent);
@@ -129,10 +141,43 @@ export class Parents {
     return final;
   }
 
-  private isResultRead({ parts, part: outer }: ParentEntry, { index }: ChildPlace): boolean {
-    if (parts.steps.length > 0) return graphOf(parts.steps).behind[index]?.length !== 0;
-    return outer !== undefined && parts.states.size <= MAX_ITEMS && this.isResultRead(this.of(outer), outer);
+  /** Keeps what a step or one of its items has produced. Returns an error message, or an empty string on success. */
+  private keepResultAndValues(parent: ParentEntry, part: ChildPlace, job: JobEntry): string {
+    const { parts, part: outer } = parent;
+    const isStep = parts.steps.length > 0;
+    const stepPlace = isStep ? part : outer;
+    if (stepPlace === undefined) return '';
+    const isNeeded = graphOf(this.of(stepPlace).parts.steps).behind[stepPlace.index]?.length !== 0;
+    const isResultListed = isStep || parts.states.size <= MAX_ITEMS;
+    const values = isResultListed ? valuesOfChild(job) : onlyOutputs(valuesOfChild(job));
+    const units = values.length === 0 ? 0 : unitsOfKeptValues(values);
+    if (!isNeeded) {
+      if (units > 0 && parts.resultUnits + units <= MAX_UNNEEDED_VALUE_UNITS) parts.note(part.index, { values });
+      return '';
+    }
+    if (units > 0 && parts.resultUnits + units > MAX_RESULT_UNITS) return TOO_MANY_VALUES;
+    const problem = isResultListed ? keepResult(parts, part, job, units) : '';
+    if (problem === '' && units > 0) parts.note(part.index, { values });
+    return problem;
   }
+}
+
+const TOO_MANY_VALUES =
+  'its workflow would keep too many outputs and stored results: name a directory instead of its files, or use fewer items';
+
+/** Returns the stored result and the outputs of a job that has succeeded, or those of a step's items. */
+function valuesOfChild({ parts, attempts }: JobEntry): readonly KeptValues[] {
+  if (parts === undefined) {
+    const end = attempts.at(-1)?.end;
+    return end === undefined ? NO_KEPT_VALUES : keptValuesOfEnd(end);
+  }
+  if (parts.valueUnits === 0) return NO_KEPT_VALUES;
+  const items = parts.notedIndexes().toSorted((left, right) => left - right);
+  return items.flatMap((item) => parts.noteOf(item).values?.map((values) => ({ item, ...values })) ?? []);
+}
+
+function onlyOutputs(values: readonly KeptValues[]): readonly KeptValues[] {
+  return values.flatMap(({ outputs }) => (outputs ? { outputs } : []));
 }
 
 /** Records the end of a step whose items were allowed to fail. Returns `failed` if all did, and otherwise `succeeded`. */
@@ -152,13 +197,13 @@ function endStepWithItems(parts: ChildrenEntry, { index }: ChildPlace, { parts: 
 
 /**
  * Stores a finished child job's result in its parent, so that later workflow steps can use it. Returns an error
- * message, or an empty string on success.
+ * message, or an empty string on success. The job's values take `valueUnits` of the same room.
  */
-function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
+function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry, valueUnits: number): string {
   const result = resultOf(job);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   const outcomes = parts.steps[index]?.allowFailure && job.parts && outcomesText(job.parts);
-  if (parts.resultUnits + result.length + (outcomes?.length ?? 0) > MAX_RESULT_UNITS) {
+  if (parts.resultUnits + valueUnits + result.length + (outcomes?.length ?? 0) > MAX_RESULT_UNITS) {
     return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
   }
   if (result !== '') parts.note(index, { result });

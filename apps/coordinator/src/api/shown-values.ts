@@ -1,0 +1,30 @@
+import { outputRefs, payloadAndResultRefs, payloadRefs } from '@synod/contracts';
+import type { JobsView } from '@synod/jobs';
+import { knowsValueRefs, valueRefsUnknown } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import type { WireJobInput, WireScheduleInput, WireValueRefInput } from '@synod/wire';
+import { isRelayed } from './relayed.js';
+
+type View = Pick<JobsView, 'values'>;
+
+/**
+ * Marks the values of a converted job that have expired. Throws `CLIENT_TOO_OLD` if the caller would take a stored
+ * payload or result for an empty one. A caller that doesn't know outputs merely doesn't see them.
+ */
+export function showValuesOfJob(view: View, job: WireJobInput, call: CallContext): void {
+  const refs = payloadAndResultRefs(job);
+  // The coordinator that has relayed a call checks the real caller.
+  if (refs.length > 0 && !knowsValueRefs(call) && !isRelayed(call)) throw valueRefsUnknown(`Job ${job.jobId}`);
+  markExpired(view, refs.concat(outputRefs(job)));
+}
+
+/** Like {@link showValuesOfJob}, for a schedule. */
+export function showValuesOfSchedule(view: View, schedule: WireScheduleInput, call: CallContext): void {
+  const refs = payloadRefs(schedule.spec?.job);
+  if (refs.length > 0 && !knowsValueRefs(call)) throw valueRefsUnknown(`Schedule ${schedule.scheduleId}`);
+  markExpired(view, refs);
+}
+
+function markExpired({ values }: View, refs: readonly WireValueRefInput[]): void {
+  for (const ref of refs) ref.expired = values.find(ref.sha256 ?? '') === undefined;
+}

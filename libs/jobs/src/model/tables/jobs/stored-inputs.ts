@@ -1,0 +1,58 @@
+import type { Step } from '../../records/job.js';
+import { earlierSteps, graphOf } from '../../records/step-graph.js';
+import type { Output, ValueRef } from '../../records/value-ref.js';
+import type { KeptValues } from '../../records/workflow.js';
+import type { ChildrenEntry } from '../../storage/children-entry.js';
+
+/** The result of an earlier step, or of one of its items, in the value store. */
+export interface StoredResult {
+  readonly step: string;
+  readonly index?: number;
+  readonly value: ValueRef;
+}
+
+/** The outputs of an earlier step, or of one of its items. */
+export interface StepOutputs {
+  readonly step: string;
+  readonly index?: number;
+  readonly outputs: readonly Output[];
+}
+
+/** What a step's worker has to download for it. */
+export interface StoredInputs {
+  readonly storedResults: readonly StoredResult[];
+  readonly outputs: readonly StepOutputs[];
+}
+
+/** Every item of a later step asks for the same lists, which may have thousands of elements. */
+const inputsByValues = new WeakMap<readonly KeptValues[], StoredInputs>();
+
+/**
+ * Returns the stored results and the outputs that the step at `index` gets, or undefined if it gets none. Commands and
+ * handlers get the results of all earlier steps. Only a command gets outputs, from the steps that it directly needs.
+ */
+export function storedInputsOf(parts: ChildrenEntry, index: number): StoredInputs | undefined {
+  const kind = parts.steps[index]?.job.task.kind;
+  if (parts.valueUnits === 0 || (kind !== 'exec' && kind !== 'handler')) return undefined;
+  const needed = kind === 'exec' ? (graphOf(parts.steps).before[index] ?? []) : [];
+  const storedResults = [...earlierSteps(parts.steps, index)].flatMap((at) => inputsFrom(parts, at).storedResults);
+  const outputs = needed.flatMap((at) => inputsFrom(parts, at).outputs);
+  return storedResults.length + outputs.length === 0 ? undefined : { storedResults, outputs };
+}
+
+const NO_INPUTS: StoredInputs = { storedResults: [], outputs: [] };
+
+function inputsFrom(parts: ChildrenEntry, index: number): StoredInputs {
+  const { values } = parts.noteOf(index);
+  if (values === undefined || !parts.hasResult(index)) return NO_INPUTS;
+  const known = inputsByValues.get(values);
+  if (known !== undefined) return known;
+  const { name: step } = parts.steps[index] as Step;
+  const sourceOf = (item: number | undefined) => (item === undefined ? { step } : { step, index: item });
+  const inputs = {
+    storedResults: values.flatMap(({ item, result }) => (result ? { value: result, ...sourceOf(item) } : [])),
+    outputs: values.flatMap(({ item, outputs }) => (outputs ? { outputs, ...sourceOf(item) } : [])),
+  };
+  inputsByValues.set(values, inputs);
+  return inputs;
+}
