@@ -8,7 +8,6 @@ const Sequencer = require('@jest/test-sequencer').default;
 const LONGEST = [
   'worker-conformance/python.spec.ts',
   'manual/packages.spec.ts',
-  'jobs/fair-share.spec.ts',
   'durable-steps/durable-steps.spec.ts',
   'worker-conformance/any-worker.spec.ts',
 ].map((name) => join(__dirname, 'src', name));
