@@ -45,7 +45,7 @@ export type { RpcSecurity } from './security.js';
 export { checkServer } from './server-identity.js';
 export { createRpcServer } from './server.js';
 export type { RpcServer, RpcServerOptions } from './server.js';
-export { decodeStatus, encodeStatus, toRpcError } from './status-details.js';
+export { decodeStatus, encodeStatus, toGrpcStatus, toRpcError } from './status-details.js';
 export { certificatesIn, currentCopy } from './certificate-chain.js';
 export { refreshTlsFiles } from './tls-files.js';
 export type { OwnCertificate } from './tls-files.js';

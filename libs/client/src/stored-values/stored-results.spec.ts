@@ -1,6 +1,7 @@
 import { unavailable } from '@synod/rpc';
 import type { SynodClient } from '../client.js';
 import { wireJob } from '../fake-coordinator.spec-support.js';
+import type { Job } from '../generated/api-types.js';
 import { resultOf } from '../job-result.js';
 import { FakeStore } from './fake-store.spec-support.js';
 import { refOf } from './large-payloads.js';
@@ -44,8 +45,8 @@ it('a download that breaks off goes on without repeating a byte', async () => {
 });
 
 it('resultOf refuses a listed job whose result was not loaded', async () => {
-  const { value: job } = await client.list().next();
-  expect(() => resultOf(job as never)).toThrow(withFacts({ reason: 'RESULT_NOT_LOADED' }));
+  const job = (await client.list().next()).value as Job;
+  expect(() => resultOf(job)).toThrow(withFacts({ reason: 'RESULT_NOT_LOADED' }));
 });
 
 it.each<[string, () => unknown]>([

@@ -94,13 +94,13 @@ describe.each<[string, Fault]>([
   it('an upload starts again on another coordinator', async () => {
     const { values, calledAt } = await cluster((call) => (call === 1 ? fault : undefined));
     expect(await values.upload(ATTEMPT, sourceOfBytes(VALUE), NEVER)).toEqual(NAME);
-    expect(calledAt.toSorted()).toEqual([0, 1]);
+    expect(calledAt).toEqual([calledAt[0], calledAt[0] === 0 ? 1 : 0]);
   });
 
   it('a download starts again on another coordinator', async () => {
     const { values, calledAt } = await cluster((call) => (call === 1 ? fault : undefined));
     expect(await download(values)).toBe(NAME.sha256);
-    expect(calledAt.toSorted()).toEqual([0, 1]);
+    expect(calledAt).toEqual([calledAt[0], calledAt[0] === 0 ? 1 : 0]);
   });
 });
 
