@@ -22,6 +22,7 @@ export const FOLLOWED = {
     'docs/using/unique-jobs.md',
     'docs/using/durable-steps.md',
     'docs/using/messages.md',
+    'docs/using/large-values.md',
     'docs/using/parameters.md',
     'docs/using/files.md',
     'docs/using/placement.md',

@@ -17,6 +17,7 @@ interface StepOperation {
   readonly step: string;
   readonly failsIn?: number;
   readonly meets?: string;
+  readonly copies?: number;
   readonly inside?: Operation;
   readonly retry?: { readonly maxAttempts: number; readonly initialMs: number };
   readonly timeoutMs?: number;
@@ -101,7 +102,7 @@ function performStep(context: Context, operation: StepOperation): Promise<unknow
 
 async function runStep(
   context: Context,
-  { step, failsIn, meets, inside }: StepOperation,
+  { step, failsIn, meets, inside, copies }: StepOperation,
   key: string,
   signal: AbortSignal,
 ) {
@@ -112,7 +113,7 @@ async function runStep(
   }
   if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
   if (inside !== undefined) await perform(context, inside);
-  return { attempt: context.attempt };
+  return { attempt: context.attempt, text: copies === undefined ? undefined : step.repeat(copies) };
 }
 
 async function pause({ payload: { file }, signal }: Context, name: string): Promise<void> {

@@ -17,19 +17,20 @@ from durable_common import (
     record_pause,
     record_start,
     step_options,
+    step_result,
 )
 
 
 @synod.handler("durable")
 async def durable(payload: dict[str, Any], context: synod.AsyncContext) -> list[Any]:
-    async def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
+    async def run_step(operation: dict[str, Any], key: str) -> dict[str, Any]:
         record_start(payload["file"], operation, key)
         while "meets" in operation and not has_started(payload["file"], operation["meets"]):
             await asyncio.sleep(POLL_SECONDS)
         fail_if_due(operation, context)
         if "inside" in operation:
             await perform(operation["inside"])
-        return {"attempt": context.attempt}
+        return step_result(operation, context)
 
     async def perform(operation: dict[str, Any]) -> Any:
         if "step" in operation:

@@ -21,6 +21,12 @@ def fail_if_due(operation: dict[str, Any], context: synod.Context) -> None:
         raise ConformanceError(f"{operation['step']} failed")
 
 
+def step_result(operation: dict[str, Any], context: synod.Context) -> dict[str, Any]:
+    if "copies" in operation:
+        return {"attempt": context.attempt, "text": operation["step"] * operation["copies"]}
+    return {"attempt": context.attempt}
+
+
 def has_started(file: str, step: str) -> bool:
     return any(line.startswith(f"{step} ") for line in Path(file).read_text().splitlines())
 

@@ -18,12 +18,13 @@ from durable_common import (
     record_pause,
     record_start,
     step_options,
+    step_result,
 )
 
 
 @synod.handler("durable")
 def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
-    def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
+    def run_step(operation: dict[str, Any], key: str) -> dict[str, Any]:
         record_start(payload["file"], operation, key)
         while "meets" in operation and not has_started(payload["file"], operation["meets"]):
             context.raise_if_cancelled()
@@ -31,7 +32,7 @@ def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
         fail_if_due(operation, context)
         if "inside" in operation:
             perform(operation["inside"])
-        return {"attempt": context.attempt}
+        return step_result(operation, context)
 
     def perform(operation: dict[str, Any]) -> Any:
         if "step" in operation:

@@ -38,11 +38,7 @@ export class StoreProblem extends Error {
   }
 }
 
-const LOSSES: Readonly<Partial<Record<ValueTransferCode, string>>> = {
-  valueMissing: 'is missing from the value store',
-  valueDamaged: 'is damaged in the value store',
-  valueExpired: 'has expired',
-};
+const LOSSES: readonly ValueTransferCode[] = ['valueMissing', 'valueDamaged', 'valueExpired'];
 
 /**
  * Transfers the values of one attempt. Each method takes `what`, which names the value in messages, such as
@@ -127,9 +123,8 @@ export class AttemptStore {
   private problemOf(error: unknown, what: string, verb: 'read' | 'stored'): StoreProblem {
     // Any other error, such as a lack of memory, may not happen to the next attempt.
     const code = error instanceof ValueTransferError ? error.code : 'unavailable';
-    const loss = LOSSES[code];
-    if (loss !== undefined) return new StoreProblem('final', code, `${what} ${loss}`);
     const message = `${what} could not be ${verb}: ${describeThrown(error).message}`;
+    if (LOSSES.includes(code)) return new StoreProblem('final', code, message);
     if (code === 'refused') return new StoreProblem('final', 'valueRefused', message);
     if (code === 'attemptNotHeld') this.owner.onNotHeld();
     return new StoreProblem(code === 'unavailable' ? 'unavailable' : 'stopped', code, message);
