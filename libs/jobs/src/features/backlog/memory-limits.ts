@@ -3,7 +3,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import { bundlesCharge } from '../../model/tables/backlog/memory-charges.js';
+import { bundlesCharge, RUN_VALUES_BYTES } from '../../model/tables/backlog/memory-charges.js';
 import type { AttemptReserve, MemoryKind, MemoryLimit } from '../../model/records/backlog.js';
 
 /** A packed job counts against the heap with this fraction of its charge, for its page and its places in indexes. */
@@ -131,6 +131,7 @@ function poolsOf(state: JobsState, limits: readonly MemoryLimit[]): Pool[] {
   ];
 }
 
-function definitionsCharge({ backlog, bundles }: JobsState): number {
-  return backlog.memory.scheduleBytes + bundlesCharge(bundles.usedBytes - bundles.spareBytes);
+function definitionsCharge({ backlog, bundles, runValues }: JobsState): number {
+  const ofSchedules = backlog.memory.scheduleBytes + runValues.runCount * RUN_VALUES_BYTES;
+  return ofSchedules + bundlesCharge(bundles.usedBytes - bundles.spareBytes);
 }

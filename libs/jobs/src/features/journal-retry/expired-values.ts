@@ -20,6 +20,7 @@ import { isStored } from '../values/uploaders.js';
 import type { CalledJobsPlan } from './called-jobs.js';
 import { cutJournal } from './cut-journal.js';
 import { childrenAfterRetry } from './plan-journal-retry.js';
+import { sourcesOf } from '../../model/tables/jobs/stored-inputs.js';
 
 /** Values that the retry needs, and what a refusal calls them. */
 interface Need {
@@ -46,10 +47,33 @@ export function refusalOfExpiredValues(
 }
 
 function needsOfJob(job: JobRecord, command: RetryJob, featureLevel: number): readonly Need[] {
-  if (job.parts !== undefined) return needsOfChildren(childrenAfterRetry(job, command));
+  if (job.parts !== undefined) {
+    const parts = childrenAfterRetry(job, command);
+    return [...needsOfInputs(parts), ...needsOfChildren(parts)];
+  }
   return needsOfJournal(cutJournal(journalForRetry(job, featureLevel), job.state === 'succeeded', command), '');
 }
 
+/** Returns the results and outputs that the steps which run again get from the steps and items which don't. */
+function needsOfInputs(parts: ChildrenEntry): readonly Need[] {
+  const { steps, states } = parts;
+  const sources = [...steps.keys()]
+    .filter((index) => states.get(index) === 'waiting')
+    .map((index) => sourcesOf(steps, index));
+  const withResults = new Set(sources.flatMap(({ ofResults }) => ofResults));
+  const withOutputs = new Set(sources.flatMap(({ ofOutputs }) => ofOutputs));
+  return steps.map(({ name }, index) => {
+    const note = parts.noteOf(index);
+    const ofKeptItems =
+      states.get(index) === 'waiting' ? note.tasks?.notes.flatMap((task) => task.values ?? []) : undefined;
+    const kept = (parts.hasResult(index) ? note.values : ofKeptItems) ?? [];
+    const results = withResults.has(index) ? kept.flatMap(({ result }) => result ?? []) : [];
+    const outputs = withOutputs.has(index) ? kept.flatMap((values) => values.outputs ?? []) : [];
+    return { use: 'step', name, values: [...results, ...outputs.map(({ value }) => value)] };
+  });
+}
+
+/** Returns what the child jobs that run again need from their journals. */
 function needsOfChildren(parts: ChildrenEntry): readonly Need[] {
   const noted = [...parts.notedIndexes()].sort((left, right) => left - right);
   return noted

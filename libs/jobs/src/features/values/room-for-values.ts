@@ -17,7 +17,7 @@ export function refuseWithoutRoom(
   if (usedBytes + chargedValueBytes(sizeBytes) > budgetBytes) {
     return { code: 'valueBudgetExceeded', sizeBytes, usedBytes, unusedBytes: values.unusedBytes, budgetBytes };
   }
-  const charge = valuesCharge(values.size + valueUploads.size + 1, runValues);
+  const charge = valuesCharge(values.size + valueUploads.size + 1, runValues.hashCount);
   const full = state.backlog.memoryLimits.find(({ totalBytes }) => charge > totalBytes * MEMORY_SHARE);
   if (full !== undefined) return { code: 'valuesFull', memberId: full.memberId, count: values.size };
   return valueUploads.size >= MAX_VALUE_UPLOADS ? { code: 'valueUploadsFull', limit: MAX_VALUE_UPLOADS } : undefined;

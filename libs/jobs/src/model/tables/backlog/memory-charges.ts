@@ -20,8 +20,8 @@ import {
 const SCHEDULE_BYTES = 2_000;
 /** A value's columns, indexes and share of a block, outside the heap. */
 const VALUE_BYTES = 160;
-/** The list of a kept run's values, without its hashes. */
-const RUN_VALUES_BYTES = 600;
+/** The list of a kept run's values on the heap. Its hashes are outside the heap. */
+export const RUN_VALUES_BYTES = 600;
 const HASH_BYTES = 32;
 /** The room that a running attempt sets aside for its report, which is more than two full tails of output. */
 export const REPORT_RESERVE_BYTES = 64 * 1024;
@@ -84,9 +84,9 @@ export function bundlesCharge(sizeBytes: number): number {
   return HEAP_WEIGHT * sizeBytes;
 }
 
-/** Returns the charge of the records of `count` values, and of the lists of values that kept runs hold. */
-export function valuesCharge(count: number, runs: { readonly runCount: number; readonly hashCount: number }): number {
-  return count * VALUE_BYTES + runs.runCount * RUN_VALUES_BYTES + runs.hashCount * HASH_BYTES;
+/** Returns the charge of the records of `count` values, and of the `hashCount` hashes that kept runs hold. */
+export function valuesCharge(count: number, hashCount: number): number {
+  return count * VALUE_BYTES + hashCount * HASH_BYTES;
 }
 
 /** The result is cached, because the runs of a schedule share one list, which may have thousands of steps. */

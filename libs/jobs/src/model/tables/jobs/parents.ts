@@ -141,13 +141,13 @@ export class Parents {
     return final;
   }
 
-  /** Keeps what a step or one of its items has produced. Returns an error message, or an empty string on success. */
+  /** Keeps what a step, an item or an array task has produced. Returns an error message, or an empty string on success. */
   private keepResultAndValues(parent: ParentEntry, part: ChildPlace, job: JobEntry): string {
     const { parts, part: outer } = parent;
     const isStep = parts.steps.length > 0;
     const stepPlace = isStep ? part : outer;
-    if (stepPlace === undefined) return '';
-    const isNeeded = graphOf(this.of(stepPlace).parts.steps).behind[stepPlace.index]?.length !== 0;
+    const isNeeded =
+      stepPlace !== undefined && graphOf(this.of(stepPlace).parts.steps).behind[stepPlace.index]?.length !== 0;
     const isResultListed = isStep || parts.states.size <= MAX_ITEMS;
     const values = isResultListed ? valuesOfChild(job) : onlyOutputs(valuesOfChild(job));
     const units = values.length === 0 ? 0 : unitsOfKeptValues(values);

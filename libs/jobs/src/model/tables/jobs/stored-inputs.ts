@@ -27,17 +27,28 @@ export interface StoredInputs {
 /** Every item of a later step asks for the same lists, which may have thousands of elements. */
 const inputsByValues = new WeakMap<readonly KeptValues[], StoredInputs>();
 
-/**
- * Returns the stored results and the outputs that the step at `index` gets, or undefined if it gets none. Commands and
- * handlers get the results of all earlier steps. Only a command gets outputs, from the steps that it directly needs.
- */
+/** Returns the stored results and the outputs that the step at `index` gets, or undefined if it gets none. */
 export function storedInputsOf(parts: ChildrenEntry, index: number): StoredInputs | undefined {
-  const kind = parts.steps[index]?.job.task.kind;
-  if (parts.valueUnits === 0 || (kind !== 'exec' && kind !== 'handler')) return undefined;
-  const needed = kind === 'exec' ? (graphOf(parts.steps).before[index] ?? []) : [];
-  const storedResults = [...earlierSteps(parts.steps, index)].flatMap((at) => inputsFrom(parts, at).storedResults);
-  const outputs = needed.flatMap((at) => inputsFrom(parts, at).outputs);
+  if (parts.valueUnits === 0) return undefined;
+  const { ofResults, ofOutputs } = sourcesOf(parts.steps, index);
+  const storedResults = ofResults.flatMap((at) => inputsFrom(parts, at).storedResults);
+  const outputs = ofOutputs.flatMap((at) => inputsFrom(parts, at).outputs);
   return storedResults.length + outputs.length === 0 ? undefined : { storedResults, outputs };
+}
+
+/**
+ * Returns the indexes of the steps whose values the step at `index` gets. Commands and handlers get the results of all
+ * earlier steps. Only a command gets outputs, from the steps that it directly needs.
+ */
+export function sourcesOf(
+  steps: readonly Step[],
+  index: number,
+): { readonly ofResults: readonly number[]; readonly ofOutputs: readonly number[] } {
+  const kind = steps[index]?.job.task.kind;
+  return {
+    ofResults: kind === 'exec' || kind === 'handler' ? [...earlierSteps(steps, index)] : [],
+    ofOutputs: kind === 'exec' ? (graphOf(steps).before[index] ?? []) : [],
+  };
 }
 
 const NO_INPUTS: StoredInputs = { storedResults: [], outputs: [] };

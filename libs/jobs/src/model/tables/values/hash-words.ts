@@ -2,6 +2,8 @@
 
 export const WORDS_PER_HASH = 8;
 const DIGITS_PER_WORD = 8;
+/** Looking up the digits of a byte is several times faster than formatting a word. */
+const DIGITS_OF_BYTES = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
 /** Whether the text is a hash in the form that records have. No other text can name a stored value. */
 export function isSha256(text: string): boolean {
@@ -17,5 +19,8 @@ export function wordsOfHash(sha256: string): number[] {
 }
 
 export function hashOfWords(words: Iterable<number>): string {
-  return Array.from(words, (word) => (word >>> 0).toString(16).padStart(DIGITS_PER_WORD, '0')).join('');
+  let hash = '';
+  for (const word of words)
+    for (let shift = 24; shift >= 0; shift -= 8) hash += DIGITS_OF_BYTES[(word >>> shift) & 0xff];
+  return hash;
 }
