@@ -65,8 +65,8 @@ def test_an_unprintable_error_fails_its_job_and_keeps_its_cause() -> None:
 
 
 def test_a_result_that_a_worker_would_refuse_for_its_size_is_refused() -> None:
-    with pytest.raises(synod.InvalidResult, match="more than 65536"):
-        run_handler(echo, "x" * 65_536)
+    with pytest.raises(synod.InvalidResult, match="more than 67108864"):
+        run_handler(echo, "x" * 2**26)
 
 
 @pytest.mark.parametrize(

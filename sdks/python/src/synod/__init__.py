@@ -23,6 +23,7 @@ from synod.durable.message import Message
 from synod.errors import (
     ClientClosedError,
     ConflictError,
+    DataLossError,
     InvalidArgumentError,
     JobFailedError,
     NotFoundError,
@@ -91,6 +92,7 @@ __all__ = [
     "ClientClosedError",
     "ConflictError",
     "Context",
+    "DataLossError",
     "DurableStepError",
     "Group",
     "Handler",

@@ -142,6 +142,8 @@ class Context:
         self._definition: HandlerDefinition[Any, Any] | None = None
         self._handler_thread_id: int | None = None
         self._has_handler_ended = False
+        self._has_value_store = True
+        """The worker clears this if its cluster has no value store."""
         self._lock = threading.RLock()
 
     @cached_property

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 __all__ = [
     "ClientClosedError",
     "ConflictError",
+    "DataLossError",
     "InvalidArgumentError",
     "JobFailedError",
     "NotFoundError",
@@ -93,6 +94,12 @@ class ConflictError(SynodError):
     """The current state or revision doesn't allow the change. `reason` says why."""
 
     code = "failedPrecondition"
+
+
+class DataLossError(SynodError):
+    """The value store has lost or changed a value. `reason` is `VALUE_MISSING` or `VALUE_DAMAGED`."""
+
+    code = "dataLoss"
 
 
 class OutOfRangeError(SynodError):

@@ -9,7 +9,9 @@ from functools import cached_property, partial
 from types import ModuleType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
+from synod._current_context import running_context
 from synod._retries import checked_retry_for, checked_soft_timeout
+from synod._value_limits import MAX_INLINE_RESULT_BYTES, result_size_problem
 from synod._warnings import warn_once
 from synod.context import AsyncContext, Context
 from synod.serialization import (
@@ -45,7 +47,6 @@ if TYPE_CHECKING:
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
 
-_MAX_RESULT_BYTES = 64 * 1024
 # How asyncio's errors begin when a function needs an event loop and finds none.
 _NO_LOOP_MESSAGES = ("no running event loop", "There is no current event loop")
 _NO_PAYLOAD: Any = object()
@@ -120,10 +121,11 @@ class HandlerDefinition(Generic[Payload, Result]):
             data = self._result_codec.encode(value, self._report_result)
         except ValueError as error:
             raise self._invalid_result(error) from None
-        if len(data) > _MAX_RESULT_BYTES:
-            raise InvalidResult(
-                f"the result has {len(data)} bytes, more than {_MAX_RESULT_BYTES}: store it and return where"
-            )
+        if len(data) > MAX_INLINE_RESULT_BYTES:
+            # There may be no attempt, or a test's stand-in for its context.
+            has_store = getattr(running_context.get(), "_has_value_store", True)
+            if problem := result_size_problem(len(data), has_store=has_store):
+                raise InvalidResult(f"the result {problem}")
         return data or None
 
     def decode_result(self, data: bytes) -> Result:

@@ -6,6 +6,7 @@ import pytest
 
 from synod import errors
 from synod.client._http import Response, TransportError
+from synod.client._large_payloads import PayloadRefs
 from synod.client._request import Request
 from synod.client._settings import resolve_settings
 
@@ -14,7 +15,7 @@ HEAD = b"HTTP/1.1 201 Created\r\nContent-Type: a/b\r\n"
 
 def encoded(request: Request, url: str = "http://localhost") -> bytes:
     settings = resolve_settings(url, token="", tls_ca="", tls_cert="", tls_key="", insecure=True)
-    return request.build(settings.endpoints[0], "", 1).data
+    return request.build(settings.endpoints[0], "", 1, request.encode_body(PayloadRefs())).data
 
 
 def parsed(*parts: bytes) -> Response:

@@ -24,6 +24,8 @@ __all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
 _MAX_CALLS = 32
 _MAX_LONG_POLLS = 128
 
+_WRITE_BYTES = 128 * 1024
+
 _STREAM_ERRORS = (OSError, anyio.BrokenResourceError, anyio.ClosedResourceError, anyio.EndOfStream)
 
 
@@ -51,8 +53,10 @@ class AsyncConnection:
 
     async def send(self, data: bytes, timeout_seconds: float | None) -> None:
         try:
-            with anyio.fail_after(timeout_seconds) as scope:
-                await self._stream.send(data)
+            # With a single write, the timeout would also end a slow upload that is making progress.
+            for start in range(0, len(data), _WRITE_BYTES):
+                with anyio.fail_after(timeout_seconds) as scope:
+                    await self._stream.send(data[start : start + _WRITE_BYTES])
         except _STREAM_ERRORS as error:
             raise _with_lateness(_transport_error(error), scope) from error
 

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 from synod import models
 from synod.client._field import Field
 from synod.client._schema import FIELDS
+from synod.client._unloaded_results import STORED_FIELDS, guard_stored_result
 
 Model = TypeVar("Model")
 
@@ -24,7 +25,8 @@ def decode(model: type[Model], json: Mapping[str, Any]) -> Model:
             value = _decode_field(field, json[field.json_name])
             if value or field.has_presence:
                 values[name] = value
-    return model(**values)
+    record = model(**values)
+    return guard_stored_result(record) if model in STORED_FIELDS else record
 
 
 def _decode_field(field: Field, json: Any) -> object:

@@ -8,6 +8,7 @@ from datetime import date, datetime, timedelta
 from typing import Any
 
 from synod.client._field import Field
+from synod.client._large_payloads import checked_large_payload, is_large
 from synod.client._schema import ENUMS, FIELDS
 from synod.errors import InvalidArgumentError
 from synod.models import EPOCH
@@ -25,6 +26,8 @@ _wrong_type = InvalidArgumentError.for_wrong_type
 def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     """Convert a typed dict of `synod.models` to JSON. A field that is None is left out.
 
+    A large payload becomes a `LargePayload`, which only `PayloadRefs` can write.
+
     `path` names the value in the `InvalidArgumentError` for an unknown field or a wrong type.
     """
     value = _expand_shorthand(model, value)
@@ -33,7 +36,7 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
         raise _wrong_type(path or "job", expected, value)
 
     fields = FIELDS[model]
-    encoded = {}
+    encoded: dict[str, Any] = {}
     for name, item in value.items():
         item_path = f"{path}.{name}" if path else str(name)
         if name not in fields:
@@ -41,7 +44,9 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
         if name == "unique_key" and model in _FILTER_MODELS and item in (None, ""):
             # The caller means one job, and would get or cancel all.
             raise _invalid(item_path, "is empty or None: give a key, or leave it out")
-        if item is not None:
+        if name == "payload" and model == "HandlerTask" and is_large(item):
+            encoded["payloadRef"] = checked_large_payload(value, item_path)
+        elif item is not None:
             encoded[fields[name].json_name] = _encode_field(fields[name], item, item_path)
     if model == "JobSpec" and encoded.get("placementKey"):
         encoded.setdefault("placement", "consistentHash")

@@ -22,7 +22,15 @@ _FIRST_PAUSE_SECONDS = 0.025
 _LONGEST_PAUSE_SECONDS = 1.0
 
 _REFUSED_REASONS = frozenset(
-    {"NO_LEADER", "STARTING", "SHUTTING_DOWN", "DISK_FULL", "CHECKPOINT_FAILING", "CATCHING_UP"}
+    {
+        "NO_LEADER",
+        "STARTING",
+        "SHUTTING_DOWN",
+        "DISK_FULL",
+        "CHECKPOINT_FAILING",
+        "CATCHING_UP",
+        "VALUE_STORE_UNAVAILABLE",
+    }
 )
 """The reasons with which an unavailable coordinator says that it did nothing."""
 
@@ -50,6 +58,7 @@ class Failover:
         self._request = request
         self._deadline_seconds = deadline_seconds
         self._index = coordinators.preferred
+        self._transfer_seconds_left = request.transfer_seconds
         self.restart()
 
     def restart(self) -> None:
@@ -93,6 +102,7 @@ class Failover:
         Raises the call's error if another try can't help, is not safe, or would be too late.
         """
         self._record(failure)
+        self._allow_for_transfer(failure)
         self._move_on()
         if self._may_have_taken_effect and not self._request.is_repeatable:
             raise UnavailableError(
@@ -133,6 +143,13 @@ class Failover:
         elif not isinstance(failure, ConnectError):
             self._may_have_taken_effect = True
             self._was_slow |= isinstance(failure, TransportTimeout)
+
+    def _allow_for_transfer(self, failure: Exception) -> None:
+        """A long upload that breaks off must not have used up the time for trying another coordinator."""
+        if isinstance(failure, TransportError) and not isinstance(failure, ConnectError):
+            seconds = min(self._transfer_seconds_left, monotonic_seconds() - self._try_started_at)
+            self._transfer_seconds_left -= seconds
+            self._deadline_seconds += seconds
 
     def _move_on(self) -> None:
         """Choose the next address in turn, but pass over those whose proxies have asked for a longer wait."""

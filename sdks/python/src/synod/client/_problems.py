@@ -27,6 +27,8 @@ _ERROR_TYPES: dict[int, type[errors.SynodError]] = {
     504: errors.UnavailableError,
 }
 
+_TOO_OLD_FOR_VALUES = "this cluster is too old to store large values: upgrade all coordinators, and set --value-store"
+
 _PYTHON_NAMES = {field.json_name: name for fields in FIELDS.values() for name, field in fields.items()}
 _FIELD_NAME = re.compile(r"""(?<![\w"'])[a-z]+[A-Z]\w*""")
 """Matches a word in camel case, unless it is quoted like a user's value."""
@@ -54,13 +56,24 @@ def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
         errors.FieldViolation(_with_python_names(item["field"]), _with_python_names(item["description"]))
         for item in problem.get("violations", ())
     ]
+    if any(it.field.endswith(".payload_ref") and it.description.startswith("is not known") for it in violations):
+        return errors.InvalidArgumentError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW", violations=violations)
     retry_after_ms = problem.get("retryAfterMs")
-    return _ERROR_TYPES.get(problem["status"], errors.SynodError)(
+    is_data_loss = problem["code"] in ("VALUE_MISSING", "VALUE_DAMAGED")
+    error_type = errors.DataLossError if is_data_loss else _ERROR_TYPES.get(problem["status"], errors.SynodError)
+    return error_type(
         _with_python_names(problem["detail"]) if violations else problem["detail"],
         reason=problem["code"],
         violations=violations,
         retry_after=None if retry_after_ms is None else timedelta(milliseconds=retry_after_ms),
     )
+
+
+def explain_failed_upload(error: errors.SynodError) -> errors.SynodError:
+    """A coordinator that is too old for values gives no advice of its own."""
+    if isinstance(error, errors.NotFoundError) or error.reason == "FEATURE_LEVEL_TOO_LOW":
+        return errors.ConflictError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW")
+    return error
 
 
 def error_of_tls(failure: BaseException, url: str) -> errors.SynodError | None:

@@ -9,10 +9,13 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import quote, urlencode
 
+from synod._value_limits import MAX_STORED_BYTES
 from synod.client._encode import encode, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
+from synod.client._large_payloads import PayloadRefs
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
+from synod.models import ValueRef
 from synod.worker.durable.limits import topic_problem
 
 _USER_AGENT = "synod-python/0.4"
@@ -28,16 +31,16 @@ _LONGEST_SOCKET_TIMEOUT_SECONDS = 24 * 86_400
 """A socket refuses a timeout beyond 2^31 - 1 ms, or lets it end early."""
 
 _SLOWEST_BYTES_PER_SECOND = 250_000
-"""The slowest connection over which an archive is sent without a try timing out."""
+"""The slowest connection over which an archive or a value is sent without a try timing out."""
+
+_SLOWEST_STORE_BYTES_PER_SECOND = 2_000_000
+"""A coordinator reads and checks a whole payload or result before it sends the first byte."""
 
 _OWN_KEY_PREFIX = "synod-auto-"
 """Marks the keys that this library generates, so that they can't displace the keys of users."""
 
 _OWN_KEY_LIFETIME = timedelta(hours=1)
 _OWN_KEY_LIFETIME_MS = to_milliseconds(_OWN_KEY_LIFETIME, "lifetime")
-
-_JSON_ENCODER = json.JSONEncoder(separators=(",", ":"))
-"""With such an option, `json.dumps` would create an encoder for each request."""
 
 
 @dataclass(frozen=True)
@@ -58,24 +61,32 @@ class Request:
     """How long a healthy coordinator may stay silent, as in a long poll."""
     starts_now: bool = False
     """Whether the response is a stream that can't resume until the coordinator has sent a first cursor."""
+    transfer_seconds: float = 0
+    """How long a value may take on its way to or from the store, on top of the try's time and the call's deadline."""
+    is_dry_run: bool = False
+    """Whether the request stores nothing, so that its large payloads needn't be uploaded."""
 
-    def build(self, endpoint: Endpoint, token: str, try_seconds: float) -> HttpRequest:
+    def encode_body(self, refs: PayloadRefs) -> bytes:
+        """Return the content for `build`. Afterwards, `refs` has the large payloads that it names."""
+        if self.body is None:
+            return self.content or b""
+        return refs.dump(_without_none(self.body))
+
+    def build(self, endpoint: Endpoint, token: str, try_seconds: float, content: bytes = b"") -> HttpRequest:
         """Create one try of this request."""
         headers = {
             "Accept-Encoding": "identity",
-            "Prefer": f"wait={math.ceil(try_seconds)}",
+            "Prefer": f"wait={math.ceil(try_seconds + self.transfer_seconds)}",
             "User-Agent": _USER_AGENT,
             **self.headers,
         }
         if token:
             headers["Authorization"] = f"Bearer {token}"
-        content = self.content or b""
         if self.body is not None:
             headers["Content-Type"] = "application/json"
-            content = _JSON_ENCODER.encode(_without_none(self.body)).encode()
         target = self.path + _query_string(self.query) if self.query else self.path
         data = encode_request(endpoint, self.method, target, headers, content)
-        receive_seconds = try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS
+        receive_seconds = try_seconds + self.hold_seconds + self.transfer_seconds + _ANSWER_MARGIN_SECONDS
         if receive_seconds > _LONGEST_SOCKET_TIMEOUT_SECONDS:
             return HttpRequest(data, send_seconds=None, receive_seconds=None)
         return HttpRequest(data, try_seconds, receive_seconds)
@@ -99,6 +110,34 @@ def upload(archive: bytes) -> Request:
     try_seconds = PATIENT_TRY_SECONDS + len(archive) / _SLOWEST_BYTES_PER_SECOND
     headers = {"Content-Type": "application/gzip"}
     return Request("POST", "/v1/bundles", headers=headers, content=archive, min_try_seconds=try_seconds)
+
+
+def value_upload(data: bytes) -> Request:
+    """Create the request that puts a value into the value store."""
+    if not isinstance(data, bytes | bytearray):
+        raise InvalidArgumentError.for_wrong_type("data", "bytes", data)
+    if not 0 < len(data) <= MAX_STORED_BYTES:
+        raise InvalidArgumentError.for_field("data", f"has {len(data)} bytes, but must have 1 to {MAX_STORED_BYTES}")
+    return Request(
+        "POST",
+        "/v1/values",
+        headers={"Content-Type": "application/octet-stream"},
+        content=bytes(data),
+        min_try_seconds=PATIENT_TRY_SECONDS,
+        transfer_seconds=len(data) / _SLOWEST_BYTES_PER_SECOND,
+    )
+
+
+def value_download(ref: ValueRef, job_id: str | None, schedule_id: str | None) -> Request:
+    """Create the request that reads a value through the job or the schedule that names it."""
+    if (job_id is None) == (schedule_id is None):
+        raise InvalidArgumentError("give either job_id or schedule_id")
+    if not (sha256 := encode("ValueRef", ref, "ref").get("sha256")):
+        raise InvalidArgumentError.for_field("ref.sha256", "is required")
+    suffix = f"/values/{quote(sha256, safe='')}"
+    path = path_of("schedules", schedule_id, suffix) if job_id is None else path_of("jobs", job_id, suffix)
+    check_seconds = min(ref.get("size_bytes", 0), MAX_STORED_BYTES) / _SLOWEST_STORE_BYTES_PER_SECOND
+    return Request("GET", path, min_try_seconds=PATIENT_TRY_SECONDS, transfer_seconds=check_seconds)
 
 
 def path_of(collection: str, name: object, suffix: str = "") -> str:

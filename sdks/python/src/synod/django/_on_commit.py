@@ -18,6 +18,9 @@ from synod.worker.handlers.options import snapshot
 if TYPE_CHECKING:
     from synod.models import JobSpec
 
+_STORE_PROBE = b"0"
+"""Uploading this shows whether the cluster has a value store, at less cost than the payload, and with any role."""
+
 
 def submit_on_commit(
     job: synod.HandlerJob[Any] | synod.Workflow | JobSpec,
@@ -80,15 +83,19 @@ def _database_outside_autocommit() -> set[str]:
 
 
 def _check(job: Any) -> None:
-    """Raises the errors of a submission that can be known without the cluster."""
+    """Raises the errors of a submission that can be known before it is made. Only a large payload needs the cluster."""
     from synod.client._encode import encode
-    from synod.client._payload_size import payload_size_problem
+    from synod.client._large_payloads import PayloadRefs
 
-    encode("JobSpec", job)
-    if problem := payload_size_problem(job):
-        raise synod.InvalidPayload(problem)
+    refs = PayloadRefs()
+    refs.dump(encode("JobSpec", job))
     # This raises if the settings are wrong.
-    synod.default_client()
+    client = synod.default_client()
+    if refs.hashes:
+        try:
+            client.upload_value(_STORE_PROBE)
+        except synod.ConflictError as error:
+            raise synod.InvalidPayload(f"the payload is so large that it needs the value store: {error}") from None
 
 
 def _submit(job: Any, idempotency_key: str | None, *, robust: bool) -> None:

@@ -28,6 +28,7 @@ from synod.django._tasks_api import (
     task_backends,
 )
 from synod.django.apps import SynodConfig
+from synod.models import Job
 from synod.testing import TestClient
 
 __all__ = ["SynodBackend"]
@@ -86,9 +87,13 @@ class SynodBackend(BaseTaskBackend):
         task = _find_task(name.partition(":")[0])
         if task is None:
             raise missing_result(result_id)
-        call = self.handler(task, task.queue_name).decode_payload(job.spec["handler"].get("payload", b""))
-        result = new_result(task, call, job.job_id)
-        update_from_job(result, job)
+        try:
+            call = self.handler(task, task.queue_name).decode_payload(_payload_of(job))
+            result = new_result(task, call, job.job_id)
+            update_from_job(result, job)
+        except synod.NotFoundError as error:
+            # The arguments or the return value were in the value store, and have expired.
+            raise missing_result(result_id) from error
         return result
 
     def check(self, **kwargs: Any) -> Iterable[checks.CheckMessage]:
@@ -126,6 +131,13 @@ def declared_handlers() -> list[synod.Handler[Any, Any]]:
         for queue in backend.queues or [task.queue_name]
     ]
     return list({handler.name: handler for handler in handlers}.values())
+
+
+def _payload_of(job: Job) -> bytes:
+    call = job.spec["handler"]
+    if "payload_ref" in call:
+        return b"".join(synod.default_client().download_value(call["payload_ref"], job_id=job.job_id))
+    return call.get("payload", b"")
 
 
 def _find_task(path: str) -> Task[Any, Any] | None:

@@ -14,6 +14,14 @@ class DurableStepError(BaseException):
     """
 
 
+class ValueLost(DurableStepError):
+    """A stored value that the attempt needs is missing, damaged or expired. `error_type` says which."""
+
+    def __init__(self, message: str, error_type: str = "") -> None:
+        super().__init__(message)
+        self.error_type = error_type
+
+
 class HandlerEnded(BaseException):
     """Ends a thread or a task that makes a durable call after its handler has returned or raised."""
 

@@ -31,6 +31,7 @@ MAX_LABEL_CHARACTERS = 256
 _MAX_JOBS_BYTES = 4 * 1024 * 1024 - 64 * 1024
 # The cluster measures jobs as it stores them, with their default settings, which take about this much.
 _JOB_DEFAULTS_BYTES = 260
+_REF_OF_LARGE_PAYLOAD = {"sha256": "0" * 64, "sizeBytes": "67108864"}
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 
 # How many submissions of one event loop may each hold a thread for their `def` middleware. Others wait for their turn.
@@ -56,7 +57,8 @@ class Submission:
         jobs = self.jobs if to is None else to
         if not labels or not jobs:
             return
-        room_bytes = _MAX_JOBS_BYTES - len(json.dumps([encode("JobSpec", job) for job in self.jobs]))
+        specs = [encode("JobSpec", job) for job in self.jobs]
+        room_bytes = _MAX_JOBS_BYTES - len(json.dumps(specs, default=lambda _: _REF_OF_LARGE_PAYLOAD))
         room_bytes -= len(self.jobs) * _JOB_DEFAULTS_BYTES
         for name, value in labels.items():
             size_bytes = len(jobs) * len(json.dumps({"labels": {name: value}}))

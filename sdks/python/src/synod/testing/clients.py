@@ -43,7 +43,8 @@ class TestClient(Client):
     A job runs in the caller's thread when it is waited for, or in `drain`. Payloads, results, errors, retries and
     idempotency keys behave as with a cluster. So do groups, workflows and arrays of handler jobs. Delays, timeouts and
     queue limits have no effect, and a schedule fires only when it is triggered. Jobs of other kinds are stored for
-    `get` and `list`. Whatever needs a cluster raises NotImplementedError.
+    `get` and `list`. Payloads and results may be as large as with a value store. Whatever needs a cluster raises
+    NotImplementedError.
 
     Durable sleeps and the back-offs of steps are skipped, and a called job runs with its caller. `drain` doesn't end a
     wait for a signal or a message. `wait` makes that wait time out, or raises `WaitTimeoutError` if the wait has no
@@ -157,6 +158,14 @@ class TestClient(Client):
             self.wait(job_id)
         yield from progress_of(self._jobs, job_id, all_attempts=follow)
 
+    def upload_value(self, data: bytes) -> models.ValueRef:
+        return self._jobs.values.add(data)
+
+    def download_value(
+        self, ref: models.ValueRef, *, job_id: str | None = None, schedule_id: str | None = None
+    ) -> Iterator[bytes]:
+        yield self._jobs.values.read(ref)
+
     def _run(self, job_id: str, *, until_signal: bool) -> None:
         for next_id in self._jobs.to_finish(job_id, until_signal=until_signal):
             with self._jobs.attempt(next_id) as attempt, submitting_to(self):
@@ -256,6 +265,14 @@ class AsyncTestClient(AsyncClient):
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+
+    async def upload_value(self, data: bytes) -> models.ValueRef:
+        return self._jobs.values.add(data)
+
+    async def download_value(
+        self, ref: models.ValueRef, *, job_id: str | None = None, schedule_id: str | None = None
+    ) -> AsyncIterator[bytes]:
+        yield self._jobs.values.read(ref)
 
     async def _run(self, job_id: str, *, until_signal: bool) -> None:
         for next_id in self._jobs.to_finish(job_id, until_signal=until_signal):

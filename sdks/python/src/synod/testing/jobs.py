@@ -15,6 +15,7 @@ from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
+from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import warn_if_own_job
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
@@ -37,6 +38,7 @@ from synod.tasks import tasks_in
 from synod.testing.events import notify_listeners
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
+from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
 from synod.worker.handlers.options import snapshot
 
@@ -74,6 +76,7 @@ class InMemoryJobs:
     """Stores jobs and decides their states. The test clients call the handlers."""
 
     def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
+        self.values = InMemoryValues()
         self._handlers = dict(handlers)
         self._jobs: dict[str, Job] = {}
         self._numbers = itertools.count(1)
@@ -215,9 +218,10 @@ class InMemoryJobs:
             call = job.spec["handler"]
             if call["handler"] not in self._handlers:
                 raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
+            payload = self.values.read(call["payload_ref"]) if "payload_ref" in call else call.get("payload", b"")
             self._running[job_id] = _context_of(job, self._handlers[call["handler"]], write_log)
             self._update(job_id, state="running")
-            return RunningAttempt(self._handlers[call["handler"]], call.get("payload", b""), self._running[job_id])
+            return RunningAttempt(self._handlers[call["handler"]], payload, self._running[job_id])
 
     def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> Attempt:
         """Returns the attempt as it is recorded."""
@@ -294,7 +298,7 @@ class InMemoryJobs:
 
 def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
     """Converts a job to the API's JSON and back, which applies the checks of the real client."""
-    encoded = encode("JobSpec", job)
+    encoded = with_inline_payloads(encode("JobSpec", job))
     if "retry" in encoded:
         encoded["retry"].setdefault("maxAttempts", DEFAULT_MAX_ATTEMPTS)
     spec = decode(JobSpec, encoded)

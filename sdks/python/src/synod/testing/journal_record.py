@@ -55,8 +55,13 @@ class JournalRecord:
 
     def room_beside(self, entry: JournalEntry) -> int:
         """How many bytes are free once the entry is stored."""
-        others = sum(_size_of(other) for other in self.entries.values() if other.name != entry.name)
-        return limits.MAX_JOURNAL_BYTES - others - _size_of(entry)
+        used_bytes = 0
+        for each in {**self.entries, entry.name: entry}.values():
+            used_bytes += _size_without_results(each)
+            for size_bytes in _result_sizes(each):
+                if not limits.is_stored_by_reference(size_bytes, used_bytes):
+                    used_bytes += size_bytes
+        return limits.MAX_JOURNAL_BYTES - used_bytes
 
     def end_wait(self, entry: JournalEntry, error: JournalError | None = None) -> None:
         state: JournalEntryState = "succeeded" if error is None else "failed"
@@ -143,10 +148,18 @@ def _stored_error(holder: JournalEntry | CalledJob) -> StoredError | None:
     return None if error is None else StoredError(error.type, error.message, error.details)
 
 
-def _size_of(entry: JournalEntry) -> int:
+def _result_sizes(entry: JournalEntry) -> list[int]:
+    """The sizes of the results that a cluster can keep in its value store."""
+    if entry.kind == "step":
+        return [limits.utf8_size(entry.value)]
+    return [len(child.result) for child in entry.children]
+
+
+def _size_without_results(entry: JournalEntry) -> int:
     errors = [it for it in (entry.error, *(child.error for child in entry.children)) if it is not None]
     reason = "" if entry.signal is None else entry.signal.reason
-    texts = [entry.name, entry.value, entry.prompt, reason, *(it.type + it.message + it.details for it in errors)]
+    data = "" if entry.kind == "step" else entry.value
+    texts = [entry.name, data, entry.prompt, reason, *(it.type + it.message + it.details for it in errors)]
     texts += [*entry.topics, *(message.topic + message.data for message in entry.messages)]
     overhead = len(entry.messages) * RECEIVED_MESSAGE_OVERHEAD_BYTES
-    return overhead + sum(len(text.encode()) for text in texts) + sum(len(child.result) for child in entry.children)
+    return overhead + sum(len(text.encode()) for text in texts)

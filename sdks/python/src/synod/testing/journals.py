@@ -9,7 +9,6 @@ from datetime import timedelta
 from functools import partial
 from typing import Any, cast
 
-from synod.client._payload_size import payload_size_problem
 from synod.handlers import Handler, HandlerJob
 from synod.models import (
     Attempt,
@@ -40,6 +39,7 @@ from synod.worker.durable.entries import (
     Write,
     answered,
 )
+from synod.worker.durable.stored_results import StoredResults
 from synod.worker.guarded_journal import create_guarded_journal
 from synod.worker.handlers.options import snapshot
 
@@ -73,6 +73,7 @@ class _Store:
     cleans_up: bool
     version: int = 2
     skipped_back_off_ms: float = limits.MAX_BACK_OFF_IN_PLACE_MS
+    stored_results: StoredResults | None = None
 
     def refusal(self) -> str | None:
         return limits.AT_MOST_ONCE if self.is_at_most_once else None
@@ -199,7 +200,7 @@ class InMemoryJournals(InMemoryWorkflows):
         record = self._records[job_id]
         entry = _entry_of(write, attempt)
         if not record.has_room_for(entry):
-            raise Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: store large values elsewhere")
+            raise Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: call restart() to empty it")
         if isinstance(write, CallWrite):
             self._check_call(job_id, write)
         record.put_last(entry)
@@ -222,8 +223,6 @@ class InMemoryJournals(InMemoryWorkflows):
         for spec in map(_checked_spec, write.jobs):
             if option := next(filter(spec.get, _OPTIONS_REFUSED_IN_CALLS), None):
                 raise Refused(f"a called job can't have the option {option}: submit such a job in a step")
-            if problem := payload_size_problem(spec):
-                raise Refused(problem)
 
     def _create_children(self, job_id: str, write: CallWrite) -> None:
         """Creates the jobs that the call's entry lacks."""

@@ -15,6 +15,7 @@ from typing_extensions import Unpack
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.schedules import AsyncSchedules
 from synod.client._decode import decode
+from synod.client._large_payloads import with_inline_payloads
 from synod.client._request import Request
 from synod.client._sync.calls import Calls
 from synod.client._sync.schedules import Schedules
@@ -77,7 +78,7 @@ class InMemorySchedules:
         return {}
 
     def _set(self, schedule_id: str, arguments: Json) -> Json:
-        spec = _with_timing(arguments["spec"])
+        spec = _with_timing(with_inline_payloads(arguments["spec"]))
         if "job" not in spec:
             raise InvalidArgumentError.for_field("spec.job", "is required")
         is_timed = spec.get("timing", {}).keys() & _TIMING_FIELDS.keys()

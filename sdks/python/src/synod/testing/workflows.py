@@ -9,10 +9,10 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 from typing import Any, cast
 
+from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod._warnings import warn_once
 from synod.client._job_id import JobId
-from synod.client._payload_size import payload_size_problem
-from synod.errors import InvalidArgumentError, JobFailedError
+from synod.errors import JobFailedError
 from synod.handlers import Handler
 from synod.models import (
     CancelResult,
@@ -51,6 +51,8 @@ class _Children:
     """The steps whose needs have all finished, and that are not decided yet."""
     outcomes: dict[str, PartState] = field(default_factory=dict)
     results: dict[str, str] = field(default_factory=dict)
+    stored_characters: dict[str, int] = field(default_factory=dict)
+    """For each result that a cluster would keep in its value store, in whole or in part, the size of that part."""
     allowed_failures: dict[str, int] = field(default_factory=dict)
     """For each step that has ended with failures that `allow_failure` permits, their number."""
     kept_characters: int = 0
@@ -74,8 +76,6 @@ class InMemoryWorkflows(InMemoryJobs):
     def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
         jobs = [snapshot(job) for job in jobs]
         for spec in map(_checked_spec, jobs):
-            if problem := payload_size_problem(spec):
-                raise InvalidArgumentError(problem)
             if "workflow" in spec:
                 steps.check_workflow(spec)
         return super().submit(jobs, key)
@@ -255,6 +255,9 @@ class InMemoryWorkflows(InMemoryJobs):
         spec, children = self._jobs[parent_id].spec, self._children[parent_id]
         defaults = {each["name"]: each["default"] for each in spec.get("params", ()) if "default" in each}
         values = {**defaults, **spec.get("param_values", {})}
+        if (source := step["for_each"].partition(".")[0]) in children.stored_characters:
+            reason = f"the result of {source} is in the value store, where for_each can't read it: return less"
+            return steps.NotRun("failed", reason)
         params = {} if "params" in children.steps else {"params": json.dumps(values)}
         return steps.read_items(step["for_each"], params | children.results)
 
@@ -316,17 +319,22 @@ class InMemoryWorkflows(InMemoryJobs):
         """Stores a child's result for later steps. Returns False if the workflow has no room for it."""
         if tasks := self._children.get(job.job_id):
             result = f"[{','.join(tasks.results.get(index) or 'null' for index in tasks.names)}]"
+            stored_characters = sum(tasks.stored_characters.values())
         else:
             result = job.attempts[-1].result.decode()
+            stored_characters = len(result) if len(job.attempts[-1].result) > MAX_INLINE_RESULT_BYTES else 0
+        if stored_characters:
+            children.stored_characters[name] = stored_characters
         if name in children.dependents:
-            if children.kept_characters + len(result) > _MAX_RESULT_CHARACTERS:
+            inline_characters = len(result) - stored_characters
+            if children.kept_characters + inline_characters > _MAX_RESULT_CHARACTERS:
                 reason = (
                     f"the results of its workflow would pass {_MAX_RESULT_CHARACTERS} characters: "
                     "keep large data in a store, and pass its address"
                 )
                 self._update(job.job_id, cancel_reason=reason)
                 return False
-            children.kept_characters += len(result)
+            children.kept_characters += inline_characters
         children.results[name] = result
         if tasks and children.steps[name].get("allow_failure"):
             children.results[f"{name}.outcomes"] = _outcomes_text(tasks)

@@ -1,5 +1,6 @@
 """Sends requests to the cluster, with retries and failover."""
 
+import hashlib
 import math
 from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
@@ -11,11 +12,12 @@ from synod.client._async_io import AsyncPool, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._http import TransportError
-from synod.client._problems import json_of
-from synod.client._request import PATIENT_TRY_SECONDS, Request
+from synod.client._large_payloads import PayloadRefs
+from synod.client._problems import explain_failed_upload, json_of
+from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
-from synod.errors import ClientClosedError, SynodError
-from synod.models import NotKept
+from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError
+from synod.models import NotKept, ValueRef
 
 
 class AsyncCalls:
@@ -32,7 +34,14 @@ class AsyncCalls:
 
         `deadline_seconds` limits the whole call. The client's default deadline doesn't count the time spent waiting
         behind calls that succeed, so that a large burst of calls doesn't fail on a healthy cluster.
+
+        The request's large payloads are uploaded first, each with a deadline of its own.
         """
+        refs = PayloadRefs()
+        content = request.encode_body(refs)
+        if not request.is_dry_run:
+            for payload, sha256 in refs.hashes.items():
+                await self._upload_payload(payload, sha256)
         started_at = monotonic_seconds()
         turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
         async with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
@@ -44,7 +53,7 @@ class AsyncCalls:
             while True:
                 self.check_open()
                 try:
-                    answer = await self._try(request, failover)
+                    answer = await self._try(request, content, failover)
                 except (SynodError, TransportError) as failure:
                     pause_seconds = failover.failed(failure)
                 else:
@@ -60,6 +69,17 @@ class AsyncCalls:
         """Send a request that must not take effect twice. A cheap read first finds a coordinator that serves."""
         await self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
         return await self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
+
+    async def upload_value(self, data: bytes, sha256: str | None = None) -> ValueRef:
+        """Put a value into the value store. `sha256` is its hash, if the caller knows that."""
+        try:
+            ref = decode(ValueRef, await self.send(value_upload(data)))
+        except SynodError as error:
+            raise explain_failed_upload(error) from None
+        if ref["sha256"] != (sha256 or hashlib.sha256(data).hexdigest()):
+            message = "the value was changed on its way to the cluster: check the proxies in between"
+            raise DataLossError(message, reason="VALUE_DAMAGED")
+        return ref
 
     async def paginate(
         self, request: Request, key: str, on_not_kept: Callable[[NotKept], object] | None = None
@@ -89,14 +109,25 @@ class AsyncCalls:
         if self.pool.is_closed:
             raise ClientClosedError("this client is closed: create a new one")
 
-    async def _try(self, request: Request, failover: Failover) -> dict[str, Any]:
+    async def _upload_payload(self, payload: bytes, sha256: str) -> None:
+        try:
+            await self.upload_value(payload, sha256)
+        except SynodError as error:
+            message = f"a payload of {len(payload)} bytes needs the value store: {error}"
+            if error.reason in ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW"):
+                # For such a cluster, the payload is simply too large.
+                raise InvalidArgumentError(message, reason=error.reason) from None
+            error.args = (message,)
+            raise
+
+    async def _try(self, request: Request, content: bytes, failover: Failover) -> dict[str, Any]:
         endpoint = failover.endpoint
-        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds)
+        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds, content)
         connection = await self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
             exchange = AsyncExchange(connection, outgoing)
             await exchange.start()
-            content = await exchange.read_body()
+            answer = await exchange.read_body()
         except BaseException:
             await connection.aclose()
             raise
@@ -104,4 +135,4 @@ class AsyncCalls:
             await self.pool.release(connection)
         else:
             await connection.aclose()
-        return json_of(exchange.response, content, endpoint.url)
+        return json_of(exchange.response, answer, endpoint.url)

@@ -5,17 +5,20 @@ from __future__ import annotations
 import builtins
 from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from datetime import timedelta
+from functools import partial
 from typing import Any, overload
 
 from typing_extensions import Self, TypeVar, Unpack
 
 from synod import models
+from synod._clock import monotonic_seconds
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.schedules import AsyncSchedules
 from synod.client._async.secrets import AsyncSecrets
 from synod.client._async.stream import AsyncStream
+from synod.client._async.values import download, load_result
 from synod.client._async.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._async_io import run_blocking
 from synod.client._decode import decode
@@ -26,7 +29,17 @@ from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
 from synod.client._own_duplicate import warn_if_own_job
 from synod.client._progress import Progress, ProgressReader
-from synod.client._request import Request, bulk_action, key_or_random, message, path_of, submission, upload
+from synod.client._request import (
+    PATIENT_TRY_SECONDS,
+    Request,
+    bulk_action,
+    key_or_random,
+    message,
+    path_of,
+    submission,
+    upload,
+    value_download,
+)
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
@@ -195,21 +208,33 @@ class AsyncClient:
         Raises:
             JobFailedError: The job failed, was cancelled or expired. The error shows the handler's traceback.
             NotFoundError: The job, or the result of one of its steps or tasks, is no longer kept.
+            DataLossError: The value store has lost or changed a large result.
             WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
         """
-        return await result_of(self.list, await self.wait(job_id, timeout=timeout), decoder_of(job_id))
+        ends_at = monotonic_seconds() + timeout_seconds_of(timeout)
+        job = await self.wait(job_id, timeout=timeout)
+        return await result_of(self.list, partial(self._load_result, ends_at=ends_at), job, decoder_of(job_id))
 
     async def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
         """Wait until a job has finished, with any outcome, and return its record.
 
+        A result in the value store is loaded as by `get`, but an outage of the store is waited out until `timeout`.
+
         Raises:
             WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
         """
-        return await wait_for_job(self._calls, job_id, timeout_seconds_of(timeout))
+        timeout_seconds = timeout_seconds_of(timeout)
+        ends_at = monotonic_seconds() + timeout_seconds
+        return await self._load_result(await wait_for_job(self._calls, job_id, timeout_seconds), ends_at=ends_at)
 
     async def get(self, job_id: str) -> models.Job:
-        """Return a job's current record, or raise `NotFoundError`. `ID.name` names a step, and `ID.7` an array task."""
-        return decode(models.Job, await self._calls.send(Request("GET", path_of("jobs", job_id))))
+        """Return a job's current record, or raise `NotFoundError`. `ID.name` names a step, and `ID.7` an array task.
+
+        If the last attempt's result is in the value store, it is loaded. If it has expired or can't be had, reading
+        that attempt's `result` raises the cause.
+        """
+        job = decode(models.Job, await self._calls.send(Request("GET", path_of("jobs", job_id))))
+        return await self._load_result(job, ends_at=0)
 
     def list(
         self, *, on_not_kept: Callable[[models.NotKept], object] | None = None, **options: Unpack[models.ListOptions]
@@ -217,6 +242,7 @@ class AsyncClient:
         """Iterate over jobs, newest first, as in `list(queue="mail", states=["failed"])`. Pages load as needed.
 
         `on_not_kept` is called for each page that reaches back to a time from which finished jobs may be missing.
+        Results in the value store are not loaded, so reading one raises an error.
         """
         request = Request("GET", "/v1/jobs", query=encode_query("ListOptions", options))
         return (decode(models.Job, job) async for job in self._calls.paginate(request, "jobs", on_not_kept))
@@ -248,7 +274,7 @@ class AsyncClient:
         body = encode("RetryOptions", options)
         if "spec" in body:
             body["submitter"] = self._submitter
-        request = Request("POST", path_of("jobs", job_id, ":retry"), body)
+        request = Request("POST", path_of("jobs", job_id, ":retry"), body, is_dry_run=bool(options.get("dry_run")))
         return decode(models.RetryResult, await self._calls.send_once(request))
 
     async def resubmit(self, job_id: str, *, idempotency_key: str | None = None) -> JobId[Any]:
@@ -368,6 +394,29 @@ class AsyncClient:
         answer = await self._calls.send(upload(packed.archive))
         return [{"sha256": answer["sha256"], "paths": names}]
 
+    async def upload_value(self, data: bytes) -> models.ValueRef:
+        """Store 1 byte to 64 MiB in the cluster's value store, and return the value for a handler's `payload_ref`.
+
+        Large payloads are uploaded without this call, so it only saves repeated uploads of one payload.
+
+        Raises:
+            ConflictError: The cluster has no value store, or no room in it.
+        """
+        return await self._calls.upload_value(data)
+
+    def download_value(
+        self, ref: models.ValueRef, *, job_id: str | None = None, schedule_id: str | None = None
+    ) -> AsyncIterator[bytes]:
+        """Stream a stored payload, result or output, through the job or the schedule that names it.
+
+        The value's hash is checked at its end, so use the data only if the iteration ends without an error.
+
+        Raises:
+            NotFoundError: The value has expired.
+            DataLossError: The value is missing or damaged.
+        """
+        return download(self._calls, value_download(ref, job_id, schedule_id), ref, self._calls.deadline_seconds)
+
     async def signal(
         self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
     ) -> models.SignalResult:
@@ -418,7 +467,7 @@ class AsyncClient:
     async def plan(self, jobs: Iterable[models.JobSpec | models.HasSpec]) -> Sequence[models.PlannedJob]:
         """Say what would happen to each job or step if it were submitted now, without submitting it."""
         specs = [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]
-        answer = await self._calls.send_patiently(Request("POST", "/v1/jobs:plan", {"specs": specs}))
+        answer = await self._calls.send_patiently(Request("POST", "/v1/jobs:plan", {"specs": specs}, is_dry_run=True))
         return [decode(models.PlannedJob, job) for job in answer["jobs"]]
 
     async def check_fence(self, job_id: str, fencing_token: int) -> models.FenceCheck:
@@ -493,3 +542,17 @@ class AsyncClient:
         """Set cluster time to the coordinators' clocks, even if they are earlier. No job is changed."""
         request = Request("POST", "/v1/cluster:resetTime", {})
         return decode(models.TimeReset, await self._calls.send_patiently(request))
+
+    async def adopt_value_store(self) -> str:
+        """Declare that no other cluster uses the value store, and return its location.
+
+        The cluster then removes everything from the store that it doesn't name. Call this after a restore, once the
+        original cluster is gone, or after the store was replaced.
+        """
+        answer = await self._calls.send_patiently(Request("POST", "/v1/cluster:adoptValueStore", {}))
+        return str(answer["location"])
+
+    async def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:
+        """Keep trying until the monotonic time `ends_at`, and in any case long enough for a slow store to answer."""
+        shortest_seconds = min(PATIENT_TRY_SECONDS, self._calls.deadline_seconds)
+        return await load_result(self._calls, job, max(shortest_seconds, ends_at - monotonic_seconds()))

@@ -35,7 +35,8 @@ class AsyncDefinitions:
         encoded = [encode("Definition", each, f"definitions[{index}]") for index, each in enumerate(definitions)]
         body = {"definitions": encoded, "pruneSet": prune_set, "allowEmpty": allow_empty}
         try_seconds = PATIENT_TRY_SECONDS + len(encoded) * _PLAN_SECONDS_PER_DEFINITION
-        answer = await self._calls.send(Request("POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds))
+        request = Request("POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds, is_dry_run=True)
+        answer = await self._calls.send(request)
         return [decode(models.DefinitionChange, change) for change in answer["changes"]]
 
     async def apply(

@@ -4,7 +4,7 @@ import math
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from datetime import timedelta
-from typing import Any
+from typing import Any, Protocol
 
 from synod import _wait_observer
 from synod._clock import monotonic_seconds
@@ -28,6 +28,12 @@ from synod.models import Job
 
 ListJobs = Callable[..., AsyncIterator[Job]]
 """A client's method `list`."""
+
+
+class LoadResult(Protocol):
+    async def __call__(self, job: Job) -> Job:
+        """Return a listed job with its stored result."""
+
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
@@ -84,11 +90,11 @@ async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -
     return decode(Job, job)
 
 
-async def result_of(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
+async def result_of(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: ResultDecoder) -> Any:
     """Return the result of a finished job, or raise `JobFailedError`."""
     if not job.skipped and job.state != "succeeded":
         raise JobFailedError(job, await _failed_child(list_jobs, job))
-    return await _collect(list_jobs, job, decoder)
+    return await _collect(list_jobs, load_result, job, decoder)
 
 
 async def _report_wait(calls: AsyncCalls, job: dict[str, Any], waited_seconds: float) -> None:
@@ -121,7 +127,7 @@ def _long_poll(path: str, seconds_left: float) -> Request:
     return Request("GET", path, query={"wait": f"{math.ceil(hold_seconds * 1000)}ms"}, hold_seconds=hold_seconds)
 
 
-async def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
+async def _collect(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: ResultDecoder) -> Any:
     if job.skipped or job.state != "succeeded":
         return None
     if job.awaited_run is not None and job.awaited_run.result is not None:
@@ -136,11 +142,11 @@ async def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any
 
     children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [await _collect(list_jobs, child, decoder) async for child in children]
+        return [await _collect(list_jobs, load_result, await load_result(child), decoder) async for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     async for child in children:
         name = child.part or ""
-        results[name] = await _collect(list_jobs, child, decoder.for_step(name))
+        results[name] = await _collect(list_jobs, load_result, await load_result(child), decoder.for_step(name))
     return decoder.combine(results)
 
 

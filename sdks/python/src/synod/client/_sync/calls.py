@@ -3,6 +3,7 @@
 # fmt: off
 """Sends requests to the cluster, with retries and failover."""
 
+import hashlib
 import math
 from collections.abc import Iterator, Callable
 from dataclasses import replace
@@ -14,11 +15,12 @@ from synod.client._sync_io import Pool, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._http import TransportError
-from synod.client._problems import json_of
-from synod.client._request import PATIENT_TRY_SECONDS, Request
+from synod.client._large_payloads import PayloadRefs
+from synod.client._problems import explain_failed_upload, json_of
+from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
-from synod.errors import ClientClosedError, SynodError
-from synod.models import NotKept
+from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError
+from synod.models import NotKept, ValueRef
 
 
 class Calls:
@@ -35,7 +37,14 @@ class Calls:
 
         `deadline_seconds` limits the whole call. The client's default deadline doesn't count the time spent waiting
         behind calls that succeed, so that a large burst of calls doesn't fail on a healthy cluster.
+
+        The request's large payloads are uploaded first, each with a deadline of its own.
         """
+        refs = PayloadRefs()
+        content = request.encode_body(refs)
+        if not request.is_dry_run:
+            for payload, sha256 in refs.hashes.items():
+                self._upload_payload(payload, sha256)
         started_at = monotonic_seconds()
         turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
         with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
@@ -47,7 +56,7 @@ class Calls:
             while True:
                 self.check_open()
                 try:
-                    answer = self._try(request, failover)
+                    answer = self._try(request, content, failover)
                 except (SynodError, TransportError) as failure:
                     pause_seconds = failover.failed(failure)
                 else:
@@ -63,6 +72,17 @@ class Calls:
         """Send a request that must not take effect twice. A cheap read first finds a coordinator that serves."""
         self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
         return self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
+
+    def upload_value(self, data: bytes, sha256: str | None = None) -> ValueRef:
+        """Put a value into the value store. `sha256` is its hash, if the caller knows that."""
+        try:
+            ref = decode(ValueRef, self.send(value_upload(data)))
+        except SynodError as error:
+            raise explain_failed_upload(error) from None
+        if ref["sha256"] != (sha256 or hashlib.sha256(data).hexdigest()):
+            message = "the value was changed on its way to the cluster: check the proxies in between"
+            raise DataLossError(message, reason="VALUE_DAMAGED")
+        return ref
 
     def paginate(
         self, request: Request, key: str, on_not_kept: Callable[[NotKept], object] | None = None
@@ -92,14 +112,25 @@ class Calls:
         if self.pool.is_closed:
             raise ClientClosedError("this client is closed: create a new one")
 
-    def _try(self, request: Request, failover: Failover) -> dict[str, Any]:
+    def _upload_payload(self, payload: bytes, sha256: str) -> None:
+        try:
+            self.upload_value(payload, sha256)
+        except SynodError as error:
+            message = f"a payload of {len(payload)} bytes needs the value store: {error}"
+            if error.reason in ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW"):
+                # For such a cluster, the payload is simply too large.
+                raise InvalidArgumentError(message, reason=error.reason) from None
+            error.args = (message,)
+            raise
+
+    def _try(self, request: Request, content: bytes, failover: Failover) -> dict[str, Any]:
         endpoint = failover.endpoint
-        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds)
+        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds, content)
         connection = self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
             exchange = Exchange(connection, outgoing)
             exchange.start()
-            content = exchange.read_body()
+            answer = exchange.read_body()
         except BaseException:
             connection.close()
             raise
@@ -107,4 +138,4 @@ class Calls:
             self.pool.release(connection)
         else:
             connection.close()
-        return json_of(exchange.response, content, endpoint.url)
+        return json_of(exchange.response, answer, endpoint.url)

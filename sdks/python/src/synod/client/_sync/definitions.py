@@ -38,7 +38,8 @@ class Definitions:
         encoded = [encode("Definition", each, f"definitions[{index}]") for index, each in enumerate(definitions)]
         body = {"definitions": encoded, "pruneSet": prune_set, "allowEmpty": allow_empty}
         try_seconds = PATIENT_TRY_SECONDS + len(encoded) * _PLAN_SECONDS_PER_DEFINITION
-        answer = self._calls.send(Request("POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds))
+        request = Request("POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds, is_dry_run=True)
+        answer = self._calls.send(request)
         return [decode(models.DefinitionChange, change) for change in answer["changes"]]
 
     def apply(

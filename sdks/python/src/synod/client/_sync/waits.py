@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterator, Callable
 from contextlib import suppress
 from datetime import timedelta
-from typing import Any
+from typing import Any, Protocol
 
 from synod import _wait_observer
 from synod._clock import monotonic_seconds
@@ -31,6 +31,12 @@ from synod.models import Job
 
 ListJobs = Callable[..., Iterator[Job]]
 """A client's method `list`."""
+
+
+class LoadResult(Protocol):
+    def __call__(self, job: Job) -> Job:
+        """Return a listed job with its stored result."""
+
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
@@ -87,11 +93,11 @@ def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
     return decode(Job, job)
 
 
-def result_of(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
+def result_of(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: ResultDecoder) -> Any:
     """Return the result of a finished job, or raise `JobFailedError`."""
     if not job.skipped and job.state != "succeeded":
         raise JobFailedError(job, _failed_child(list_jobs, job))
-    return _collect(list_jobs, job, decoder)
+    return _collect(list_jobs, load_result, job, decoder)
 
 
 def _report_wait(calls: Calls, job: dict[str, Any], waited_seconds: float) -> None:
@@ -124,7 +130,7 @@ def _long_poll(path: str, seconds_left: float) -> Request:
     return Request("GET", path, query={"wait": f"{math.ceil(hold_seconds * 1000)}ms"}, hold_seconds=hold_seconds)
 
 
-def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
+def _collect(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: ResultDecoder) -> Any:
     if job.skipped or job.state != "succeeded":
         return None
     if job.awaited_run is not None and job.awaited_run.result is not None:
@@ -139,11 +145,11 @@ def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
 
     children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [_collect(list_jobs, child, decoder) for child in children]
+        return [_collect(list_jobs, load_result, load_result(child), decoder) for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     for child in children:
         name = child.part or ""
-        results[name] = _collect(list_jobs, child, decoder.for_step(name))
+        results[name] = _collect(list_jobs, load_result, load_result(child), decoder.for_step(name))
     return decoder.combine(results)
 
 

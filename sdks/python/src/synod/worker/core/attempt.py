@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import Any, Literal
 
 from synod._retries import JobTries
+from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.context import CancelReason
 from synod.serialization import parse_number
 from synod.worker.core.messages import Run
@@ -14,6 +15,7 @@ from synod.worker.core.output.output_relay import Author
 from synod.worker.core.output.secret_mask import SecretMask
 from synod.worker.core.session.lease import lease_seconds
 from synod.worker.core.shared_state import SharedState
+from synod.worker.core.values.value import Value
 from synod.worker.generated import wire
 
 StopCause = CancelReason | Literal["evicted"]
@@ -50,6 +52,14 @@ class Attempt:
         """False if that work may belong to other attempts in the process."""
         self._process: SharedState | None = None
         self.log: AttemptLog | None = None
+        self.transfers = 0
+        """How many uploads and downloads are in progress."""
+        self._timeout_seconds_left = math.inf
+        self.has_waited_for_store = False
+        self.stored_payload: Value | None = None
+        """A downloaded payload, if listeners may need it."""
+        self.large_value: Value | None = None
+        """The result or restart payload that has to be uploaded before the attempt's report."""
 
     @property
     def grace_seconds(self) -> float:
@@ -71,6 +81,26 @@ class Attempt:
 
     def lease_end(self, renewed_at: float) -> float:
         return math.inf if self.lease_seconds == math.inf else renewed_at + self.lease_seconds
+
+    def ref(self) -> wire.AttemptRef:
+        it = self.assignment
+        return wire.AttemptRef(job_id=it.job_id, attempt=it.attempt, fencing_token=it.fencing_token)
+
+    def begin_stop(self, cause: StopCause) -> None:
+        self.stop_cause = cause
+        self.kill_at = min(self.kill_at, time.monotonic() + self.grace_seconds)
+
+    def transfer_started(self) -> None:
+        """Stops the clock of the timeout, so that a slow or unavailable store uses up no tries."""
+        if self.transfers == 0:
+            self._timeout_seconds_left = self.timeout_at - time.monotonic()
+            self.timeout_at = math.inf
+        self.transfers += 1
+
+    def transfer_ended(self) -> None:
+        self.transfers -= 1
+        if self.transfers == 0:
+            self.timeout_at = time.monotonic() + self._timeout_seconds_left
 
     def open_log(self) -> AttemptLog:
         if self.log is None:
@@ -108,6 +138,9 @@ class Attempt:
             self.assignment.assigned_at_ms,
             spec.clean_up_timeout_ms > 0,
             self.assignment.cleans_up,
+            _inline_result_max_bytes(self.assignment),
+            (task.payload_ref.sha256, task.payload_ref.size_bytes) if task.HasField("payload_ref") else None,
+            _stored_results(self.assignment.part) if self.assignment.HasField("part") else (),
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:
@@ -127,6 +160,19 @@ def fill_in_array_task(assignment: wire.Assignment, previous: wire.Assignment) -
     assignment.inputs.CopyFrom(previous.inputs)
     part = previous.part
     assignment.part.MergeFrom(wire.PartInput(parent=part.parent, step=part.step, size=part.size, results=part.results))
+    if not assignment.part.stored_results:
+        assignment.part.MergeFrom(wire.PartInput(stored_results=part.stored_results))
+
+
+def _inline_result_max_bytes(assignment: wire.Assignment) -> int:
+    return (assignment.inline_result_max_bytes or MAX_INLINE_RESULT_BYTES) if assignment.values else 0
+
+
+def _stored_results(part: wire.PartInput) -> tuple[tuple[str, int | None, tuple[str, int]], ...]:
+    return tuple(
+        (it.step, it.index if it.HasField("index") else None, (it.value.sha256, it.value.size_bytes))
+        for it in part.stored_results
+    )
 
 
 def _tries_of(assignment: wire.Assignment) -> JobTries:

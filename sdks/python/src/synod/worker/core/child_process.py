@@ -9,6 +9,7 @@ import socket
 import subprocess
 import sys
 import time
+from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
@@ -25,6 +26,9 @@ from synod.worker.core.session.journal_outbox import OnAnswer
 from synod.worker.core.session.lease import Lease
 from synod.worker.core.system import host, process_tree
 from synod.worker.core.system.poller import poller
+from synod.worker.core.values.transfers import Transfers
+from synod.worker.core.values.value import Value
+from synod.worker.durable.entries import ValueProblem, ValueRef
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -40,6 +44,8 @@ _PLANNED_EXIT_SECONDS = 10
 _BLOCKED_SECONDS = 1
 # How long a child must have been unable to take attempts before it counts as stuck.
 _STUCK_SECONDS = 3
+
+_ATTEMPT_ENDED = ValueProblem("notHeld", "the attempt has ended")
 
 
 class ChildProcess:
@@ -57,6 +63,7 @@ class ChildProcess:
         limits: ProcessLimits,
         relay: OutputRelay,
         events: Events,
+        transfers: Transfers,
         *,
         on_sources: Callable[[list[str]], None],
         on_ready: Callable[[messages.Ready], None],
@@ -96,9 +103,12 @@ class ChildProcess:
         self._on_end = on_end
         self._last_key = 0
         self._received = bytearray()
+        self._transfers = transfers
+        self._chunks: dict[int, list[bytes]] = defaultdict(list)
+        """The large values that the child is handing over, by their numbers."""
         self._spawn(environment)
         self._events = events
-        self._recipient = Recipient(self._stops.write, lambda: not self._is_ending)
+        self._recipient = Recipient(self._stops.enqueue, lambda: not self._is_ending)
         self._work.write(messages.encode(load))
 
     @property
@@ -178,8 +188,7 @@ class ChildProcess:
         """Asks a handler to stop. Without `grace`, kills its process."""
         attempt = self.attempts[key]
         if attempt.stop_cause is None:
-            attempt.stop_cause = cause
-            attempt.kill_at = min(attempt.kill_at, time.monotonic() + attempt.grace_seconds)
+            attempt.begin_stop(cause)
             self._shared.count_sent_stop()
             self._stops.write(messages.encode(messages.Stop(key, "stopped" if cause == "evicted" else cause)))
         if not grace:
@@ -294,6 +303,12 @@ class ChildProcess:
                     self._finished(message)
                 case messages.JournalWrite():
                     self._write_journal(message)
+                case messages.Chunk():
+                    self._chunks[message.number].append(message.data)
+                case messages.Download():
+                    self._download(message)
+                case messages.Upload():
+                    self._upload(message)
                 case messages.Cleared():
                     self._cleared(message.key)
                 case messages.Retire():
@@ -340,10 +355,42 @@ class ChildProcess:
         else:
             pass_on(wire.JournalAnswer(outcome=wire.JOURNAL_OUTCOME_STALE))
 
+    def _download(self, request: messages.Download) -> None:
+        attempt = self.attempts.get(request.key)
+        if attempt is None:
+            self._answer_transfer(request.number, _ATTEMPT_ENDED)
+            return
+
+        def pass_on(value: Value | ValueProblem) -> None:
+            if isinstance(value, Value) and not self._is_killed:
+                if self._events.has_listeners and value.sha256 == attempt.assignment.spec.handler.payload_ref.sha256:
+                    attempt.stored_payload = value
+                self._stops.enqueue(value.to_messages(request.number))
+            self._answer_transfer(request.number, value)
+
+        self._transfers.download(attempt, ValueRef(request.sha256, request.size_bytes), pass_on)
+
+    def _upload(self, request: messages.Upload) -> None:
+        value = Value(request.sha256, self._chunks.pop(request.number))
+        answer = partial(self._answer_transfer, request.number)
+        if attempt := self.attempts.get(request.key):
+            self._transfers.upload(attempt, value, answer, keeps_trying=request.keeps_trying)
+        else:
+            answer(_ATTEMPT_ENDED)
+
+    def _answer_transfer(self, number: int, value: Value | ValueProblem) -> None:
+        # The socket of a process that has ended is closed.
+        if not self._is_killed:
+            problem = tuple(value) if isinstance(value, ValueProblem) else None
+            self._stops.enqueue([messages.Transferred(number, problem)])
+
     def _finished(self, finished: messages.Finished) -> None:
         self._read_output()
         attempt = self.attempts[finished.key]
         attempt.has_cleaned_up = finished.has_cleaned_up
+        if finished.large_value is not None:
+            number, sha256 = finished.large_value
+            attempt.large_value = Value(sha256, self._chunks.pop(number))
         end = outcome.of_handler(finished, attempt.stop_cause)
         # A handler that returned before it saw its timeout has succeeded as far as the child knows.
         is_late = finished.may_have_background_work and end.outcome != wire.ATTEMPT_STATE_SUCCEEDED

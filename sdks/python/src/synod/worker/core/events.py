@@ -8,7 +8,7 @@ import asyncio
 import logging
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -22,6 +22,8 @@ _logger = logging.getLogger("synod.worker")
 # How much may wait for the listeners. Beyond that, new events are dropped, so that jobs go on.
 _MAX_PENDING_BYTES = 64 * 1024 * 1024
 _OVERHEAD_BYTES = 1024
+# Stored payloads and results have a limit of their own, so that one large event doesn't displace all small ones.
+_MAX_PENDING_STORED_BYTES = 256 * 1024 * 1024
 # A listener may itself be what crashes the processes.
 _MAX_CRASHES = 3
 _POLL_SECONDS = 0.02
@@ -37,7 +39,9 @@ _OUTCOMES = {
 
 @dataclass
 class _Event:
-    message: bytes
+    parts: Sequence[messages.Message]
+    size_bytes: int
+    stored_bytes: int
     author: Author
     crashes: int = 0
 
@@ -45,7 +49,7 @@ class _Event:
 class Recipient:
     """One child, as a recipient of events."""
 
-    def __init__(self, send: Callable[[bytes], None], is_usable: Callable[[], bool]) -> None:
+    def __init__(self, send: Callable[[Sequence[messages.Message]], None], is_usable: Callable[[], bool]) -> None:
         self.send = send
         self.is_usable = is_usable
         self.unacknowledged: deque[_Event] = deque()
@@ -63,7 +67,12 @@ class Events:
         self._unsent: deque[_Event] = deque()
         self._pending_count = 0
         self._pending_bytes = 0
+        self._pending_stored_bytes = 0
         self._dropped_count = 0
+
+    @property
+    def has_listeners(self) -> bool:
+        return bool(self._observed_outcomes)
 
     def add_recipient(self, recipient: Recipient, observed_outcomes: set[str]) -> None:
         self._observed_outcomes = observed_outcomes
@@ -88,24 +97,30 @@ class Events:
     def attempt_ended(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
         if not self._observed_outcomes or attempt.started_at_ms is None:
             return
+        if end.waits_for_value_store and _lacks_payload(attempt):
+            # The handler has not started.
+            return
         fields = _fields_of(attempt, end, attempt.started_at_ms)
         if fields["outcome"] not in self._observed_outcomes:
             return
-        if self._pending_bytes >= _MAX_PENDING_BYTES:
+        event = _event_of(attempt, end, fields)
+        lacks_stored_room = event.stored_bytes > 0 and self._pending_stored_bytes >= _MAX_PENDING_STORED_BYTES
+        if self._pending_bytes >= _MAX_PENDING_BYTES or lacks_stored_room:
             if self._dropped_count == 0:
                 _logger.warning("The listeners of on_attempt are too slow, so events are being dropped.")
             self._dropped_count += 1
             return
-        event = _Event(messages.encode(messages.Notify(fields)), attempt.author)
         self._pending_count += 1
-        self._pending_bytes += len(event.message) + _OVERHEAD_BYTES
+        self._pending_bytes += event.size_bytes
+        self._pending_stored_bytes += event.stored_bytes
         self._unsent.append(event)
         self._send()
 
     def acknowledged(self, recipient: Recipient) -> None:
         event = recipient.unacknowledged.popleft()
         self._pending_count -= 1
-        self._pending_bytes -= len(event.message) + _OVERHEAD_BYTES
+        self._pending_bytes -= event.size_bytes
+        self._pending_stored_bytes -= event.stored_bytes
         if self._pending_count == 0:
             self.log_missed()
 
@@ -124,7 +139,21 @@ class Events:
         while usable and self._unsent:
             recipient = min(usable, key=lambda it: len(it.unacknowledged))
             recipient.unacknowledged.append(self._unsent.popleft())
-            recipient.send(recipient.unacknowledged[-1].message)
+            recipient.send(recipient.unacknowledged[-1].parts)
+
+
+def _lacks_payload(attempt: Attempt) -> bool:
+    return attempt.assignment.spec.handler.HasField("payload_ref") and attempt.stored_payload is None
+
+
+def _event_of(attempt: Attempt, end: wire.AttemptEnd, fields: dict[str, Any]) -> _Event:
+    result = attempt.large_value if end.HasField("result_ref") else None
+    values = {"payload_text": attempt.stored_payload, "result_text": result}
+    stored = {name: value for name, value in values.items() if value is not None}
+    chunks = [chunk for number, value in enumerate(stored.values(), start=1) for chunk in value.to_messages(-number)]
+    size_bytes = _OVERHEAD_BYTES + attempt.assignment.spec.ByteSize() + end.ByteSize()
+    stored_bytes = sum(value.size_bytes for value in stored.values())
+    return _Event([*chunks, messages.Notify(fields, tuple(stored))], size_bytes, stored_bytes, attempt.author)
 
 
 def _is_last_try(assignment: wire.Assignment, end: wire.AttemptEnd) -> bool | None:
@@ -152,7 +181,7 @@ def _fields_of(attempt: Attempt, end: wire.AttemptEnd, started_at_ms: int) -> di
         "result_text": end.result.decode(errors="replace"),
     }
     if outcome.is_snooze(end):
-        if spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE:
+        if spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE and not end.waits_for_value_store:
             fields.update(message="it asked to snooze, but mode atMostOnce forbids running it again")
         else:
             fields.update(outcome="snoozed", error_type="", message="")

@@ -66,6 +66,44 @@ class Run(NamedTuple):
     assigned_at_ms: int = 0
     has_clean_up: bool = False
     cleans_up: bool = False
+    inline_result_max_bytes: int = 0
+    """A larger result goes to the value store. 0 if the cluster has none."""
+    payload_ref: tuple[str, int] | None = None
+    """The hash and the size of a payload that is in the value store."""
+    stored_results: tuple[tuple[str, int | None, tuple[str, int]], ...] = ()
+    """For each stored result of an earlier step: the step, the index of its item, and the hash and the size."""
+
+
+class Chunk(NamedTuple):
+    """The next bytes of a large value, in either direction. A later message names the value by its number."""
+
+    number: int
+    data: bytes
+
+
+class Download(NamedTuple):
+    """Asks for a stored value. Its chunks and `Transferred` use the same socket as `Stop`."""
+
+    key: int
+    number: int
+    sha256: str
+    size_bytes: int
+
+
+class Upload(NamedTuple):
+    """Asks the supervisor to store the value whose chunks it has got. `Transferred` answers it."""
+
+    key: int
+    number: int
+    sha256: str
+    keeps_trying: bool
+    """Whether the upload waits for a store that is unavailable or full."""
+
+
+class Transferred(NamedTuple):
+    number: int
+    problem: tuple[Any, ...] | None = None
+    """The fields of a `ValueProblem`."""
 
 
 class JournalWrite(NamedTuple):
@@ -96,6 +134,8 @@ class Notify(NamedTuple):
 
     fields: dict[str, Any]
     """The arguments of `AttemptEvent`, with `duration_ms` for the duration."""
+    stored_fields: tuple[str, ...] = ()
+    """The fields whose texts have come as chunks. The first has the number -1, and the second -2."""
 
 
 class Notified(NamedTuple):
@@ -136,6 +176,10 @@ class Finished(NamedTuple):
     """The payload with which the job restarts. `snooze_ms` is set too."""
     has_cleaned_up: bool = False
     """The handler of a cancelled job has finished cleaning up, which the cluster expects as a success."""
+    waits_for_value_store: str | None = None
+    """Why the attempt couldn't start or go on without the value store. `snooze_ms` is set too."""
+    large_value: tuple[int, str] | None = None
+    """The number and the hash of a result or restart payload that has come as chunks. Its own field is empty."""
 
 
 class Cleared(NamedTuple):
@@ -191,11 +235,16 @@ Message = (
     | Notified
     | JournalWrite
     | JournalAnswer
+    | Chunk
+    | Download
+    | Upload
+    | Transferred
 )
 
 _TYPES = get_args(Message)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
+CHUNK_BYTES = 256 * 1024
 
 
 def encode(message: Message) -> bytes:

@@ -6,6 +6,8 @@ from dataclasses import dataclass
 from synod._retries import NEEDS_UPGRADE
 from synod.worker.core.attempt import StopCause
 from synod.worker.core.messages import Finished
+from synod.worker.core.values.value import Value
+from synod.worker.durable.entries import ValueProblem
 from synod.worker.generated import wire
 
 CRASH = "ProcessCrashed"
@@ -51,6 +53,8 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
         if finished.restart_payload is not None:
             restart = wire.Restart(payload=finished.restart_payload)
             return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, restart=restart)
+        if finished.waits_for_value_store is not None:
+            return of_store_wait(finished.waits_for_value_store)
         if finished.suspended_on is not None:
             return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
         return _of_snooze(finished.snooze_ms)
@@ -71,7 +75,25 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
 
 def is_snooze(end: wire.AttemptEnd) -> bool:
     """Whether the attempt asks to run again later. It is reported with the outcome FAILED, but is no failure."""
-    return end.HasField("snooze_ms") or bool(end.suspended_on) or end.HasField("restart")
+    return end.HasField("snooze_ms") or bool(end.suspended_on) or end.HasField("restart") or end.waits_for_value_store
+
+
+def names_large_value(end: wire.AttemptEnd) -> bool:
+    """Whether the end needs the result or the restart payload that the handler has handed over."""
+    return end.outcome == wire.ATTEMPT_STATE_SUCCEEDED or end.HasField("restart")
+
+
+def of_upload(end: wire.AttemptEnd, stored: Value | ValueProblem, cause: StopCause | None) -> wire.AttemptEnd:
+    """Completes an end whose result or restart payload has been uploaded, or replaces it if the upload was given up."""
+    if isinstance(stored, ValueProblem):
+        return of_store_wait(stored.of_storing("the result").message) if cause is None else of_stop(cause)
+    ref = end.restart.payload_ref if end.HasField("restart") else end.result_ref
+    ref.sha256, ref.size_bytes = stored.sha256, stored.size_bytes
+    return end
+
+
+def of_store_wait(message: str) -> wire.AttemptEnd:
+    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, waits_for_value_store=True, message=message)
 
 
 def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:

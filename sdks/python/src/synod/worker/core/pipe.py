@@ -3,9 +3,10 @@
 import asyncio
 import errno
 import os
-from collections.abc import Callable
+from collections import deque
+from collections.abc import Callable, Iterable
 
-from synod.worker.core.messages import READ_BYTES
+from synod.worker.core.messages import READ_BYTES, Message, encode
 
 # Enough to empty a full pipe, but a process that writes without pause can't keep the supervisor from its other work.
 _MAX_READS = 16
@@ -18,6 +19,7 @@ class Pipe:
         self._fd = fd
         self._on_data = on_data
         self._unsent = bytearray()
+        self._queued: deque[Message] = deque()
         self._loop = asyncio.get_running_loop()
         os.set_blocking(fd, False)
         if on_data:
@@ -42,8 +44,13 @@ class Pipe:
     def write(self, data: bytes) -> None:
         self._unsent += data
         self._send()
-        if self._unsent:
+        if self._unsent or self._queued:
             self._loop.add_writer(self._fd, self._writable)
+
+    def enqueue(self, messages: Iterable[Message]) -> None:
+        """Sends the messages in order, one in each turn of the event loop. What `write` sends may overtake them."""
+        self._queued.extend(messages)
+        self.write(b"")
 
     def close(self) -> None:
         self._loop.remove_reader(self._fd)
@@ -52,10 +59,12 @@ class Pipe:
 
     def _writable(self) -> None:
         self._send()
-        if not self._unsent:
+        if not self._unsent and not self._queued:
             self._loop.remove_writer(self._fd)
 
     def _send(self) -> None:
+        if not self._unsent and self._queued:
+            self._unsent += encode(self._queued.popleft())
         try:
             del self._unsent[: os.write(self._fd, self._unsent)]
         except BlockingIOError:
@@ -66,3 +75,4 @@ class Pipe:
                 raise
             # The child has died, and its watchdog reports that.
             self._unsent.clear()
+            self._queued.clear()

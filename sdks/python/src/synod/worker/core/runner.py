@@ -15,6 +15,9 @@ from synod.worker.core.safeguard import SupervisorSafeguard
 from synod.worker.core.session.journal_outbox import OnAnswer
 from synod.worker.core.session.lease import Lease
 from synod.worker.core.session.outbox import Outbox
+from synod.worker.core.values.transfers import Transfers
+from synod.worker.core.values.value import Value
+from synod.worker.durable.entries import ValueProblem
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -32,6 +35,7 @@ class Runner:
         lease: Lease,
         outbox: Outbox,
         events: Events,
+        transfers: Transfers,
         capacity: int,
         safeguards: Collection[SupervisorSafeguard],
     ) -> None:
@@ -39,12 +43,15 @@ class Runner:
         self._lease = lease
         self._outbox = outbox
         self._events = events
+        self._transfers = transfers
         self._capacity = capacity
         self._safeguards = safeguards
         self._lives: dict[Attempt, _Life] = {}
         """The attempts that have not been reported, each with its paused call of `_run`."""
         self._held_back: list[Attempt] = []
         """The attempts whose ends a safeguard has not decided yet."""
+        self._storing: set[Attempt] = set()
+        """The attempts that have left their children, and whose results are being uploaded."""
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
         self._recent_logs = RecentLogs()
@@ -65,12 +72,19 @@ class Runner:
         else:
             end = outcome.lost("the process ended before the handler started")
 
+        # The child may have read further ahead than its handler has come.
+        self._transfers.cancel(attempt)
         for safeguard in self._safeguards:
             while (decided := safeguard.attempt_ended(attempt, end)) is None:
                 # The next `sweep` asks again.
                 self._held_back.append(attempt)
                 yield
             end = decided
+
+        if attempt.large_value is not None and outcome.names_large_value(end):
+            self._store(attempt, attempt.large_value, end)
+            end = yield
+            assert end is not None, "an upload resumes its attempt with an end"
 
         del self._lives[attempt]
         report = attempt.report(end)
@@ -88,6 +102,15 @@ class Runner:
             self._close_log(attempt, attempt.log, report)
         if attempt.stop_cause != "outdated":
             self._outbox.add(report)
+
+    def _store(self, attempt: Attempt, value: Value, end: wire.AttemptEnd) -> None:
+        def uploaded(stored: Value | ValueProblem) -> None:
+            self._storing.remove(attempt)
+            self._resume(attempt, outcome.of_upload(end, stored, attempt.stop_cause))
+            self._outbox.flush()
+
+        self._storing.add(attempt)
+        self._transfers.upload(attempt, value, uploaded, keeps_trying=True)
 
     def ended(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
         """A child has released the attempt. The end is None if the child has died before it started the handler."""
@@ -204,12 +227,13 @@ class Runner:
             for key, attempt in child.attempts.items():
                 if attempt.assignment.fencing_token in tokens:
                     child.stop(key, cause, grace=grace)
+        for attempt in self._storing:
+            if attempt.assignment.fencing_token in tokens:
+                self._stop_storing(attempt, cause, grace=grace)
 
     def write_journal(self, attempt: Attempt, write: wire.JournalWrite, on_answer: OnAnswer) -> None:
         assignment = attempt.assignment
-        ref = wire.AttemptRef(
-            job_id=assignment.job_id, attempt=assignment.attempt, fencing_token=assignment.fencing_token
-        )
+        ref = attempt.ref()
         write.attempt.CopyFrom(ref)
 
         def answered(answer: wire.JournalAnswer) -> None:
@@ -259,6 +283,10 @@ class Runner:
     def _enforce_limits(self, now: float) -> None:
         for child in self._pool.children:
             child.enforce_limits(now)
+        for attempt in self._storing:
+            if now >= attempt.lease_end(self._lease.renewed_at):
+                self._stop_storing(attempt, "lease_lapsed", grace=False)
+        self._transfers.enforce_stops(now)
         self._end_waiting(
             lambda attempt: now >= attempt.lease_end(max(self._lease.renewed_at, attempt.hello_at)),
             outcome.of_stop("lease_lapsed"),
@@ -267,6 +295,12 @@ class Runner:
         if oldest is not None and now - oldest.received_at >= _MAX_PREFETCH_WAIT_SECONDS:
             # Keeping the later ones would let them overtake the oldest.
             self._end_waiting(lambda attempt: attempt.assignment.prefetched, outcome.lost("the worker was busy"))
+
+    def _stop_storing(self, attempt: Attempt, cause: StopCause, *, grace: bool) -> None:
+        if attempt.stop_cause is None:
+            attempt.begin_stop(cause)
+        if not grace:
+            self._transfers.cancel(attempt)
 
     def _end_waiting(self, is_selected: Callable[[Attempt], bool], end: wire.AttemptEnd) -> None:
         for attempt in list(filter(is_selected, self._waiting)):

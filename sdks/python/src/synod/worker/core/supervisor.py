@@ -32,6 +32,8 @@ from synod.worker.core.session.session import Session
 from synod.worker.core.source_watcher import SourceWatcher
 from synod.worker.core.system.process_tree import STOP_SIGNALS
 from synod.worker.core.tasks import race
+from synod.worker.core.values.transfers import Transfers
+from synod.worker.core.values.value_service import ValueService
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -81,10 +83,17 @@ class Supervisor:
         self._shown_load_error: str | None = None
         self._pool = Pool(self._load_failed if options.reload else None)
         self._events = Events()
-        self._runner = Runner(
-            self._pool, self._lease, self._outbox, self._events, options.capacity, self._safeguards.values()
-        )
         connector = Connector(options)
+        self._transfers = Transfers(ValueService(connector, options.worker_id))
+        self._runner = Runner(
+            self._pool,
+            self._lease,
+            self._outbox,
+            self._events,
+            self._transfers,
+            options.capacity,
+            self._safeguards.values(),
+        )
         self._session = Session(connector, self._outbox, self)
         self._log_pusher = LogPusher(connector)
         self._heartbeats = Heartbeats(
@@ -122,6 +131,7 @@ class Supervisor:
             await self._deliver_last_events()
             self._is_closing = True
             await self._pool.close()
+            await self._transfers.close()
             self._events.log_missed()
             # One more Ctrl-C during the exit would only print a traceback.
             signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
@@ -135,7 +145,7 @@ class Supervisor:
     def hello(self) -> wire.Hello:
         self._lease.hello_sent(time.monotonic())
         extra = self._extra_slots
-        features = ["params", "webhooks", "journals", "journalsV2"]
+        features = ["params", "webhooks", "journals", "journalsV2", "values"]
         if extra:
             features.append("moreHandlers")
         # Prefetched attempts would start in the added processes, beyond the capacity. While a process is replaced,
@@ -242,6 +252,7 @@ class Supervisor:
             self._limits,
             OutputRelay(self._output),
             self._events,
+            self._transfers,
             on_sources=self._watcher.watch,
             on_ready=self._child_ready,
             on_note=self._pass_note,

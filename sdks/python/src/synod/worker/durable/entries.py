@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from concurrent.futures import Future
-from typing import Any, Literal, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
+
+if TYPE_CHECKING:
+    from synod.worker.durable.stored_results import StoredResults
 
 Kind = Literal["step", "sleep", "signal", "call", "callAll", "receive"]
 
@@ -17,6 +20,41 @@ METHODS: dict[str, str] = {
     "receive": "receive",
 }
 """The method of `Context` that creates each kind of entry."""
+
+
+ProblemKind = Literal["unavailable", "notHeld", "valueMissing", "valueDamaged", "valueExpired"]
+"""The kinds that start with `value` are also the error types of attempts."""
+
+_MAX_CAUSE_CHARACTERS = 1_000
+_LOSSES = {"valueMissing": "is missing", "valueDamaged": "is damaged", "valueExpired": "has expired"}
+
+
+class ValueRef(NamedTuple):
+    """Names a value in the cluster's value store."""
+
+    sha256: str
+    size_bytes: int
+
+
+class ValueProblem(NamedTuple):
+    """Why a value was not downloaded or uploaded."""
+
+    kind: ProblemKind
+    message: str
+
+    @property
+    def is_final(self) -> bool:
+        """Whether the value is lost, so that waiting can't help."""
+        return self.kind in _LOSSES
+
+    def of_reading(self, subject: str, ref: ValueRef) -> ValueProblem:
+        return self._about(f"{subject} (SHA-256 {ref.sha256})", _LOSSES.get(self.kind, "can't be read now"))
+
+    def of_storing(self, subject: str) -> ValueProblem:
+        return self._about(subject, "can't be stored now")
+
+    def _about(self, subject: str, predicate: str) -> ValueProblem:
+        return self._replace(message=f"{subject} {predicate}: {self.message[:_MAX_CAUSE_CHARACTERS]}")
 
 
 class StoredError(NamedTuple):
@@ -34,6 +72,7 @@ class Child(NamedTuple):
     result: bytes = b""
     error: StoredError | None = None
     fingerprint: str = ""
+    result_ref: ValueRef | None = None
 
 
 class StoredMessage(NamedTuple):
@@ -59,6 +98,14 @@ class Entry(NamedTuple):
     """How long after the attempt's start a waiting step is tried again."""
     is_caught: bool = False
     is_cancelled: bool = False
+    value_ref: ValueRef | None = None
+
+    @property
+    def value_refs(self) -> list[ValueRef]:
+        """The stored results that the handler needs from this entry."""
+        if self.value_ref is not None:
+            return [self.value_ref]
+        return [] if self.is_cancelled else [it.result_ref for it in self.children if it.result_ref is not None]
 
 
 class StepWrite(NamedTuple):
@@ -71,6 +118,8 @@ class StepWrite(NamedTuple):
     tries: int = 0
     """For a step with `retry` or `timeout`, the number of the try that has ended."""
     retry_in_ms: int | None = None
+    value_ref: ValueRef | None = None
+    """A store sets this in place of `value`, once it has uploaded that."""
 
 
 class SleepWrite(NamedTuple):
@@ -118,7 +167,7 @@ Write = StepWrite | SleepWrite | SignalWrite | CallWrite | ReceiveWrite | Caught
 
 
 class Answer(NamedTuple):
-    outcome: Literal["accepted", "interrupted", "stale", "refused", "no_room"]
+    outcome: Literal["accepted", "interrupted", "stale", "refused", "no_room", "store_unavailable"]
     """Only a test client answers `interrupted`. It has stored the write, and wants the handler to start again."""
     message: str = ""
     entry: Entry | None = None
@@ -144,6 +193,8 @@ class Store(Protocol):
     """Whether the job was cancelled, and this attempt is for cleaning up."""
     skipped_back_off_ms: float
     """A step's back-off up to this length is skipped, so that tests don't wait."""
+    stored_results: StoredResults | None
+    """None if the entries always contain their results."""
 
     def refusal(self) -> str | None:
         """Says why the attempt can make no durable call at all, or returns None if it can."""

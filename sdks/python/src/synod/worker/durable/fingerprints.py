@@ -14,14 +14,20 @@ _HALF_CHARACTERS = 12
 
 
 def of_spec(spec: Mapping[str, Any]) -> str:
-    """Takes a handler job as the JSON of the HTTP API."""
+    """Takes a handler job as the client's `encode` returns it."""
     call = spec["handler"]
-    encoded = call.get("payload", "")
+    return _hash([call.get("handler"), _payload_of(call)]) + _hash({**spec, "handler": None})
+
+
+def _payload_of(call: Mapping[str, Any]) -> object:
+    ref = call.get("payloadRef")
+    if isinstance(ref, dict):
+        return {"sha256": ref.get("sha256")}
+    data = base64.b64decode(call.get("payload", "")) if ref is None else ref.data
     try:
-        payload = {"json": json.loads(base64.b64decode(encoded))}
+        return {"json": json.loads(data)}
     except (ValueError, RecursionError):
-        payload = {"base64": encoded}
-    return _hash([call.get("handler"), payload]) + _hash({**spec, "handler": None})
+        return {"base64": base64.b64encode(data).decode()}
 
 
 def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int]:
@@ -42,5 +48,6 @@ def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int
 
 
 def _hash(value: object) -> str:
-    digest = hashlib.sha256(json.dumps(value, sort_keys=True).encode()).digest()
+    # Only the large payload of an `on_failure` job has no JSON form, and the cluster refuses that option in a call.
+    digest = hashlib.sha256(json.dumps(value, sort_keys=True, default=repr).encode()).digest()
     return base64.urlsafe_b64encode(digest).decode()[:_HALF_CHARACTERS]

@@ -11,13 +11,13 @@ from concurrent.futures import Future
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import partial
-from typing import Any
+from typing import Any, NoReturn
 
 from synod._clock import monotonic_seconds
 from synod._retries import Retry, is_group
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context, Restarted, Snoozed, Suspended
-from synod.durable.errors import DurableStepError, HandlerEnded
+from synod.durable.errors import DurableStepError, HandlerEnded, ValueLost
 from synod.worker.durable import limits, stored_errors
 from synod.worker.durable.clean_up import CleanUp
 from synod.worker.durable.entries import (
@@ -30,6 +30,7 @@ from synod.worker.durable.entries import (
     StepWrite,
     Store,
     StoredError,
+    ValueProblem,
     Write,
 )
 from synod.worker.durable.held_log import HeldLog
@@ -66,6 +67,8 @@ class Journal:
         self.misuse: DurableStepError | None = None
         self.suspended_on: str | None = None
         self.restart_payload: bytes | None = None
+        self.waits_for_value_store: str | None = None
+        """The cause, if the attempt ends because the value store is unavailable or full."""
         self.opened_at = monotonic_seconds()
         self.steps = RunningSteps()
         self.clean_up = CleanUp(store)
@@ -151,7 +154,7 @@ class Journal:
     async def outcome_of(self, name: str, kind: Kind, entry: Entry | None, runtime: Runtime) -> Entry | None:
         """Returns the entry of a claimed call that is over or cancelled, or None if the call has to run."""
         if entry is not None and entry.state != "waiting":
-            await self._replay_turn(name, runtime)
+            await self._replay_turn(entry, runtime)
         elif self.clean_up.is_due:
             entry = (await self.accepted(self.record_cancellation(name, kind), runtime)).entry
             assert entry is not None, "a cancellation is answered with its entry"
@@ -160,7 +163,36 @@ class Journal:
         if entry.is_cancelled:
             # The calls that were made together with this one must be cancelled too, before the clean-up begins.
             await runtime.let_other_tasks_run()
-        return entry
+        return await self.with_stored_results(entry, runtime)
+
+    async def with_stored_results(self, entry: Entry, runtime: Runtime) -> Entry:
+        """Fills in the entry's results that are in the value store. Leaves the handler if one can't be had."""
+        results = self.store.stored_results
+        if results is None or not entry.value_refs:
+            return entry
+        loading = results.load(entry)
+        await runtime.wait(loading)
+        loaded = loading.result()
+        if isinstance(loaded, ValueProblem):
+            self.leave_for(loaded)
+        results.release(entry.name)
+        return loaded
+
+    def leave_for(self, problem: ValueProblem) -> NoReturn:
+        """Fails the job for a value that is lost, or else lets the job wait for the value store."""
+        self._record_problem(problem)
+        self.raise_if_left()
+        raise AssertionError("a problem ends the attempt")
+
+    def _record_problem(self, problem: ValueProblem) -> None:
+        with self._lock, self.context._lock:
+            if self._exit() is not None:
+                return
+            if problem.is_final:
+                self.misuse = ValueLost(problem.message, problem.kind)
+            else:
+                self.waits_for_value_store = problem.message
+                self.context._snoozed_for = timedelta(0)
 
     def record_cancellation(self, name: str, kind: Kind) -> Future[Answer]:
         with self._lock:
@@ -176,12 +208,14 @@ class Journal:
                 self._thrown_failures.append(entry.name)
         return Thrown(error)
 
-    async def _replay_turn(self, name: str, runtime: Runtime) -> None:
+    async def _replay_turn(self, entry: Entry, runtime: Runtime) -> None:
         """On an event loop, waits for this entry's turn in the replay order."""
         if runtime.loop is not None:
             if runtime.loop not in self._replay_orders:
                 self._replay_orders[runtime.loop] = ReplayOrder(list(self._stored.values()))
-            await self._replay_orders[runtime.loop].turn_of(name)
+            results = self.store.stored_results
+            load = partial(results.load, entry) if results is not None and entry.value_refs else None
+            await self._replay_orders[runtime.loop].turn_of(entry.name, load)
 
     async def finish_replays(self, runtime: Runtime) -> None:
         if runtime.loop is not None and (order := self._replay_orders.get(runtime.loop)) is not None:
@@ -480,6 +514,8 @@ class Journal:
                 self.fail(f"{name!r} was refused: {answer.message}")
             case "interrupted":
                 self.suspend(name)
+            case "store_unavailable":
+                self._record_problem(ValueProblem("unavailable", answer.message))
             case "no_room":
                 context.log(f"{name!r} is tried again in {_NO_ROOM_SNOOZE.seconds} s: {answer.message}")
                 with self._lock, context._lock:

@@ -10,6 +10,8 @@ MAX_ERROR_MESSAGE_CHARACTERS = 2_000
 MAX_ERROR_DETAILS_BYTES = 4 * 1024
 MAX_ENTRIES = 1_000
 MAX_JOURNAL_BYTES = 256 * 1024
+REFERENCE_BYTES = 64
+"""About the size of a reference to a stored result. A result of this size therefore always stays in its journal."""
 MAX_CALLED_JOBS = 1_000
 MAX_CALL_DEPTH = 8
 MAX_PROMPT_CHARACTERS = 1_000
@@ -46,6 +48,16 @@ def topic_problem(topic: object) -> str | None:
     if not 0 < characters_in(topic) <= MAX_TOPIC_CHARACTERS or _CONTROL_OR_SURROGATE.search(topic):
         return f"a topic must have 1 to {MAX_TOPIC_CHARACTERS} characters, without control characters"
     return None
+
+
+def is_stored_by_reference(result_bytes: int, journal_bytes: int) -> bool:
+    """Whether a step's result goes to the value store. Half of a journal is kept for references, names and messages."""
+    is_half_full = journal_bytes + result_bytes > MAX_JOURNAL_BYTES // 2
+    return result_bytes > (REFERENCE_BYTES if is_half_full else MAX_VALUE_BYTES)
+
+
+def utf8_size(text: str) -> int:
+    return len(text) if text.isascii() else len(text.encode(errors="replace"))
 
 
 def milliseconds(duration: timedelta) -> int:

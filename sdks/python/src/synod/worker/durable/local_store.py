@@ -6,6 +6,7 @@ from concurrent.futures import Future
 
 from synod._warnings import warn_once
 from synod.worker.durable.entries import Answer, CaughtWrite, Entry, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.stored_results import StoredResults
 
 
 class LocalStore:
@@ -17,6 +18,7 @@ class LocalStore:
     has_clean_up = False
     cleans_up = False
     skipped_back_off_ms = math.inf
+    stored_results: StoredResults | None = None
 
     def __init__(self, job_id: str) -> None:
         self.scope = job_id

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import Any, NoReturn
 
-from synod.client._payload_size import payload_size_problem
+from synod._value_limits import payload_size_problem
 from synod.worker.durable.entries import Entry
 from synod.worker.durable.journal import Journal
 
@@ -33,6 +33,7 @@ def _next_payload(args: tuple[Any, ...], kwargs: Mapping[str, Any], journal: Jou
     except (TypeError, ValueError) as error:
         detail = "" if journal.store.is_secret else f": {error}"
         raise journal.fail(f"the payload of restart() is not what {handler.name} takes{detail}") from None
-    if problem := payload_size_problem({"handler": {"handler": handler.name, "payload": payload}}):
-        raise journal.fail(f"the job can't restart, because {problem}")
+    has_store = journal.context._has_value_store
+    if problem := payload_size_problem(len(payload), is_secret=journal.store.is_secret, has_store=has_store):
+        raise journal.fail(f"the job can't restart, because its payload {problem}")
     return payload

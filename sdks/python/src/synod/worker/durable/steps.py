@@ -12,9 +12,10 @@ from typing import Any
 
 from synod._clock import monotonic_seconds
 from synod._retries import SoftTimeout
+from synod._value_limits import result_size_problem
 from synod.context import Cancelled
 from synod.durable.errors import StepFailed
-from synod.worker.durable import limits, stored_errors
+from synod.worker.durable import stored_errors
 from synod.worker.durable.back_off import back_off
 from synod.worker.durable.entries import (
     Answer,
@@ -170,11 +171,8 @@ def _encode_result(name: str, value: object, function: StepFunction, journal: Jo
             f"the result of step {name!r} can't be stored{detail}: "
             "return what JSON can hold, and what the function's annotation declares"
         ) from None
-    if len(data) > limits.MAX_VALUE_BYTES:
-        raise journal.fail(
-            f"the result of step {name!r} has {len(data)} bytes, more than {limits.MAX_VALUE_BYTES}: "
-            "store it and return where"
-        )
+    if problem := result_size_problem(len(data), has_store=journal.context._has_value_store):
+        raise journal.fail(f"the result of step {name!r} {problem}")
     return data
 
 

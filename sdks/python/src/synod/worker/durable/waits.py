@@ -95,6 +95,7 @@ async def wait(
                 await gate.until_open()
                 journal.suspend(name)
                 journal.raise_if_left()
+            entry = await journal.with_stored_results(entry, runtime)
         finally:
             journal.end_wait()
     if entry.is_cancelled:

@@ -109,6 +109,16 @@ class Cancellations(Message):
     without_grace: Sequence[AttemptRef]
     def __init__(self, *, attempts: Sequence[AttemptRef] | None = ..., without_grace: Sequence[AttemptRef] | None = ...) -> None: ...
 
+class DownloadAttemptValueRequest(Message):
+    worker_id: str
+    attempt: AttemptRef
+    sha256: str
+    def __init__(self, *, worker_id: str | None = ..., attempt: AttemptRef | None = ..., sha256: str | None = ...) -> None: ...
+
+class DownloadAttemptValueResponse(Message):
+    data: bytes
+    def __init__(self, *, data: bytes | None = ...) -> None: ...
+
 class Draining(Message):
     reason: str
     def __init__(self, *, reason: str | None = ...) -> None: ...
@@ -547,6 +557,18 @@ class Ulimit(Message):
     soft: int
     hard: int
     def __init__(self, *, name: str | None = ..., soft: int | None = ..., hard: int | None = ...) -> None: ...
+
+class UploadAttemptValueRequest(Message):
+    worker_id: str
+    attempt: AttemptRef
+    size_bytes: int
+    data: bytes
+    def __init__(self, *, worker_id: str | None = ..., attempt: AttemptRef | None = ..., size_bytes: int | None = ..., data: bytes | None = ...) -> None: ...
+
+class UploadAttemptValueResponse(Message):
+    sha256: str
+    size_bytes: int
+    def __init__(self, *, sha256: str | None = ..., size_bytes: int | None = ...) -> None: ...
 
 class ValueRef(Message):
     sha256: str

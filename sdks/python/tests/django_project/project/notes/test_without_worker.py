@@ -77,8 +77,8 @@ class EagerMode(TestCase):
         self.assertEqual(Note.objects.count(), 1)
 
     def test_a_job_that_a_cluster_refuses_is_refused(self) -> None:
-        with self.assertRaisesMessage(synod.InvalidArgumentError, "262144"):
-            writing.write.delay(["x" * 300_000])
+        with self.assertRaisesMessage(synod.InvalidArgumentError, "67108864"):
+            writing.write.delay(["x" * 2**26])
         with self.assertRaisesMessage(synod.InvalidArgumentError, "unique_key"):
             synod.group([writing.write.with_options(unique_key="one").job([])]).delay()
 

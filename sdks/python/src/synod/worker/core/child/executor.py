@@ -15,7 +15,9 @@ from typing import TYPE_CHECKING, Any
 
 from synod._current_context import running_context
 from synod._retries import JobTries, Retry, RetryRules
+from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
+from synod.durable.errors import ValueLost
 from synod.handlers import Handler
 from synod.hooks.attempts import needs_no_thread, run_attempt
 from synod.hooks.bridge import Bridge
@@ -26,9 +28,23 @@ from synod.worker.core.child.link import Link
 from synod.worker.core.child.output import current_key
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.child.retry_advice import as_final, with_note, with_retry_advice
-from synod.worker.core.messages import Cleared, Exit, Finished, JournalAnswer, Message, Notify, Run, Stop
+from synod.worker.core.child.stored_inputs import load_inputs
+from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
+from synod.worker.core.messages import (
+    Chunk,
+    Cleared,
+    Exit,
+    Finished,
+    JournalAnswer,
+    Message,
+    Notify,
+    Run,
+    Stop,
+    Transferred,
+)
 from synod.worker.core.safeguard import ChildSafeguard, overrides_of
 from synod.worker.durable.journal import Journal
+from synod.worker.durable.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
 
 if TYPE_CHECKING:
     from synod.models import JobSpec
@@ -52,6 +68,7 @@ class Executor:
         self._shared = process.shared
         self._loop = process.loop
         self._journal_writes = JournalWrites(process.link)
+        self._values = ValueLink(process.link)
         self._lock = threading.Lock()
         self._early_stops: dict[int, CancelReason] = {}
         """Requests to stop that have overtaken their `Run` message."""
@@ -121,11 +138,16 @@ class Executor:
             self._run_loop_until(self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
-        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer):
+        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer | Chunk | Transferred):
             if isinstance(stop, JournalAnswer):
                 self._journal_writes.receive(stop)
                 continue
+            if isinstance(stop, Chunk | Transferred):
+                self._values.receive(stop)
+                continue
             if isinstance(stop, Notify):
+                for number, name in enumerate(stop.stored_fields, start=1):
+                    stop.fields[name] = self._values.take(-number).decode(errors="replace")
                 self.listeners.add(stop)
                 continue
             with self._lock:
@@ -156,13 +178,14 @@ class Executor:
             payload_text=run.payload.decode(errors="replace"),
             webhook=webhook and WebhookDelivery(**webhook),
             write_log=partial(self._output.write_line, run.key),
-            load_spec=partial(_load_spec, run.spec),
+            load_spec=partial(_load_spec, run),
         )
         context._create_journal = partial(self._create_journal, run)
+        context._has_value_store = run.inline_result_max_bytes > 0
         if run.journal:
             # A replay holds its log back from the handler's first line.
             context._open_journal()
-        call = Call(run, context, handler)
+        call = Call(run, context, handler, bool(run.payload_ref or run.stored_results or run.journal))
         with self._lock:
             self._shared.started_key = run.key
             self._process.calls[run.key] = call
@@ -172,14 +195,20 @@ class Executor:
 
     def _create_journal(self, run: Run, context: Context) -> Journal:
         is_at_most_once = JobTries(*run.tries).is_at_most_once
-        journal = Journal(
-            context, ClusterStore(run, self._journal_writes, self._shared, is_at_most_once=is_at_most_once)
-        )
+        store = ClusterStore(run, self._journal_writes, self._values, self._shared, is_at_most_once=is_at_most_once)
+        journal = Journal(context, store)
         for safeguard in self._safeguards:
             safeguard.journal_opened(journal)
         return journal
 
+    async def _load_inputs(self, call: Call, runtime: Runtime) -> None:
+        """The supervisor ends the downloads of an attempt that is asked to stop."""
+        call.input_error = await load_inputs(call, self._values, runtime)
+        call.context.load_spec = partial(_load_spec, call.run)
+
     def _run_sync(self, call: Call) -> None:
+        if call.has_stored_inputs:
+            run_blocking(self._load_inputs(call, BLOCKING))
         try:
             value = self._invoke(call)
         except BaseException as error:
@@ -194,6 +223,8 @@ class Executor:
         # The event loop itself keeps only a weak reference to the task.
         task = call.task = asyncio.current_task()
         assert task is not None
+        if call.has_stored_inputs and awaitable is None:
+            await self._load_inputs(call, OnLoop(self._loop))
         call.context.on_cancel(partial(self._loop.call_soon_threadsafe, task.cancel))
         try:
             result = await (self._invoke(call) if awaitable is None else awaitable)
@@ -210,6 +241,8 @@ class Executor:
             for attempt_started in self._start_hooks:
                 attempt_started(call)
         context.raise_if_cancelled()
+        if call.input_error is not None:
+            raise call.input_error
         if handler is None:
             raise LookupError(f"the worker's modules no longer have the handler {run.handler}: restart the worker")
 
@@ -246,7 +279,20 @@ class Executor:
             finished = self._outcome_of(call, result, error)._replace(saw_stop=is_stopped, loss=call.loss)
         self._output.flush()
         # The error's traceback leads back to the call, and the cycle would keep the handler's variables alive.
-        call.error = None
+        call.error = call.input_error = None
+        if _has_large_value(finished, call.run):
+            in_background(partial(self._report_large_value, call, finished))
+        else:
+            self._report(call, finished)
+
+    def _report_large_value(self, call: Call, finished: Finished) -> None:
+        if finished.result:
+            data, finished = finished.result, finished._replace(result=None)
+        else:
+            data, finished = finished.restart_payload or b"", finished._replace(restart_payload=b"")
+        self._report(call, finished._replace(large_value=(self._values.send(data), hash_of(data))))
+
+    def _report(self, call: Call, finished: Finished) -> None:
         if call.cleanups:
             self._link.send(finished._replace(has_leftovers=True))
             threading.Thread(target=self._clean_up, args=(call,), name=f"{_THREAD_PREFIX}-cleanup", daemon=True).start()
@@ -261,6 +307,8 @@ class Executor:
     def _outcome_of(self, call: Call, result: bytes | None, error: BaseException | None) -> Finished:
         key, context = call.run.key, call.context
         journal = context._open_journal()
+        if isinstance(lost := journal.misuse, ValueLost):
+            return as_final(Finished(key, error_type=lost.error_type, error_message=str(lost)), context)
         if misuse := journal.misuse:
             self._log_traceback(key, misuse)
             failure = Finished(key, error_type=errors.type_of(misuse), error_message=errors.message_of(misuse))
@@ -272,7 +320,11 @@ class Executor:
         if context.snoozed_for is not None:
             snooze_ms = math.ceil(context.snoozed_for / timedelta(milliseconds=1))
             return Finished(
-                key, snooze_ms=snooze_ms, suspended_on=journal.suspended_on, restart_payload=journal.restart_payload
+                key,
+                snooze_ms=snooze_ms,
+                suspended_on=journal.suspended_on,
+                restart_payload=journal.restart_payload,
+                waits_for_value_store=journal.waits_for_value_store,
             )
         if request := context.retry_request:
             error = request if request.error is None else request.error
@@ -300,6 +352,12 @@ class Executor:
         os._exit(status)
 
 
+def _has_large_value(finished: Finished, run: Run) -> bool:
+    if finished.restart_payload is not None:
+        return len(finished.restart_payload) > MAX_INLINE_PAYLOAD_BYTES
+    return finished.result is not None and 0 < run.inline_result_max_bytes < len(finished.result)
+
+
 def _is_requested_exit(error: BaseException, context: Context) -> bool:
     """Whether the exception only carries out a snooze, a retry or a request to stop. A task group may wrap it."""
     if errors.is_group(error):
@@ -317,8 +375,8 @@ def _retry_rules(handler: Handler[Any, Any] | None, tries: tuple[Any, ...]) -> R
     return RetryRules.of_handler(handler, JobTries(*tries))
 
 
-def _load_spec(data: bytes) -> "JobSpec":
+def _load_spec(run: Run) -> "JobSpec":
     # Most handlers never read their spec, and so their processes never import protobuf.
     from synod.worker.core.child.spec import decode_spec
 
-    return decode_spec(data)
+    return decode_spec(run.spec, run.payload)

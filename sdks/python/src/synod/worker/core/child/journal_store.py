@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from concurrent.futures import Future
+from functools import partial
 
 from synod._retries import NEEDS_UPGRADE
+from synod._value_limits import payload_size_problem
+from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
+from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
 from synod.worker.core.messages import JournalAnswer, JournalWrite, Run
 from synod.worker.core.shared_state import SharedState
-from synod.worker.durable.entries import Answer, Entry, Write, answered
+from synod.worker.durable.entries import Answer, Entry, StepWrite, ValueRef, Write
 from synod.worker.durable.limits import AT_MOST_ONCE
+from synod.worker.durable.stored_results import StoredResults
 
 
 class JournalWrites:
@@ -22,18 +27,11 @@ class JournalWrites:
         self._numbers = itertools.count(1)
         self._unanswered: dict[int, Future[Answer]] = {}
 
-    def send(self, key: int, write: Write) -> Future[Answer]:
-        # Most processes never need protobuf, which is slow to import.
-        from synod.worker.core.child.journal_wire import encode_write
-
-        try:
-            data = encode_write(write)
-        except ValueError as error:
-            return answered(Answer("refused", str(error)))
+    def send(self, key: int, data: bytes, answer: Future[Answer]) -> None:
+        """One thread completes all answers in the cluster's order, which a replay must be able to repeat."""
         number = next(self._numbers)
-        answer = self._unanswered[number] = Future()
+        self._unanswered[number] = answer
         self.link.send(JournalWrite(key, number, data))
-        return answer
 
     def receive(self, message: JournalAnswer) -> None:
         from synod.worker.core.child.journal_wire import decode_answer
@@ -44,7 +42,9 @@ class JournalWrites:
 class ClusterStore:
     """The `Store` of one attempt."""
 
-    def __init__(self, run: Run, writes: JournalWrites, shared: SharedState, *, is_at_most_once: bool) -> None:
+    def __init__(
+        self, run: Run, writes: JournalWrites, values: ValueLink, shared: SharedState, *, is_at_most_once: bool
+    ) -> None:
         self.scope = run.journal_scope
         self.is_secret = run.secret_payload
         self.version = run.journal_version
@@ -54,6 +54,7 @@ class ClusterStore:
         self.entries: Sequence[Entry] = ()
         self._key = run.key
         self._writes = writes
+        self._values = values
         self._shared = shared
         self._nominal_lease_seconds = run.nominal_lease_seconds
         self._is_at_most_once = is_at_most_once
@@ -61,6 +62,9 @@ class ClusterStore:
             from synod.worker.core.child.journal_wire import decode_entry
 
             self.entries = [decode_entry(data, run.assigned_at_ms) for data in run.journal]
+        self.stored_results: StoredResults | None = StoredResults(self.entries, partial(values.download, run.key))
+        self._size = JournalSize(self.entries) if run.inline_result_max_bytes else None
+        """None if the cluster has no value store."""
 
     def refusal(self) -> str | None:
         if self._is_at_most_once:
@@ -79,4 +83,53 @@ class ClusterStore:
         return False
 
     def write(self, write: Write) -> Future[Answer]:
-        return self._writes.send(self._key, write)
+        answer: Future[Answer] = Future()
+        if self._size is not None:
+            if not isinstance(write, StepWrite):
+                answer.add_done_callback(partial(_count_answer, self._size))
+            elif self._size.count_step(write):
+                in_background(partial(self._store_result_and_send, write, answer))
+                return answer
+        self._send(write, answer)
+        return answer
+
+    def _send(self, write: Write, answer: Future[Answer]) -> None:
+        # Most processes never need protobuf, which is slow to import.
+        from synod.worker.core.child.journal_wire import encode_write
+
+        try:
+            data, payloads = encode_write(write)
+        except ValueError as error:
+            answer.set_result(Answer("refused", str(error)))
+            return
+        if not payloads:
+            self._writes.send(self._key, data, answer)
+        elif self._size is None:
+            problem = payload_size_problem(max(map(len, payloads)), is_secret=False, has_store=False)
+            answer.set_result(Answer("refused", f"a payload {problem}"))
+        else:
+            in_background(partial(self._store_payloads_and_send, write.name, payloads, data, answer))
+
+    def _store_result_and_send(self, write: StepWrite, answer: Future[Answer]) -> None:
+        data = write.value.encode()
+        ref = ValueRef(hash_of(data), len(data))
+        if problem := self._values.upload(self._key, data, ref.sha256, keeps_trying=True):
+            message = problem.of_storing(f"the result of step {write.name!r}").message
+            answer.set_result(Answer("store_unavailable", message))
+        else:
+            self._send(write._replace(value="", value_ref=ref), answer)
+
+    def _store_payloads_and_send(
+        self, name: str, payloads: Mapping[bytes, str], data: bytes, answer: Future[Answer]
+    ) -> None:
+        """A call needn't hold its worker while the store is down, because a replay creates the same payloads."""
+        for payload, sha256 in payloads.items():
+            if problem := self._values.upload(self._key, payload, sha256, keeps_trying=False):
+                answer.set_result(Answer("store_unavailable", problem.of_storing(f"a payload of {name!r}").message))
+                return
+        self._writes.send(self._key, data, answer)
+
+
+def _count_answer(size: JournalSize, answer: Future[Answer]) -> None:
+    if (entry := answer.result().entry) is not None:
+        size.count_entry(entry)

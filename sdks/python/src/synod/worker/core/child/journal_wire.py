@@ -1,5 +1,6 @@
 """Converts a journal's entries, writes and answers to and from the cluster's messages."""
 
+from collections.abc import Mapping
 from typing import Any, Literal
 
 from synod.worker.core.session.enum_words import enum_number, enum_word
@@ -16,6 +17,7 @@ from synod.worker.durable.entries import (
     StepWrite,
     StoredError,
     StoredMessage,
+    ValueRef,
     Write,
 )
 from synod.worker.generated import wire
@@ -31,8 +33,12 @@ _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {
 }
 
 
-def encode_write(write: Write) -> bytes:
-    """Raises ValueError for a call that can't be sent. The supervisor adds the sequence number and the attempt."""
+def encode_write(write: Write) -> tuple[bytes, Mapping[bytes, str]]:
+    """Returns the message, and the large payloads that it names, with their hashes.
+
+    Raises ValueError for a call that can't be sent. The supervisor adds the sequence number and the attempt.
+    """
+    payloads: Mapping[bytes, str] = {}
     message = wire.JournalWrite(name=str.__str__(write.name))
     match write:
         case StepWrite():
@@ -41,6 +47,7 @@ def encode_write(write: Write) -> bytes:
                 wire.StepOutcome(
                     duration_ms=write.duration_ms,
                     value=write.value,
+                    value_ref=write.value_ref and wire.ValueRef(**write.value_ref._asdict()),
                     error=error,
                     is_caught=write.is_caught,
                     tries=write.tries,
@@ -54,14 +61,15 @@ def encode_write(write: Write) -> bytes:
             message.signal.CopyFrom(wire.SignalWait(timeout_ms=write.timeout_ms, prompt=write.prompt))
             message.signal.SetInParent()
         case CallWrite():
-            message.call.CopyFrom(_encode_call(write))
+            call, payloads = _encode_call(write)
+            message.call.CopyFrom(call)
         case ReceiveWrite():
             message.receive.CopyFrom(wire.Receive(topics=write.topics, max=write.max, timeout_ms=write.timeout_ms))
         case CaughtWrite():
             message.caught = True
         case CancelledWrite():
             message.cancelled = enum_number(message.DESCRIPTOR.fields_by_name["cancelled"].enum_type, write.kind)
-    return message.SerializeToString()
+    return message.SerializeToString(), payloads
 
 
 def decode_entry(data: bytes, assigned_at_ms: int) -> Entry:
@@ -79,20 +87,23 @@ def decode_answer(data: bytes) -> Answer:
     )
 
 
-def _encode_call(write: CallWrite) -> wire.Call:
+def _encode_call(write: CallWrite) -> tuple[wire.Call, Mapping[bytes, str]]:
     # This imports the client, which steps and sleeps don't need.
+    from synod.client._large_payloads import PayloadRefs
     from synod.worker.core.child.spec import encode_spec
 
-    call = wire.Call(specs=[encode_spec(job) for job in write.jobs], is_list=write.is_list)
+    refs = PayloadRefs()
+    call = wire.Call(specs=[encode_spec(job, refs) for job in write.jobs], is_list=write.is_list)
     if call.ByteSize() > _MAX_CALL_BYTES:
         raise ValueError(f"its jobs take {call.ByteSize()} bytes, more than {_MAX_CALL_BYTES}: make several calls")
     call.MergeFrom(wire.Call(fingerprints=write.fingerprints))
-    return call
+    return call, refs.hashes
 
 
 def _entry_of(entry: wire.JournalEntry) -> Entry:
     children = [
-        Child(it.job_id, _word_of(it, "state"), it.result, _error_of(it), it.fingerprint) for it in entry.children
+        Child(it.job_id, _word_of(it, "state"), it.result, _error_of(it), it.fingerprint, _ref_of(it, "result_ref"))
+        for it in entry.children
     ]
     return Entry(
         name=entry.name,
@@ -106,7 +117,15 @@ def _entry_of(entry: wire.JournalEntry) -> Entry:
         tries=entry.tries,
         is_caught=entry.caught,
         is_cancelled=entry.cancelled,
+        value_ref=_ref_of(entry, "value_ref"),
     )
+
+
+def _ref_of(holder: wire.JournalEntry | wire.CalledJob, field: str) -> ValueRef | None:
+    if not holder.HasField(field):
+        return None
+    ref = getattr(holder, field)
+    return ValueRef(ref.sha256, ref.size_bytes)
 
 
 def _error_of(holder: wire.JournalEntry | wire.CalledJob) -> StoredError | None:

@@ -25,6 +25,10 @@ class Call:
     context: Context
     handler: Handler[Any, Any] | None
     """None if the modules no longer have the handler."""
+    has_stored_inputs: bool = False
+    """Whether the attempt may need values from the value store before its handler starts."""
+    input_error: BaseException | None = None
+    """Raised in place of calling the handler, if those values could not be loaded."""
     task: asyncio.Task[Any] | None = None
     """The task that runs an async handler."""
     error: BaseException | None = None

@@ -8,19 +8,24 @@ from google.protobuf.message import Message
 
 from synod.client._decode import decode
 from synod.client._encode import encode
+from synod.client._large_payloads import LargePayload, PayloadRefs
 from synod.models import JobSpec
 from synod.worker.core.session.enum_words import enum_number, enum_word
 from synod.worker.generated import wire
 
 
-def decode_spec(data: bytes) -> JobSpec:
-    return decode(JobSpec, _message_json(wire.JobSpec.FromString(data)))
+def decode_spec(data: bytes, payload: bytes) -> JobSpec:
+    """A stored payload takes the place of its reference, which the handler's own token may not submit."""
+    spec = decode(JobSpec, _message_json(wire.JobSpec.FromString(data)))
+    if spec.get("handler", {}).pop("payload_ref", None):
+        spec["handler"]["payload"] = payload
+    return spec
 
 
-def encode_spec(job: object) -> wire.JobSpec:
+def encode_spec(job: object, refs: PayloadRefs) -> wire.JobSpec:
     """Takes whatever the client's `submit` takes. Raises ValueError."""
     spec = wire.JobSpec()
-    _fill(spec, encode("JobSpec", job))
+    _fill(spec, encode("JobSpec", job), refs)
     return spec
 
 
@@ -41,7 +46,7 @@ def _value_json(field: Any, value: Any) -> object:
     return [_value_json(field, item) for item in value]
 
 
-def _fill(message: Any, json: dict[str, Any]) -> None:
+def _fill(message: Any, json: dict[str, Any], refs: PayloadRefs) -> None:
     """The inverse of `_message_json`."""
     fields = {field.json_name: field for field in message.DESCRIPTOR.fields}
     for json_name, value in json.items():
@@ -49,13 +54,13 @@ def _fill(message: Any, json: dict[str, Any]) -> None:
         target = getattr(message, field.name)
         if isinstance(target, Message):
             target.SetInParent()
-            _fill(target, value)
+            _fill(target, refs.ref_of(value) if isinstance(value, LargePayload) else value, refs)
         elif isinstance(value, dict):
             value_field = field.message_type.fields_by_name["value"]
             target.update({key: _scalar_of(value_field, item) for key, item in value.items()})
         elif isinstance(value, list) and field.message_type:
             for item in value:
-                _fill(target.add(), item)
+                _fill(target.add(), item, refs)
         elif isinstance(value, list):
             target.extend(_scalar_of(field, item) for item in value)
         else:

@@ -2,8 +2,8 @@
 
 import asyncio
 import zlib
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
@@ -15,7 +15,6 @@ from synod.worker.generated import wire
 
 Response = TypeVar("Response", bound=Message)
 
-_SERVICE = "/synod.v1.AgentService"
 _MAX_MESSAGE_BYTES = 8 * 1024 * 1024
 _CHANNEL_OPTIONS = [
     ("grpc.max_receive_message_length", _MAX_MESSAGE_BYTES),
@@ -51,19 +50,25 @@ class CallError(Exception):
 
 
 class Stream(Generic[Response]):
-    """A call in progress. One task may read while another writes. Only `read` reports that the call has failed."""
+    """A call in progress. One task may read while another writes. Only a read reports that the call has failed."""
 
     def __init__(self, call: Any, response_type: type[Response]) -> None:
         self._call = call
         self._response_type = response_type
 
     async def read(self) -> Response:
+        if (response := await self.read_or_end()) is None:
+            raise CallError("the coordinator ended the call")
+        return response
+
+    async def read_or_end(self) -> Response | None:
+        """Returns None when the call has ended without an error."""
         try:
             data = await self._call.read()
         except grpc.aio.AioRpcError as error:
             raise CallError(error.details() or error.code().name, error.code(), _reason_of(error)) from error
         if not isinstance(data, bytes):
-            raise CallError("the coordinator ended the call")
+            return None
         try:
             return self._response_type.FromString(data)
         except DecodeError as error:
@@ -96,16 +101,23 @@ class Connector:
     @asynccontextmanager
     async def call(self, address: str, method: str, response_type: type[Response]) -> AsyncIterator[Stream[Response]]:
         """Starts a streaming call of AgentService, and cancels it at the end of the block."""
+        async with self.open_channel(address) as channel:
+            with self.start(channel, f"AgentService/{method}", response_type) as stream:
+                yield stream
+
+    def open_channel(self, address: str) -> grpc.aio.Channel:
         if self._options.uses_tls:
-            channel = grpc.aio.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS)
-        else:
-            channel = grpc.aio.insecure_channel(address, _CHANNEL_OPTIONS)
-        async with channel:
-            call: Any = channel.stream_stream(f"{_SERVICE}/{method}")(metadata=self._metadata)
-            try:
-                yield Stream(call, response_type)
-            finally:
-                call.cancel()
+            return grpc.aio.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS)
+        return grpc.aio.insecure_channel(address, _CHANNEL_OPTIONS)
+
+    @contextmanager
+    def start(self, channel: grpc.aio.Channel, path: str, response_type: type[Response]) -> Iterator[Stream[Response]]:
+        """Like `call`, on the caller's channel. `path` is `SERVICE/METHOD`."""
+        call: Any = channel.stream_stream(f"/synod.v1.{path}")(metadata=self._metadata)
+        try:
+            yield Stream(call, response_type)
+        finally:
+            call.cancel()
 
     def _credentials(self) -> grpc.ChannelCredentials:
         """Reads the files for each connection, so that a renewed certificate needs no restart."""

@@ -1,0 +1,1 @@
+"""Moves the large values of attempts between the children and the cluster's value store."""
