@@ -68,6 +68,7 @@ const RESULTS = {
       'heapLimitBytes',
       'lostJobRecords',
       'memoryBytes',
+      'valueStore',
       'secretsKeys',
     ],
   },

@@ -16,6 +16,7 @@ import { notifySettings } from './features/notifications/notify-options.js';
 import { Keyring } from './features/secrets/keyring.js';
 import { secretsKeySource } from './features/secrets/keys/key-options.js';
 import { checkStores } from './features/task-store/store-options.js';
+import { openOwnStore } from './features/values/value-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess } from './kernel/death.js';
 import { historyLimits } from './kernel/history/history-limits.js';
@@ -58,6 +59,7 @@ export async function bootstrap(
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
   const keySource = secretsKeySource(options);
+  const valueStore = await openOwnStore(options, { timers: systemTimers, proxy: notify.proxy });
   // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
   loadWire();
   const { data: directory, clusterName, autoJoin } = options;
@@ -122,6 +124,7 @@ export async function bootstrap(
     trim: trimOptions(options),
     backupPlan: backups,
     bundles: options,
+    valueStore,
     signingPlan: signing,
     keyring: new Keyring(keySource),
     autoJoin,

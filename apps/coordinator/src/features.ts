@@ -39,6 +39,8 @@ import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
 import { telemetryFeature } from './features/telemetry/index.js';
+import { valuesFeature } from './features/values/index.js';
+import type { OwnStore } from './features/values/value-options.js';
 import { webhooksFeature } from './features/webhooks/index.js';
 import type { WebhookSettings } from './features/webhooks/webhook-options.js';
 import { workersFeature } from './features/workers/index.js';
@@ -64,6 +66,8 @@ export interface FeatureOptions {
   readonly backupPlan?: BackupPlan | undefined;
   /** The budget and the retention of the files that travel with jobs. If undefined, the defaults apply. */
   readonly bundles?: BundleSettings | undefined;
+  /** The store for large values. If undefined, this coordinator transfers none. */
+  readonly valueStore?: OwnStore | undefined;
   /** The certificate authority's files. If undefined, this coordinator signs no certificates. */
   readonly signingPlan?: SigningPlan | undefined;
   /** The keys for named secrets. If undefined, this coordinator has none. */
@@ -156,6 +160,12 @@ export function createFeatures(
   });
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
   const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, onThreadPool, settings: options.bundles });
+  const values = kernel.createFeature('values', valuesFeature, {
+    propose,
+    findJob,
+    transport,
+    own: options.valueStore,
+  });
   const backlog = kernel.createFeature('backlog', backlogFeature, { propose, transport });
   const stats = kernel.createFeature('stats', statsFeature);
   const telemetry = kernel.createFeature('telemetry', telemetryFeature, {
@@ -237,6 +247,7 @@ export function createFeatures(
     schedules,
     queues,
     bundles,
+    values,
     backlog,
     stats,
     telemetry,

@@ -20,6 +20,7 @@ import { ARCHIVE_OPTIONS } from './features/logs/archive/archive-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
 import { SECRETS_KEY_OPTIONS } from './features/secrets/keys/key-options.js';
 import { STORE_OPTIONS } from './features/task-store/store-options.js';
+import { VALUE_OPTIONS } from './features/values/value-options.js';
 import { WEBHOOK_OPTIONS } from './features/webhooks/webhook-options.js';
 import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
 import type { Member } from './kernel/members/member.js';
@@ -165,6 +166,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     ...STORE_OPTIONS,
     ...BACKUP_OPTIONS,
     ...BUNDLE_OPTIONS,
+    ...VALUE_OPTIONS,
     ...NOTIFY_OPTIONS,
     ...WEBHOOK_OPTIONS,
     ...CONSUL_OPTIONS,

@@ -40,6 +40,14 @@ coordinators:
   priorityClassName: ''
   serviceAccountName: ''
 
+# The store for large payloads, results and output files; see docs/operating/value-store.md.
+valueStore:
+  # s3://BUCKET/PREFIX, or the path of a ReadWriteMany volume in `coordinators.extraVolumeMounts`. By default there is none.
+  location: ''
+  # A Secret whose keys become variables of the coordinators: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and
+  # AWS_ENDPOINT_URL. Leave it empty if `coordinators.serviceAccountName` has a role for the bucket.
+  existingSecret: ''
+
 agents:
   # Jobs run inside this image, so extend it with the tools that they need.
   image: synod-worker-agent

@@ -14,6 +14,7 @@ const READER = [
   ...OF_NO_QUEUE,
   ...names('listScheduleRuns getRecentRuns listSecrets'),
   'getDependents',
+  'downloadValue',
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue explainQueue listQueues showPlacement simulatePlacement
@@ -24,7 +25,7 @@ const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob signalJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
-  ...names('setWorkdays deleteWorkdays uploadBundle'),
+  ...names('setWorkdays deleteWorkdays uploadBundle uploadValue'),
   ...names('applyDefinition pruneDefinition checkJobFile'),
   ...names('deleteJob deleteJobs sendMessage'),
 ];
@@ -34,7 +35,7 @@ const OPERATOR = [
   getAccessReport listAudit setNotification deleteNotification testNotification redriveNotification`),
   ...names('setSecret deleteSecret'),
 ];
-const WORKER = names('getCaller checkFence session heartbeat pushLogs');
+const WORKER = names('getCaller checkFence session heartbeat pushLogs uploadAttemptValue downloadAttemptValue');
 const ADMIN = [
   'rekeySecrets',
   ...OPERATOR,
@@ -43,6 +44,7 @@ const ADMIN = [
   'setBacklogBudget',
   'resetTime',
   'downloadBundle',
+  'adoptValueStore',
 ];
 
 describe('every method and route of a coordinator with TLS and tokens', () => {
@@ -117,7 +119,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     const ofSecrets = names('listSecrets setSecret deleteSecret');
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
       ...only(
-        [...OF_NO_QUEUE, ...filtered, ...ofSecrets, 'listStuckJobs', 'checkJobFile', 'uploadBundle'],
+        [...OF_NO_QUEUE, ...filtered, ...ofSecrets, 'listStuckJobs', 'checkJobFile', 'uploadBundle', 'uploadValue'],
         'WRONG_QUEUE',
         'WRONG_ROLE',
       ),

@@ -20,6 +20,12 @@ export interface Endpoint {
   readonly body: Buffer | undefined;
 }
 
+/** A method's further routes are allowed and refused as that method. */
+const METHODS_OF_ROUTES: Readonly<Record<string, string>> = {
+  sendMessageByKey: 'sendMessage',
+  downloadScheduleValue: 'downloadValue',
+};
+
 interface Operation {
   readonly operationId: string;
   readonly requestBody?: { readonly content: Record<string, { readonly example: unknown }> };
@@ -108,19 +114,22 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
     node,
     member: node,
   };
+  const overrides: Readonly<Record<string, object>> = {
+    sendMessage: { spec: null, topic: 'add' },
+    downloadValue: { scheduleId: '' },
+  };
   const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({
     name,
     verb: 'gRPC',
     path,
-    body: requestSerialize(name === 'sendMessage' ? { ...fields, spec: null, topic: 'add' } : fields),
+    body: requestSerialize({ ...fields, ...overrides[name] }),
   }));
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([verb, { operationId, requestBody }]) => {
-      // Both routes for messages are allowed and refused as one method.
-      const name = operationId === 'sendMessageByKey' ? 'sendMessage' : operationId;
+      const name = METHODS_OF_ROUTES[operationId] ?? operationId;
       const example = name === 'setAccess' ? { access: 'tokens' } : requestBody?.content['application/json']?.example;
       const filled =
-        path.replace(/\{(\w+)\}/, (_all, id: string) => ids[id] ?? '') +
+        path.replace(/\{(\w+)\}/g, (_all, id: string) => ids[id] ?? '') +
         (name === 'checkFence' ? '?fencingToken=1' : '');
       return {
         name,

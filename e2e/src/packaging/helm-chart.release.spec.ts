@@ -194,6 +194,16 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     },
   );
 
+  it('gives the value store and its credentials to the coordinators, and to no other pod', async () => {
+    const objects = await accepted('valueStore.location=s3://jobs/synod,valueStore.existingSecret=bucket-login');
+    const withStore = objects.filter((object) => /--value-store|bucket-login/.test(JSON.stringify(object)));
+    expect(withStore.map(({ metadata }) => metadata.name)).toEqual(['synod-coordinator']);
+    expect(withStore[0]?.spec.template?.spec.containers[0]).toMatchObject({
+      args: expect.arrayContaining(['--value-store=s3://jobs/synod']),
+      envFrom: [{ secretRef: { name: 'bucket-login' } }],
+    });
+  });
+
   it('KEDA, and not the chart, sets the number of agents when autoscaling is on', async () => {
     const { stdout } = await template(`${MONITORED},${SCALED},agents.replicas=77`);
     expect(stdout).not.toContain('replicas: 77');

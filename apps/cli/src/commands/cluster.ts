@@ -19,6 +19,7 @@ import { addInspectCommand } from './cluster-inspect.js';
 import { addMemberCommands } from './cluster-members.js';
 import { addResetTimeCommand } from './cluster-reset-time.js';
 import { addRestartCommand } from './cluster-restart.js';
+import { addAdoptValueStoreCommand, valueStoreText } from './cluster-value-store.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
   const cluster = root.command('cluster').summary('inspect, manage and back up the cluster');
@@ -49,6 +50,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addBackupCommands(cluster, session, appsDir);
   addInspectCommand(cluster, session, appsDir);
   addBacklogCommand(cluster, session);
+  addAdoptValueStoreCommand(cluster, session);
   addResetTimeCommand(cluster, session);
   addExportCommand(cluster, session);
   addAccessCommand(cluster, session);
@@ -137,7 +139,8 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const backup = status.backup === undefined ? '' : `\nbackup:  ${backupText(status.backup, paint)}`;
   const backlog = status.backlog === undefined ? '' : `\nbacklog: ${backlogText(status.backlog)}`;
   const history = status.history === undefined ? '' : `\nhistory: ${historyText(status.history)}`;
-  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${history}${backup}${storesText(status, paint)}`;
+  const values = status.valueStore === undefined ? '' : `\nvalues:  ${valueStoreText(status.valueStore, paint)}`;
+  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${history}${values}${backup}${storesText(status, paint)}`;
   const { backupMs, beforeSlot = 0 } = status.hold ?? {};
   const origin =
     beforeSlot === 0
@@ -147,6 +150,7 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const advice = [
     ...(status.hold === undefined ? [] : [held]),
     ...(status.backlog?.warnings ?? []),
+    ...(status.valueStore?.warnings ?? []),
     ...differingKeysAdvice(status.members),
     ...status.members.flatMap((member) => adviceFor(member).map((text) => `${member.id}: ${text}`)),
   ];

@@ -39,6 +39,9 @@ interface DevFlags {
   readonly access?: string;
   readonly taskStore?: string;
   readonly recordCache?: string;
+  readonly valueStore?: string;
+  readonly keepValuesFor?: string;
+  readonly valueBudget?: string;
   readonly smtp?: string;
   readonly smtpCa?: string;
   readonly smtpHello?: string;
@@ -105,6 +108,9 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--zookeeper <servers>', 'ZooKeeper servers, for --node-store zookeeper', '127.0.0.1:2181')
     .option('--task-store <url>', 'Redis or Valkey server that stores the records of all finished jobs')
     .option('--record-cache <url>', 'memcached servers that cache the task store: memcached://host:port,…')
+    .option('--value-store <url|dir>', 'store for large values: s3://BUCKET/PREFIX or a directory (default: in --data)')
+    .option('--keep-values-for <duration>', 'how long a large value is kept after its last use, such as 1h')
+    .option('--value-budget <size>', 'total size of the large values, such as 10GiB')
     .option('--smtp <url>', 'mail server for notifications: smtp://host:port')
     .option('--smtp-ca <file>', "authority that signed the mail server's certificate")
     .option('--smtp-hello <name>', 'host name with which the mail server is greeted')
@@ -158,6 +164,9 @@ async function runDev(
   const coordinatorArgs = toFlags({
     taskStore,
     recordCache,
+    valueStore: flags.valueStore ?? env['SYNOD_VALUE_STORE'] ?? resolve(flags.data, 'values'),
+    keepValuesFor: flags.keepValuesFor,
+    valueBudget: flags.valueBudget,
     access: flags.access,
     smtp,
     smtpCa: flags.smtpCa && resolve(flags.smtpCa),

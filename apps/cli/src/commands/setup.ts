@@ -6,6 +6,7 @@ import { provideKeySecret } from '../kubernetes/key-secret.js';
 import { secretsOfOwnNamespace } from '../kubernetes/secret-store.js';
 import type { CliSession } from '../session/session.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
+import { valueStoreSetup } from '../setup/value-store.js';
 import { readJoinToken, JOIN_TOKEN_HELP } from '../tls/read-join-token.js';
 import { NAME_HELP } from '../tls/tls-subject.js';
 
@@ -31,7 +32,7 @@ export function addSetupCommand(root: UsageCommand, session: CliSession): void {
   withExamples(init, [
     ['synod setup init --host a.example.org', 'create a single-coordinator cluster that other hosts can join'],
   ]);
-  withHostFlags(init).action(async (flags: SetupFlags) => {
+  withHostFlags(init, session).action(async (flags: SetupFlags) => {
     await session.show(await setUpFirst(flags), (outcome) => `${outcomeText(outcome)}To log in:\n  ${LOGIN}\n`);
   });
   const join = setup
@@ -44,7 +45,7 @@ export function addSetupCommand(root: UsageCommand, session: CliSession): void {
     .argument('<join-token>', JOIN_TOKEN_HELP)
     .option('--replaces <id>', 'id of the member that the new coordinator replaces');
   withExamples(join, [['synod setup join TOKEN', 'with a join token for the agent role, this host runs jobs']]);
-  withHostFlags(join).action(async (joinToken: string, flags: SetupFlags) => {
+  withHostFlags(join, session).action(async (joinToken: string, flags: SetupFlags) => {
     await session.show(await setUpJoining(await readJoinToken(joinToken, session.io), flags), outcomeText);
   });
   addKubernetesKeyCommand(setup, session);
@@ -68,7 +69,7 @@ function addKubernetesKeyCommand(setup: UsageCommand, session: CliSession): void
   });
 }
 
-function withHostFlags(command: Command): Command {
+function withHostFlags(command: Command, { io }: CliSession): Command {
   return command
     .option('--name <name>', NAME_HELP)
     .option(
@@ -82,6 +83,11 @@ function withHostFlags(command: Command): Command {
       'proxy for the notifications of a coordinator, or the requests of an agent',
       proxyUrl,
     )
+    .option(
+      '--value-store <url|dir>',
+      "a coordinator's store for large values: a shared directory, or s3://BUCKET/PREFIX with this shell's AWS variables",
+      (text) => valueStoreSetup(text, io.env),
+    )
     .option('--no-start', 'write the files without starting the service, so that you can add options first');
 }
 
@@ -94,8 +100,9 @@ function proxyUrl(value: string): string {
   return value;
 }
 
-function outcomeText({ unit, id, config, started }: SetupOutcome): string {
+function outcomeText({ unit, id, config, variables, started }: SetupOutcome): string {
+  const files = variables === undefined ? config : `${config} and ${variables}`;
   return started
-    ? `${unit} was started as ${id}. Its options are in ${config}, its log in journalctl -u ${unit}\n`
-    : `The options of ${id} are in ${config}. To start it: systemctl enable --now ${unit}\n`;
+    ? `${unit} was started as ${id}. Its options are in ${files}, its log in journalctl -u ${unit}\n`
+    : `The options of ${id} are in ${files}. To start it: systemctl enable --now ${unit}\n`;
 }

@@ -16,12 +16,14 @@ export interface ProbedCluster {
   readonly keepToken: (adminToken: string) => void;
 }
 
+/** The feature level from which a cluster can have a value store. */
+const VALUES_LEVEL = 14;
 const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
 
 /**
- * Waits until the cluster is ready for jobs: it has a leader, it runs at the leader's highest feature level, and all
- * worker agents are online. Also resolves when `signal` aborts.
+ * Waits until the cluster is ready for jobs: it has a leader, it runs at the leader's highest feature level, it has
+ * its value store, and all worker agents are online. Also resolves when `signal` aborts.
  */
 export const awaitServing: ClusterProbe = async (cluster, signal) => {
   const connect = (token = '') =>
@@ -47,9 +49,11 @@ export const awaitServing: ClusterProbe = async (cluster, signal) => {
 };
 
 async function isServing(client: SynodClient, workerIds: readonly string[], signal: AbortSignal): Promise<boolean> {
-  const { leaderId, members } = await client.clusterStatus({ signal });
+  const { leaderId, members, valueStore } = await client.clusterStatus({ signal });
   const leader = members.find(({ id }) => id === leaderId);
   if (leader?.role !== 'leader' || leader.featureLevel < leader.maxFeatureLevel) return false;
+  // The status mentions the value store once the cluster has it, or once a coordinator reports a problem with it.
+  if (leader.valueStore !== undefined && leader.featureLevel >= VALUES_LEVEL && valueStore === undefined) return false;
   const workers = await client.workers({ signal });
   const online = new Set(workers.filter(({ state }) => state === 'online').map(({ workerId }) => workerId));
   return workerIds.every((workerId) => online.has(workerId));

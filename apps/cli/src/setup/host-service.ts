@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chmod, chown, mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { stringify } from 'yaml';
 import { CliError } from '../errors/failure.js';
 import { writeAtomically, type Owner } from '../io/atomic-write.js';
+import type { ValueStoreSetup } from './value-store.js';
 
 /** The directory in which the systemd units look for configuration files. */
 export const CONFIG_DIRECTORY = '/etc/synod';
@@ -23,6 +24,8 @@ export type ServiceRole = keyof typeof APPS;
 export class HostService {
   readonly unit: string;
   readonly configFile: string;
+  /** The file with the service's environment variables, if it needs any. */
+  readonly variablesFile: string;
   /** The directory for the service's certificate, accessible only to the service's user. */
   readonly directory: string;
   private owner: Owner | undefined;
@@ -31,6 +34,7 @@ export class HostService {
     this.unit = `synod-${APPS[role]}`;
     this.directory = join(CONFIG_DIRECTORY, APPS[role]);
     this.configFile = `${this.directory}.yaml`;
+    this.variablesFile = `${this.directory}.env`;
   }
 
   /**
@@ -59,11 +63,25 @@ export class HostService {
     const isAgent = this.role === 'agent';
     const text = stringify({ ...options, ...(isAgent ? { 'job-user': JOB_USER, 'allow-users': [JOB_USER] } : {}) });
     await writeAtomically(this.configFile, [Buffer.from(text)], this.configFile, this.owner);
-    if (!isAgent) return;
-    const additions = `/etc/systemd/system/${this.unit}.service.d`;
-    await mkdir(additions, { recursive: true });
-    await writeFile(join(additions, '10-setup.conf'), AS_ROOT);
-    await run('systemctl', 'daemon-reload');
+    if (isAgent) await this.addToUnit(AS_ROOT);
+  }
+
+  /** Opens the unit's sandbox for a store's directory, or gives the service the variables for an S3 store. */
+  async allowValueStore({ directory, variables = '' }: ValueStoreSetup): Promise<void> {
+    const { owner, variablesFile } = this;
+    if (directory === undefined) {
+      await writeAtomically(variablesFile, [Buffer.from(variables)], variablesFile, owner);
+      return this.addToUnit(`# Written by synod setup.\n[Service]\nEnvironmentFile=-${variablesFile}\n`);
+    }
+    // The service can't create the directory inside its sandbox. An existing directory keeps its owner.
+    if (!existsSync(directory)) {
+      await mkdir(dirname(directory), { recursive: true, mode: 0o755 });
+      await mkdir(directory, { mode: 0o700 });
+      if (owner !== undefined) await chown(directory, owner.uid, owner.gid);
+    }
+    await this.addToUnit(
+      `# Written by synod setup.\n[Unit]\nAfter=remote-fs.target\n[Service]\nReadWritePaths=-${directory}\n`,
+    );
   }
 
   /** Starts the unit and enables it at boot. */
@@ -76,6 +94,13 @@ export class HostService {
       () => true,
       () => false,
     );
+  }
+
+  private async addToUnit(settings: string): Promise<void> {
+    const additions = `/etc/systemd/system/${this.unit}.service.d`;
+    await mkdir(additions, { recursive: true });
+    await writeFile(join(additions, '10-setup.conf'), settings);
+    await run('systemctl', 'daemon-reload');
   }
 }
 

@@ -17,6 +17,7 @@ import { checkedSubject, subjectHere, type Subject } from '../tls/tls-subject.js
 import { CONFIG_DIRECTORY, HostService, type ServiceRole } from './host-service.js';
 import { newSecretsKey, provideKeyFile } from './secrets-key.js';
 import { addressOf, PORTS, serviceOptions, tlsOptions } from './service-options.js';
+import type { ValueStoreSetup } from './value-store.js';
 
 export interface SetupFlags {
   readonly name?: string;
@@ -24,6 +25,7 @@ export interface SetupFlags {
   readonly consul?: string;
   readonly replaces?: string;
   readonly outboundProxy?: string;
+  readonly valueStore?: ValueStoreSetup;
   readonly start: boolean;
 }
 
@@ -31,6 +33,8 @@ export interface SetupOutcome {
   readonly unit: string;
   readonly id: string;
   readonly config: string;
+  /** The file with the AWS variables, for a coordinator with an S3 store. */
+  readonly variables?: string;
   readonly started: boolean;
 }
 
@@ -65,6 +69,7 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
     'tls-ca-key': keyFile,
     'secrets-key-file': await provideKeyFile(service.directory, newSecretsKey()),
     'outbound-proxy': flags.outboundProxy,
+    'value-store': flags.valueStore?.location,
   });
   return finish(service, subject, flags);
 }
@@ -77,6 +82,11 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
     throw invalidOption('word', 'this join token is for a client, which is not a service: use synod tls join');
   if (role !== 'coordinator' && replaces !== undefined)
     throw invalidOption('--replaces', `--replaces is for coordinators, and this join token is for the role ${role}`);
+  if (role !== 'coordinator' && flags.valueStore !== undefined)
+    throw invalidOption(
+      '--value-store',
+      `--value-store is for coordinators, and this join token is for the role ${role}`,
+    );
   if (role === 'registry' && outboundProxy !== undefined)
     throw invalidOption(
       '--outbound-proxy',
@@ -95,6 +105,7 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
           'join-token': invitation,
           replaces,
           'secrets-key-file': await provideKeyFile(service.directory, secretsKeys),
+          'value-store': flags.valueStore?.location,
         }
       : { coordinators };
   await service.configure({ ...serviceOptions(subject, files, consul), ...cluster, 'outbound-proxy': outboundProxy });
@@ -107,10 +118,16 @@ function subjectOf(role: ServiceRole, { name, host }: SetupFlags): Subject {
   throw invalidOption('--name', `${subject.name} can't be its id: give a --name of a-z, 0-9 and inner dashes`);
 }
 
-async function finish(service: HostService, subject: Subject, { start }: SetupFlags): Promise<SetupOutcome> {
+async function finish(
+  service: HostService,
+  subject: Subject,
+  { start, valueStore }: SetupFlags,
+): Promise<SetupOutcome> {
+  if (valueStore !== undefined) await service.allowValueStore(valueStore);
   if (start) await service.start();
   if (start && subject.role === 'coordinator') await untilReady(service, subject);
-  return { unit: service.unit, id: subject.name, config: service.configFile, started: start };
+  const variables = valueStore?.variables === undefined ? {} : { variables: service.variablesFile };
+  return { unit: service.unit, id: subject.name, config: service.configFile, ...variables, started: start };
 }
 
 /** Waits until the coordinator is ready, because the user's next command will need it. */

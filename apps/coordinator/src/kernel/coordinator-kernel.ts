@@ -291,6 +291,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       memoryBytes: reports.find(({ memoryBytes }) => memoryBytes)?.memoryBytes,
       heapLimitBytes: reports.find(({ heapLimitBytes }) => heapLimitBytes)?.heapLimitBytes,
       secretsKeys: reports.find(({ secretsKeys }) => secretsKeys)?.secretsKeys,
+      valueStore: reports.find(({ valueStore }) => valueStore)?.valueStore,
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),

@@ -5,7 +5,10 @@ import type { OwnStatus } from './member-status.js';
 
 /** The fields that a feature contributes to `synod cluster status`. */
 export type FeatureStatus = Partial<
-  Pick<OwnStatus, 'outdated' | 'outputGap' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes' | 'secretsKeys'>
+  Pick<
+    OwnStatus,
+    'outdated' | 'outputGap' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes' | 'secretsKeys' | 'valueStore'
+  >
 >;
 
 /**

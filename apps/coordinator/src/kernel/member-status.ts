@@ -27,6 +27,14 @@ export type OutdatedCluster = 'oldCopies' | 'leftBehind';
 
 export type DiskState = 'ok' | 'low' | 'full' | 'slow';
 
+/** What a coordinator sees of the store that its `--value-store` names. */
+export interface ValueStoreReport {
+  readonly location: string;
+  readonly markers: readonly string[];
+  /** Why the coordinator can't use the store, or an empty string. */
+  readonly problem: string;
+}
+
 /** The status of this coordinator. */
 export interface OwnStatus {
   readonly role: Role;
@@ -44,6 +52,7 @@ export interface OwnStatus {
   readonly heapLimitBytes?: number | undefined;
   /** The fingerprints of the keys in this coordinator's key file for named secrets. */
   readonly secretsKeys?: readonly string[] | undefined;
+  readonly valueStore?: ValueStoreReport | undefined;
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
@@ -134,6 +143,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     memoryBytes: own.memoryBytes,
     heapLimitBytes: own.heapLimitBytes,
     secretsKeys: [...(own.secretsKeys ?? [])],
+    ...(own.valueStore && { valueStore: own.valueStore }),
     stores: own.stores.map(storeToWire),
     clockMs: own.time?.hostMs,
     clusterTimeMs: own.time?.clusterMs,

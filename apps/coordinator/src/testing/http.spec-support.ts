@@ -34,7 +34,7 @@ export class HttpBench {
 
   static async start(
     featureLevel = MAX_FEATURE_LEVEL,
-    options: Pick<FeatureOptions, 'bundles'> = {},
+    options: Pick<FeatureOptions, 'bundles' | 'valueStore'> = {},
   ): Promise<HttpBench> {
     const directory = mkdtempSync(join(tmpdir(), 'synod-http-'));
     const durable = await openDurable(

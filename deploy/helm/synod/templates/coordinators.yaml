@@ -1,5 +1,7 @@
 {{- $name := include "synod.name" . }}
 {{- $values := .Values.coordinators }}
+{{- /* `helm upgrade --reuse-values` from an earlier chart has no such section. */}}
+{{- $valueStore := .Values.valueStore | default dict }}
 {{- $hasSecretsKey := ne (include "synod.secretsKeySource" .) "none" }}
 {{- $selector := include "synod.selector" (list . "coordinator") -}}
 apiVersion: apps/v1
@@ -57,9 +59,17 @@ spec:
             - --advertise=$(SYNOD_ID).{{ include "synod.coordinatorDomain" . }}:7401
             - --access=tokens
             - --auto-join
+            {{- with $valueStore.location }}
+            - {{ printf "--value-store=%s" . | quote }}
+            {{- end }}
             {{- range $values.extraArgs }}
             - {{ quote . }}
             {{- end }}
+          {{- with $valueStore.existingSecret }}
+          envFrom:
+            - secretRef:
+                name: {{ quote . }}
+          {{- end }}
           env:
             {{- include "synod.processEnv" . | nindent 12 }}
             - name: SYNOD_INITIAL_MEMBERS

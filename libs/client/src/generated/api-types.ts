@@ -403,6 +403,16 @@ export interface ClusterMember {
   readonly clockMs?: number | undefined;
   /** The time by which the cluster decides what is due, in Unix milliseconds. Only the leader reports it. */
   readonly clusterTimeMs?: number | undefined;
+  /** What the member sees of its value store. Unset if it has no `--value-store`. */
+  readonly valueStore?:
+    | {
+        readonly location: string;
+        /** The cluster's marker objects in the store. Coordinators that report the same marker see the same store. */
+        readonly markers: readonly string[];
+        /** Why the coordinator can't use the store. Empty if it can. */
+        readonly problem: string;
+      }
+    | undefined;
 }
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
@@ -551,8 +561,8 @@ export interface Explanation {
 /** One problem in the cluster's health summary. */
 export interface HealthAlert {
   /**
-   * Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore` or `time`. New values may be
-   * added.
+   * Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore`, `time` or `values`. New
+   * values may be added.
    */
   readonly source: string;
   /** A human-readable description of the problem. */

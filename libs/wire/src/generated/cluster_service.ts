@@ -107,6 +107,7 @@ import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output
 import type { MakeBackupRequest as _synod_v1_MakeBackupRequest, MakeBackupRequest__Output as _synod_v1_MakeBackupRequest__Output } from './synod/v1/MakeBackupRequest.js';
 import type { MakeBackupResponse as _synod_v1_MakeBackupResponse, MakeBackupResponse__Output as _synod_v1_MakeBackupResponse__Output } from './synod/v1/MakeBackupResponse.js';
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from './synod/v1/Member.js';
+import type { MemberValueStore as _synod_v1_MemberValueStore, MemberValueStore__Output as _synod_v1_MemberValueStore__Output } from './synod/v1/MemberValueStore.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
@@ -337,6 +338,7 @@ export interface ProtoGrpcType {
       MakeBackupResponse: MessageTypeDefinition<_synod_v1_MakeBackupResponse, _synod_v1_MakeBackupResponse__Output>
       Member: MessageTypeDefinition<_synod_v1_Member, _synod_v1_Member__Output>
       MemberRole: EnumTypeDefinition
+      MemberValueStore: MessageTypeDefinition<_synod_v1_MemberValueStore, _synod_v1_MemberValueStore__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>

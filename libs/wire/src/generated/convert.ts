@@ -86,6 +86,7 @@ import type {
   WireMailboxMessage,
   WireMailboxMessageInput,
   WireMember,
+  WireMemberValueStore,
   WireMount,
   WireMountInput,
   WireNodeInput,
@@ -2127,6 +2128,7 @@ export interface ReadMember {
   readonly secretsKeys: readonly (string)[];
   readonly clockMs: number | undefined;
   readonly clusterTimeMs: number | undefined;
+  readonly valueStore: ReadMemberValueStore | undefined;
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -2165,6 +2167,7 @@ export function readMember(wire: WireMember): ReadMember {
     secretsKeys: wire.secretsKeys,
     clockMs: wire.clockMs === undefined ? undefined : Number(wire.clockMs),
     clusterTimeMs: wire.clusterTimeMs === undefined ? undefined : Number(wire.clusterTimeMs),
+    valueStore: wire.valueStore ? readMemberValueStore(wire.valueStore) : undefined,
   };
 }
 
@@ -2231,6 +2234,20 @@ export function readDegradedComponent(wire: WireDegradedComponent): ReadDegraded
     failures: Number(wire.failures),
     reason: wire.reason,
     needsRestart: wire.needsRestart,
+  };
+}
+
+export interface ReadMemberValueStore {
+  readonly location: string;
+  readonly markers: readonly (string)[];
+  readonly problem: string;
+}
+
+export function readMemberValueStore(wire: WireMemberValueStore): ReadMemberValueStore {
+  return {
+    location: wire.location,
+    markers: wire.markers,
+    problem: wire.problem,
   };
 }
 

@@ -8850,6 +8850,27 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "valueStore": {
+                  "type": "MemberValueStore",
+                  "id": 180
+                }
+              }
+            },
+            "MemberValueStore": {
+              "fields": {
+                "location": {
+                  "type": "string",
+                  "id": 1
+                },
+                "markers": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "problem": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },

@@ -312,6 +312,7 @@ export type { DiskState as WireDiskStateInput, DiskState__Output as WireDiskStat
 export type { SnapshotProgress as WireSnapshotProgressInput, SnapshotProgress__Output as WireSnapshotProgress } from './synod/v1/SnapshotProgress.js';
 export type { StoreStatus as WireStoreStatusInput, StoreStatus__Output as WireStoreStatus } from './synod/v1/StoreStatus.js';
 export type { Member as WireMemberInput, Member__Output as WireMember } from './synod/v1/Member.js';
+export type { MemberValueStore as WireMemberValueStoreInput, MemberValueStore__Output as WireMemberValueStore } from './synod/v1/MemberValueStore.js';
 export type { DegradedComponent as WireDegradedComponentInput, DegradedComponent__Output as WireDegradedComponent } from './synod/v1/DegradedComponent.js';
 export type { GetClusterStatusRequest as WireGetClusterStatusRequestInput, GetClusterStatusRequest__Output as WireGetClusterStatusRequest } from './synod/v1/GetClusterStatusRequest.js';
 export type { GetClusterStatusResponse as WireGetClusterStatusResponseInput, GetClusterStatusResponse__Output as WireGetClusterStatusResponse } from './synod/v1/GetClusterStatusResponse.js';

@@ -2782,6 +2782,8 @@ class Member:
     """The time on the clock of the member's host. Unset if unknown."""
     cluster_time: dt.datetime | None = None
     """The time by which the cluster decides what is due. Only the leader reports it."""
+    value_store: MemberValueStore | None = None
+    """What the member sees of its value store. Unset if it has no `--value-store`."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2843,6 +2845,18 @@ class DegradedComponent:
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
+class MemberValueStore:
+    """What one coordinator sees of the store for large values."""
+
+    location: str = ""
+    markers: Sequence[str] = dataclasses.field(default_factory=list)
+    """The cluster's marker objects in the store. Coordinators that report the same marker see the same
+    store."""
+    problem: str = ""
+    """Why the coordinator can't use the store. Empty if it can."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Hold:
     """The status of a cluster that was restored from a backup. It starts no jobs until ReleaseCluster is
     called."""
@@ -2880,8 +2894,8 @@ class HealthAlert:
     """One problem in the cluster's health summary."""
 
     source: str = ""
-    """Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore` or `time`. New
-    values may be added."""
+    """Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore`, `time` or `values`.
+    New values may be added."""
     message: str = ""
     """A human-readable description of the problem."""
     worker_id: str | None = None

@@ -18,6 +18,7 @@ const PROBLEM_TEXTS: Readonly<Record<number, string>> = {
   404: 'The resource does not exist.',
   409: 'Not possible in the current state: the resource has changed, an idempotency key was used for another request, or a member of the cluster runs an older version.',
   410: 'The events after this cursor are no longer kept: `metadata.oldestCursor` is the oldest available cursor.',
+  411: 'The header Content-Length is missing.',
   413: 'The body is too large.',
   415: 'The body has the wrong media type. Most routes take JSON.',
   429: 'The cluster is overloaded, or a limit is reached.',

@@ -14,6 +14,8 @@ export interface RouteInput {
   readonly body: Readonly<Record<string, unknown>>;
   /** The body's bytes, if the route declares a `rawBody`. Otherwise empty. */
   readonly rawBody: Buffer;
+  /** The body as it arrives, if the route's `rawBody` is streamed. */
+  readonly streamedBody?: StreamedBody;
   /** The value of the `Accept` header. */
   readonly accept: string;
   /** Whether the caller uses TLS, either to this server or to a proxy in front of it. */
@@ -25,11 +27,21 @@ export interface RouteInput {
   readonly call: CallContext;
 }
 
+export interface StreamedBody {
+  readonly sizeBytes: number;
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
 /** A route's response: JSON, text, or a stream of chunks. */
 export type RouteAnswer =
   | { readonly status: number; readonly json: unknown; readonly headers?: Readonly<Record<string, string>> }
   | { readonly status: number; readonly text: string; readonly contentType: string }
-  | { readonly status: number; readonly chunks: AsyncIterable<Uint8Array | string>; readonly contentType: string };
+  | {
+      readonly status: number;
+      readonly chunks: AsyncIterable<Uint8Array | string>;
+      readonly contentType: string;
+      readonly headers?: Readonly<Record<string, string>>;
+    };
 
 export interface Parameter {
   readonly schema: JsonSchema;
@@ -62,6 +74,8 @@ export interface RawBody {
   /** The accepted media types. The OpenAPI document names the first. */
   readonly mediaTypes: readonly [string, ...string[]];
   readonly maxBytes: number;
+  /** If true, the route reads the body while it arrives, and accepts any media type. */
+  readonly isStreamed?: true;
 }
 
 /**

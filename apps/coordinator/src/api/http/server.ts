@@ -40,6 +40,7 @@ import {
 import { BODY_MAX_BYTES, JOBS_BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
+import { isStreamingBody, withStreamedBody } from './streamed-body.js';
 import { UnparsedBody, withParsedBody } from './unparsed-body.js';
 import { RequestChecks } from './validation.js';
 import { addWebhookRoute, WEBHOOK_PATH_PREFIX } from './webhook-route.js';
@@ -97,7 +98,9 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     rewriteUrl: (request) => innerUrl(request.method ?? '', basePath.removeFrom(request.url ?? '/')),
     // Let very long ids through the router. The handlers reject them with a clearer message than the router would.
     routerOptions: { maxParamLength: 16_384 },
-    clientErrorHandler: answerUnreadable,
+    clientErrorHandler: (error, socket) => {
+      if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !isStreamingBody(socket)) answerUnreadable(error, socket);
+    },
     frameworkErrors: (error, _request, reply) => {
       void sendProblem(reply, toProblem(error, modules));
     },
@@ -246,7 +249,11 @@ function addRoute(
           const { accept = '', origin = '' } = request.headers;
           const isSecure = request.protocol === 'https' || origin.startsWith('https:');
           const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
-          return route.handle({ rawBody, accept, isSecure, call, ...given });
+          const input = { rawBody, accept, isSecure, call, ...given };
+          if (route.rawBody?.isStreamed !== true) return route.handle(input);
+          return withStreamedBody(request.raw, route.rawBody, modules.timers, (streamedBody) =>
+            route.handle({ streamedBody, ...input }),
+          );
         });
         const serialized = await serialize(answer);
         if (!reply.sent) void sendAnswer(reply, serialized, modules.publicUrl?.basePath ?? '');
@@ -320,7 +327,7 @@ function sendAnswer(reply: FastifyReply, answer: SerializedAnswer, basePath: str
   }
   if ('text' in answer) return reply.type(answer.contentType).send(answer.text);
   return reply
-    .header(STREAM_HEADER, 'no')
+    .headers({ ...answer.headers, [STREAM_HEADER]: 'no' })
     .type(answer.contentType)
     .send(Readable.from(answer.chunks, { objectMode: false }));
 }

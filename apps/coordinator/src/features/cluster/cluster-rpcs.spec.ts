@@ -47,6 +47,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
       view: {
         counts: () => ({}),
         childCounts: () => ({}),
+        values: { store: () => undefined },
         idempotencyKeys: { drops: () => [] },
         workers: () => [],
       },

@@ -21,6 +21,7 @@ import type { MemberMemory } from '../backlog/index.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { timeWarningsOf } from '../cluster-time/index.js';
 import { listedJobCounts } from '../jobs/index.js';
+import { valueStoreCondition } from '../values/index.js';
 import { healthAlerts, healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
 import type { TransferModules } from './transfer.js';
@@ -29,7 +30,7 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'idempotencyKeys' | 'hold' | 'workers'>;
+  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'idempotencyKeys' | 'hold' | 'workers' | 'values'>;
   readonly backlog: () => BacklogUsage;
   readonly history: Horizons;
   readonly base: number;
@@ -82,6 +83,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           ...backlogWarnings(backlog, knownMemories(members)),
           ...keyWarnings(modules.view.idempotencyKeys.drops(), modules.clock.wallMs()),
         ];
+        const values = valueStoreCondition(modules.view.values, members, modules.coordinatorId);
         const condition = {
           members,
           leaderId,
@@ -91,6 +93,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           isRecovered: modules.view.hold?.recovery !== undefined,
           backlogProblems: warnings.map(({ problem }) => problem),
           timeProblems: timeWarningsOf(members, leaderId),
+          valueProblems: values.problems,
           backupFailed: (backup?.problem ?? '') !== '',
         };
         return {
@@ -104,6 +107,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           alerts: healthAlerts(condition),
           backup,
           history: { notKept: notKeptOf(modules.history, {}, call) },
+          valueStore: values.status ?? null,
           backlog: {
             jobs,
             maxJobs,

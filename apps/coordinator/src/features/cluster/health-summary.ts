@@ -16,12 +16,14 @@ export interface ClusterCondition {
   readonly backlogProblems: readonly string[];
   /** Says so if cluster time is far from the members' clocks. */
   readonly timeProblems?: readonly string[];
+  /** The coordinators that can't use the value store, and a budget that is nearly used up. */
+  readonly valueProblems?: readonly string[];
   readonly backupFailed: boolean;
   readonly nowMs: number;
 }
 
 export interface HealthAlert {
-  readonly source: 'coordinators' | 'workers' | 'backlog' | 'backups' | 'restore' | 'time';
+  readonly source: 'coordinators' | 'workers' | 'backlog' | 'backups' | 'restore' | 'time' | 'values';
   readonly message: string;
   readonly workerId?: string;
 }
@@ -59,6 +61,7 @@ export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
   if (problems.length > 0) alerts.push({ source: 'coordinators', message: problems.join('; ') });
   for (const message of degradedTexts(members)) alerts.push({ source: 'coordinators', message });
   for (const message of condition.backlogProblems) alerts.push({ source: 'backlog', message });
+  for (const message of condition.valueProblems ?? []) alerts.push({ source: 'values', message });
   if (isHeld) {
     alerts.push({
       source: 'restore',

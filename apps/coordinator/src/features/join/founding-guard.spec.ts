@@ -29,6 +29,8 @@ const INNER = [
   '/synod.v1.PaxosService/WatchArchivedLogs',
   '/synod.v1.RegistryService/DeregisterNode',
   '/synod.v1.RegistryService/RegisterNode',
+  '/synod.v1.ValueService/DownloadAttemptValue',
+  '/synod.v1.ValueService/UploadAttemptValue',
 ];
 
 describe('every method of a coordinator', () => {

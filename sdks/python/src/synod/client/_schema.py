@@ -1078,6 +1078,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "secrets_keys": Field("secretsKeys", "string", is_list=True),
         "clock": Field("clockMs", "time", has_presence=True),
         "cluster_time": Field("clusterTimeMs", "time", has_presence=True),
+        "value_store": Field("valueStore", "MemberValueStore", has_presence=True),
     },
     "Ballot": {
         "round": Field("round", "int64"),
@@ -1103,6 +1104,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "failures": Field("failures", "int64"),
         "reason": Field("reason", "string"),
         "needs_restart": Field("needsRestart", "bool"),
+    },
+    "MemberValueStore": {
+        "location": Field("location", "string"),
+        "markers": Field("markers", "string", is_list=True),
+        "problem": Field("problem", "string"),
     },
     "Hold": {
         "backup": Field("backupMs", "time"),

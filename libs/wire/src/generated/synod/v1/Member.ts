@@ -6,6 +6,7 @@ import type { DiskState as _synod_v1_DiskState, DiskState__Output as _synod_v1_D
 import type { SnapshotProgress as _synod_v1_SnapshotProgress, SnapshotProgress__Output as _synod_v1_SnapshotProgress__Output } from '../../synod/v1/SnapshotProgress.js';
 import type { StoreStatus as _synod_v1_StoreStatus, StoreStatus__Output as _synod_v1_StoreStatus__Output } from '../../synod/v1/StoreStatus.js';
 import type { DegradedComponent as _synod_v1_DegradedComponent, DegradedComponent__Output as _synod_v1_DegradedComponent__Output } from '../../synod/v1/DegradedComponent.js';
+import type { MemberValueStore as _synod_v1_MemberValueStore, MemberValueStore__Output as _synod_v1_MemberValueStore__Output } from '../../synod/v1/MemberValueStore.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Member {
@@ -43,6 +44,7 @@ export interface Member {
   'secretsKeys'?: readonly (string)[] | undefined;
   'clockMs'?: (number | string | Long) | undefined;
   'clusterTimeMs'?: (number | string | Long) | undefined;
+  'valueStore'?: (_synod_v1_MemberValueStore | null) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
   '_memoryBytes'?: "memoryBytes" | undefined;
@@ -87,6 +89,7 @@ export interface Member__Output {
   'secretsKeys': (string)[];
   'clockMs'?: (string);
   'clusterTimeMs'?: (string);
+  'valueStore': (_synod_v1_MemberValueStore__Output | null);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
   '_memoryBytes'?: "memoryBytes";

@@ -1,0 +1,64 @@
+import type { ProposeFor } from '../../api/rpc-context.js';
+import type { Kernel } from '../../kernel/kernel.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
+import type { Transport } from '../../kernel/transport/transport.js';
+import type { Feature } from '../feature.js';
+import { adoptStore } from './adopt-store.js';
+import { StoreAccess } from './store-access.js';
+import { StoreMonitor } from './store-monitor.js';
+import { StorePublisher } from './store-publisher.js';
+import { surveyVoters } from './store-survey.js';
+import { StoreSweeper } from './store-sweeper.js';
+import { Transfers } from './transfers.js';
+import { ValueDownloads } from './value-downloads.js';
+import { ValueMetrics } from './value-metrics.js';
+import type { OwnStore } from './value-options.js';
+import { ValuePermissions } from './value-permissions.js';
+import { valueRpcs } from './value-rpcs.js';
+import { ValueUploads } from './value-uploads.js';
+
+export { valueStoreCondition } from './value-status.js';
+
+export interface ValuesOptions {
+  readonly propose: ProposeFor;
+  readonly findJob: FindJob;
+  readonly transport: Pick<Transport, 'clusterClient'>;
+  /** Undefined without `--value-store`. */
+  readonly own: OwnStore | undefined;
+}
+
+/** Streams large values to and from the value store, watches the store, and removes what the state no longer names. */
+export function valuesFeature(kernel: Kernel, { propose: proposeFor, findJob, transport, own }: ValuesOptions) {
+  const { view, reads, identity, members, propose, proposeAsLeader, clock, timers, logger, component } = kernel;
+  const monitor = new StoreMonitor(own, { view, reads, identity, clock, timers, logger, component });
+  const access = new StoreAccess(monitor, { view, reads, identity, clock, timers });
+  const survey = () => surveyVoters({ members, identity, monitor, transport });
+  const metrics = new ValueMetrics(view.values, monitor);
+  const transfers = new Transfers({ clock, timers }, (direction, bytes) => metrics.transferred(direction, bytes));
+  const downloads = new ValueDownloads({ view, reads, logger, access, transfers, metrics });
+  const publisher = new StorePublisher({ view, proposeAsLeader, clock, timers, logger, own, survey });
+  const sweeper = new StoreSweeper({ view, clock, timers, logger, monitor });
+  if (own !== undefined) {
+    kernel.onApplied(({ droppedObjects }) => droppedObjects && sweeper.dropped(droppedObjects));
+    kernel.onReplaced(() => sweeper.sweepSoon());
+  }
+  return {
+    rpcs: valueRpcs({
+      clock,
+      timers,
+      permissions: new ValuePermissions({ view, reads, findJob }),
+      uploads: new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers }),
+      downloads,
+      adopt: (call) => adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey }, call),
+    }),
+    leaderTasks: own === undefined ? [publisher] : [publisher, sweeper],
+    metrics: (registry) => metrics.register(registry),
+    status: () => ({ valueStore: monitor.report() }),
+    start: () => monitor.start(),
+    drain: () => monitor.stop(),
+    stop: () => {
+      monitor.stop();
+      own?.store.close();
+    },
+  } satisfies Feature;
+}

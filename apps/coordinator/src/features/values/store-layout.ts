@@ -1,0 +1,42 @@
+// The store has a folder of markers, and a folder of objects for each cluster that has written to it (ADR 0091).
+import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
+import type { ValueStore } from '@synod/value-store';
+
+const MARKERS = 'markers';
+/** The most markers that a coordinator reports. Each coordinator of a new cluster may create one at the same time. */
+const MAX_MARKERS = 16;
+const OBJECT_FOLDER = /^values-[0-9a-f]{16}$/;
+
+export function newFolderName(): string {
+  return `values-${randomName()}`;
+}
+
+/** Returns the folders that any cluster has written objects to. Other folders may hold a user's own files. */
+export async function objectFolders(store: ValueStore): Promise<string[]> {
+  const folders = [];
+  for await (const folder of store.folders()) if (OBJECT_FOLDER.test(folder)) folders.push(folder);
+  return folders;
+}
+
+export function hasMarker(store: ValueStore, marker: string): Promise<boolean> {
+  return store.has(`${MARKERS}/${marker}`);
+}
+
+/** Returns the lowest markers of the cluster, in order. */
+export async function listMarkers(store: ValueStore, clusterId: string): Promise<string[]> {
+  const markers = [];
+  for await (const { key } of store.list(MARKERS)) {
+    const marker = key.slice(MARKERS.length + 1);
+    if (marker.startsWith(`${clusterId}-`)) markers.push(marker);
+  }
+  return markers.sort().slice(0, MAX_MARKERS);
+}
+
+export async function createMarker(store: ValueStore, clusterId: string): Promise<void> {
+  await store.write(`${MARKERS}/${clusterId}-${randomName()}`, Readable.from([]), 0);
+}
+
+function randomName(): string {
+  return randomBytes(8).toString('hex');
+}

@@ -1,0 +1,116 @@
+import type { Writable } from 'node:stream';
+import type { ServerReadableStream } from '@grpc/grpc-js';
+import { clientStream, invalidArgument, messagesOf, serverStream, unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { OUTPUTS_MAX_BYTES, VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
+import { ADMIN, READ, SUBMIT_MANY, WORK } from '../../api/access/permissions.js';
+import { defineRpcs } from '../../api/rpc.js';
+import { Pace } from './transfers.js';
+import type { TransferModules } from './transfers.js';
+import type { ValueDownloads, ValueSink } from './value-downloads.js';
+import type { ValuePermissions } from './value-permissions.js';
+import { downloadRoutes, uploadRoute, VALUES_TAG } from './value-routes.js';
+import type { DownloadValue, UploadValue } from './value-routes.js';
+import type { ValueUploads } from './value-uploads.js';
+
+export interface ValueRpcModules extends TransferModules {
+  readonly permissions: ValuePermissions;
+  readonly uploads: ValueUploads;
+  readonly downloads: ValueDownloads;
+  readonly adopt: (call: CallContext) => Promise<string>;
+}
+
+/** The RPCs of ValueService. */
+export function valueRpcs(modules: ValueRpcModules) {
+  const { permissions, uploads, downloads } = modules;
+  const upload: UploadValue = (given, call) => {
+    checkSize(given.sizeBytes, 1, VALUE_MAX_BYTES);
+    return uploads.receive(given, call);
+  };
+  const download: DownloadValue = async (request, call, sink) => {
+    await permissions.checkReader(request, call);
+    await downloads.send(request.sha256, call, sink);
+  };
+  return defineRpcs({
+    uploadValue: {
+      permission: SUBMIT_MANY,
+      http: (tools) => uploadRoute(tools, upload),
+      handler: clientStream(async (stream, call) => {
+        const { first, chunks } = await openUpload(stream, new Pace(call, modules));
+        return upload({ sizeBytes: Number(first.sizeBytes), chunks }, call);
+      }),
+    },
+
+    downloadValue: {
+      permission: READ,
+      http: (tools) => downloadRoutes(tools, download),
+      handler: serverStream((request, stream, call) => download(request, call, sinkOf(stream))),
+    },
+
+    uploadAttemptValue: {
+      permission: WORK,
+      handler: clientStream(async (stream, call) => {
+        const { first, chunks } = await openUpload(stream, new Pace(call, modules));
+        const sizeBytes = Number(first.sizeBytes);
+        checkSize(sizeBytes, 0, OUTPUTS_MAX_BYTES);
+        const { spec } = await permissions.heldAttempt(first, call);
+        return uploads.receive({ sizeBytes, chunks, queue: spec.queue }, call);
+      }),
+    },
+
+    downloadAttemptValue: {
+      permission: WORK,
+      handler: serverStream(async (request, stream, call) => {
+        await permissions.checkAttemptReader(request, request.sha256, call);
+        await downloads.send(request.sha256, call, sinkOf(stream));
+      }),
+    },
+
+    adoptValueStore: {
+      permission: ADMIN,
+      http: {
+        method: 'POST',
+        path: '/v1/values:adoptStore',
+        tag: VALUES_TAG,
+        summary: 'Declare that no other cluster uses the value store',
+        problems: [409],
+      },
+      handler: unary(async (_request, call) => ({ location: await modules.adopt(call) })),
+    },
+  });
+}
+
+/** Waits for the first message of an upload, and returns it with the data of all messages. */
+async function openUpload<Message extends { readonly data: Uint8Array }, Response>(
+  stream: ServerReadableStream<Message, Response>,
+  pace: Pace,
+): Promise<{ readonly first: Message; readonly chunks: AsyncIterable<Uint8Array> }> {
+  // grpc-js would read 16 messages ahead, which is up to 16 MiB for each upload, and has no option for that.
+  (stream as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = 1;
+  const messages = messagesOf<Message>(stream);
+  const next = await pace.waitFor(messages.next());
+  if (next.done === true) throw invalidArgument([{ field: 'size_bytes', description: 'is missing' }]);
+  const first = next.value;
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    yield dataOf(first);
+    for await (const message of messages) yield dataOf(message);
+  }
+  return { first, chunks: chunks() };
+}
+
+function dataOf({ data }: { readonly data: Uint8Array }): Uint8Array {
+  if (data.length <= VALUE_CHUNK_MAX_BYTES) return data;
+  throw invalidArgument([{ field: 'data', description: `may have at most ${VALUE_CHUNK_MAX_BYTES} bytes a message` }]);
+}
+
+function checkSize(sizeBytes: number, minBytes: number, maxBytes: number): void {
+  if (sizeBytes >= minBytes && sizeBytes <= maxBytes) return;
+  throw invalidArgument([
+    { field: 'size_bytes', description: `must be from ${minBytes} to ${maxBytes}, not ${sizeBytes}` },
+  ]);
+}
+
+/** Waits for each message to be sent, so that the stream doesn't queue any. */
+function sinkOf(stream: Writable): ValueSink {
+  return { write: (data) => new Promise((resolve) => stream.write({ data }, () => resolve())) };
+}
