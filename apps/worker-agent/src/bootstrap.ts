@@ -13,6 +13,7 @@ import {
   type RunningApp,
 } from '@synod/observability';
 import {
+  AttemptValues,
   callOnOwnConnection,
   checkOwnIdentity,
   connect,
@@ -53,6 +54,7 @@ import { DownloadCache } from './preparation/download-cache.js';
 import { Pruner } from './storage/pruner.js';
 import { AgentSessionOwner } from './session/session-owner.js';
 import { AttemptSpool } from './storage/spool-records.js';
+import { ValueStorer } from './values/value-storer.js';
 import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
@@ -157,7 +159,7 @@ const timers = systemTimers;
 
 /** Creates the components and connects them, without starting any. */
 function assemble(inputs: AgentInputs): AgentProcess {
-  const { options, security, log, directory, incarnation, guardEntry, spool, env, close } = inputs;
+  const { options, security, log, directory, incarnation, guardEntry, spool, env } = inputs;
   const worker = { workerId: options.id, incarnation };
   const { labels, capacity } = offerOf(options);
   const facts = { labels, capacity, version: VERSION, host: hostname() };
@@ -175,11 +177,14 @@ function assemble(inputs: AgentInputs): AgentProcess {
   });
   const cache = new DownloadCache({ directory: directory.cache, maxBytes: options.cacheBytes }, { clock, log });
   void cache.load();
+  const values = new AttemptValues(options.id, { coordinators, security });
+  const storer = new ValueStorer(directory, { values, clock, log, onStored: (bytes) => pruner.filesCopied(bytes) });
   const preparer = new DirectoryPreparer(
     { directory, rules: inputs.rules, maxFetchBytes: options.fetchBytes },
     {
       cache,
       bundles: coordinatorBundles(options.id, { coordinators, security, log }),
+      values,
       clock,
       timers,
       log,
@@ -200,6 +205,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       files,
       spool,
       preparer,
+      storer,
       guard: guardPort(() => guard),
       health,
       reportUnhealthy: (problem) => session.reportUnhealthy(problem),
@@ -268,6 +274,10 @@ function assemble(inputs: AgentInputs): AgentProcess {
   );
   const modules = { clock: systemClock, timers, random, logger: log };
   const discovery = new Discovery({ store: openNodeStore(options.id, options, security, modules), coordinators, log });
+  const close = (): Promise<void> => {
+    values.close();
+    return inputs.close();
+  };
   const app: AgentProcess = new AgentProcess(
     {
       onStop: options.onStop,
@@ -308,6 +318,7 @@ function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): Wo
   if (guard.supports('webhooks')) features.push('webhooks');
   if (guard.supports('files')) features.push('files', 'fetch');
   if (guard.supports('snoozing')) features.push('snoozing');
+  if (guard.supports('values')) features.push('values');
   const runsContainers = containers !== undefined && containers.problem === undefined;
   if (runsContainers && guard.supports('containers')) features.push('containers');
   return features;

@@ -3,6 +3,7 @@ import type { Manifest } from './manifest.js';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
+const GIB = 1024 * MIB;
 
 export interface BundleLimits {
   /** The size of the gzipped archive. Every coordinator keeps that many bytes in its replicated state. */
@@ -80,5 +81,6 @@ function fullestDirectory(files: readonly FileSize[]): string | undefined {
 export function formatSize(bytes: number): string {
   if (bytes < KIB) return `${bytes} B`;
   if (bytes < MIB) return `${Number((bytes / KIB).toFixed(1))} KiB`;
-  return `${Number((bytes / MIB).toFixed(1))} MiB`;
+  if (bytes < GIB) return `${Number((bytes / MIB).toFixed(1))} MiB`;
+  return `${Number((bytes / GIB).toFixed(1))} GiB`;
 }

@@ -21,12 +21,18 @@ export function parentOf(path: string): string {
 
 /** Returns `path` without `./` and surplus slashes, or throws if a bundle can't hold it. The bundle's root is `''`. */
 export function normalizePath(path: string): string {
+  const normalized = normalizeRelativePath(path);
+  if (namesIn(normalized).some(isGitDirectory)) {
+    throw pathRefused(path, 'is part of a git repository\'s own data. Leave ".git" out.');
+  }
+  return normalized;
+}
+
+/** Like {@link normalizePath}, but allows `.git`, which a command's outputs may contain. */
+export function normalizeRelativePath(path: string): string {
   const names = namesIn(path);
   if (path.startsWith('/') || names.includes('..')) {
     throw pathRefused(path, 'leads out of the directory. Paths must be relative, and must not contain "..".');
-  }
-  if (names.some(isGitDirectory)) {
-    throw pathRefused(path, 'is part of a git repository\'s own data. Leave ".git" out.');
   }
   if (CONTROL_CHARACTER.test(path)) {
     throw pathRefused(path, 'has a control character in its name. Rename it or leave it out.');

@@ -1,6 +1,7 @@
 import { Header } from 'tar/header';
 import { Pax } from 'tar/pax';
 
+import { ChunkReader } from './chunk-reader.js';
 import { malformed, pathRefused } from './errors.js';
 import { GunzipReader } from './gunzip-reader.js';
 import type { BundleLimits } from './limits.js';
@@ -16,6 +17,10 @@ const OVERHEAD_BYTES_PER_ENTRY = 8 * BLOCK_BYTES;
 const TRAILER_BYTES = 1024 * 1024;
 
 export const END_OF_ARCHIVE = Buffer.alloc(2 * BLOCK_BYTES);
+
+type EntryHeader =
+  | Exclude<ManifestEntry, { kind: 'file' }>
+  | { readonly kind: 'file'; readonly path: string; readonly executable: boolean };
 
 export type ArchiveEntry =
   | Exclude<ManifestEntry, { kind: 'file' }>
@@ -33,31 +38,36 @@ export function isExecutable(mode: number): boolean {
   return (mode & 0o100) !== 0;
 }
 
-export function modeOf(entry: ManifestEntry | ArchiveEntry): number {
+export function modeOf(entry: EntryHeader): number {
   return entry.kind === 'file' && !entry.executable ? 0o644 : 0o755;
 }
 
-function paddingBytes(sizeBytes: number): number {
+/** How many zeros follow a file of this size. */
+export function paddingBytes(sizeBytes: number): number {
   return (BLOCK_BYTES - (sizeBytes % BLOCK_BYTES)) % BLOCK_BYTES;
 }
 
 const TAR_TYPES = { file: 'File', directory: 'Directory', link: 'SymbolicLink' } as const;
 
-/** The blocks of one entry. They have no time and no owner. */
-export function encodeEntry(entry: ManifestEntry, content: Buffer = Buffer.alloc(0)): Buffer[] {
+/** The blocks that precede an entry's content. They have no time and no owner. */
+export function encodeHeader(entry: EntryHeader, sizeBytes: number): Buffer[] {
   const names = entry.kind === 'link' ? { path: entry.path, linkpath: entry.target } : { path: entry.path };
   const block = Buffer.alloc(BLOCK_BYTES);
   const needsExtendedHeader = new Header({
     ...names,
     type: TAR_TYPES[entry.kind],
     mode: modeOf(entry),
-    size: content.length,
+    size: sizeBytes,
     uid: 0,
     gid: 0,
     mtime: new Date(0),
   }).encode(block);
-  const blocks = [block, content, Buffer.alloc(paddingBytes(content.length))];
-  return needsExtendedHeader ? [new Pax(names).encode(), ...blocks] : blocks;
+  return needsExtendedHeader ? [new Pax(names).encode(), block] : [block];
+}
+
+/** All blocks of one entry. */
+export function encodeEntry(entry: ManifestEntry, content: Buffer = Buffer.alloc(0)): Buffer[] {
+  return [...encodeHeader(entry, content.length), content, Buffer.alloc(paddingBytes(content.length))];
 }
 
 /** What extended headers say about the entry that follows them. */
@@ -70,41 +80,49 @@ interface Overrides {
 /** Yields the entries of a gzipped tar in the ustar, pax or GNU format, with normalized paths. */
 export async function* readEntries(archive: Uint8Array, limits: BundleLimits): AsyncGenerator<ArchiveEntry> {
   const maxTarBytes = limits.maxUnpackedBytes + limits.maxFiles * OVERHEAD_BYTES_PER_ENTRY + TRAILER_BYTES;
-  const reader = new GunzipReader(archive, maxTarBytes);
+  const gunzip = new GunzipReader(archive, maxTarBytes);
   try {
-    let overrides: Overrides = {};
-    for (let header = await readHeader(reader); !header.nullBlock; header = await readHeader(reader)) {
-      switch (header.type) {
-        case 'ExtendedHeader': {
-          const pax = Pax.parse(await readExtendedHeader(reader, header));
-          overrides = { path: pax.path, linkpath: pax.linkpath, size: pax.size };
-          break;
-        }
-        case 'NextFileHasLongPath':
-          overrides.path = await readExtendedHeader(reader, header);
-          break;
-        case 'NextFileHasLongLinkpath':
-          overrides.linkpath = await readExtendedHeader(reader, header);
-          break;
-        case 'GlobalExtendedHeader':
-          // `git archive` puts the commit's id here.
-          await readExtendedHeader(reader, header);
-          break;
-        default: {
-          const entry = toEntry(header, overrides, reader);
-          overrides = {};
-          yield entry;
-          if (entry.kind === 'file') await reader.read(paddingBytes(entry.sizeBytes));
-        }
-      }
-    }
-    await reader.readPadding();
+    yield* readTarEntries(new ChunkReader(() => gunzip.nextChunk()), normalizePath);
   } finally {
-    reader.close();
+    gunzip.close();
   }
 }
 
-async function readHeader(reader: GunzipReader): Promise<Header> {
+/** Yields the entries of an uncompressed tar. `normalize` throws for a path that the archive may not hold. */
+export async function* readTarEntries(
+  reader: ChunkReader,
+  normalize: (path: string) => string,
+): AsyncGenerator<ArchiveEntry> {
+  let overrides: Overrides = {};
+  for (let header = await readHeader(reader); !header.nullBlock; header = await readHeader(reader)) {
+    switch (header.type) {
+      case 'ExtendedHeader': {
+        const pax = Pax.parse(await readExtendedHeader(reader, header));
+        overrides = { path: pax.path, linkpath: pax.linkpath, size: pax.size };
+        break;
+      }
+      case 'NextFileHasLongPath':
+        overrides.path = await readExtendedHeader(reader, header);
+        break;
+      case 'NextFileHasLongLinkpath':
+        overrides.linkpath = await readExtendedHeader(reader, header);
+        break;
+      case 'GlobalExtendedHeader':
+        // `git archive` puts the commit's id here.
+        await readExtendedHeader(reader, header);
+        break;
+      default: {
+        const entry = toEntry(normalize(overrides.path ?? header.path ?? ''), header, overrides, reader);
+        overrides = {};
+        yield entry;
+        if (entry.kind === 'file') await reader.read(paddingBytes(entry.sizeBytes));
+      }
+    }
+  }
+  await reader.readPadding();
+}
+
+async function readHeader(reader: ChunkReader): Promise<Header> {
   const block = await reader.read(BLOCK_BYTES);
   let header: Header;
   try {
@@ -116,7 +134,7 @@ async function readHeader(reader: GunzipReader): Promise<Header> {
   return header;
 }
 
-async function readExtendedHeader(reader: GunzipReader, header: Header): Promise<string> {
+async function readExtendedHeader(reader: ChunkReader, header: Header): Promise<string> {
   const sizeBytes = header.size ?? 0;
   if (sizeBytes > MAX_EXTENDED_HEADER_BYTES) throw malformed('an extended header is too large');
   const blocks = await reader.read(sizeBytes + paddingBytes(sizeBytes));
@@ -125,8 +143,7 @@ async function readExtendedHeader(reader: GunzipReader, header: Header): Promise
   return header.type === 'ExtendedHeader' ? text : (text.split('\0', 1)[0] ?? '');
 }
 
-function toEntry(header: Header, overrides: Overrides, reader: GunzipReader): ArchiveEntry {
-  const path = normalizePath(overrides.path ?? header.path ?? '');
+function toEntry(path: string, header: Header, overrides: Overrides, reader: ChunkReader): ArchiveEntry {
   switch (header.type) {
     case 'File':
     case 'OldFile': {

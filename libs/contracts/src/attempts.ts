@@ -186,7 +186,10 @@ function truncateTail(tail: Buffer): Buffer {
 }
 
 export function attemptReportToWire(report: AttemptReport): WireAttemptReportInput {
-  return writeAttemptReport({ ...report, fencingToken: fencingTokenToWire(report.fencingToken) });
+  const wire = writeAttemptReport({ ...report, fencingToken: fencingTokenToWire(report.fencingToken) });
+  // An agent gives no other advice.
+  if (report.retryAdvice?.isFinal && wire.end) wire.end.retryAdvice = { isFinal: true };
+  return wire;
 }
 
 export function attemptToWire(record: AttemptRecord): WireAttemptInput {

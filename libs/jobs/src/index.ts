@@ -368,7 +368,7 @@ export { ChildrenEntry } from './model/storage/children-entry.js';
 export { isParent } from './model/records/is-parent.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflow.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './model/records/workflow.js';
-export { asJson, isJson } from './model/records/result-values.js';
+export { asJson, isJson, membersOf } from './model/records/result-values.js';
 export { graphOf, queuesOfSpec, reachable, stagesOf, stepsOf } from './model/records/step-graph.js';
 export type { WorkerChoice } from './model/records/placement.js';
 export {

@@ -6,7 +6,7 @@ import type { AgentMessage, AttemptEnding, AttemptProcess } from '../guard/guard
 import type { PreparationFailure } from '../preparation/directory-preparer.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
 import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
-import { NO_TAILS } from './attempt-report.js';
+import { NO_TAILS, type ReportedEnding } from './attempt-report.js';
 import { tokenText } from './start-order.js';
 import { WorkerAgent } from './worker-agent.js';
 
@@ -65,6 +65,9 @@ export class Bench {
   readonly orphans: string[] = [];
   /** The attempts whose files the agent has started to prepare, by job id. */
   readonly preparing = new Map<string, { signal: AbortSignal; finish(failure?: PreparationFailure): void }>();
+  /** The attempts whose values the agent has started to store, by job id. */
+  readonly storing = new Map<string, { signal: AbortSignal; finish(ending: ReportedEnding): void }>();
+  readonly removedInputs: string[] = [];
   doubts = 0;
   /** Why the host can't run jobs, or undefined if it can. */
   problem: string | undefined;
@@ -91,6 +94,11 @@ export class Bench {
         guard: { isConnected: () => this.connected, send: (message) => void this.sent.push(message) },
         preparer: {
           prepare: ({ jobId }, _task, signal) => new Promise((finish) => this.preparing.set(jobId, { signal, finish })),
+          removeInputs: async (key) => void this.removedInputs.push(key),
+        },
+        storer: {
+          store: ({ jobId }, _pending, _toStore, signal) =>
+            new Promise((finish) => this.storing.set(jobId, { signal, finish })),
         },
         health: this,
         containers,

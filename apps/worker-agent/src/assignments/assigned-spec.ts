@@ -1,6 +1,8 @@
 import { asJson, parameterVariable } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
 import type { WireAssignment, WireParameterValue, WirePartInput, WireWebhookDelivery } from '@synod/wire';
+import { RESULT_MAX_BYTES } from '@synod/wire/limits';
+import { storedInputsOf, type StoredInputs } from '../values/stored-inputs.js';
 
 /** A job spec combined with the extra inputs that came with its assignment. */
 export interface AssignedSpec extends JobSpec {
@@ -10,7 +12,16 @@ export interface AssignedSpec extends JobSpec {
   readonly webhookBody?: string;
   /** The names of the GPUs that are reserved for the attempt, if it has any. */
   readonly gpus?: readonly string[];
+  /** The size above which a result goes to the value store. Unset if the cluster has no store. */
+  readonly inlineResultBytes?: number;
+  /** What a command needs from the value store, if anything. Steps with stored results are not in `results`. */
+  readonly storedInputs?: StoredInputs;
+  /** Set if the task can't be given its inputs, and then the reason. */
+  readonly refusal?: string;
 }
+
+type AssignmentInputs = Pick<WireAssignment, 'part' | 'gpus'> &
+  Partial<Pick<WireAssignment, 'inputs' | 'values' | 'inlineResultMaxBytes'>>;
 
 /** The host's properties that decide how an attempt gets its resources. */
 export interface HostDevices {
@@ -34,9 +45,32 @@ const NO_LIMITS: ExecLimits = { ulimits: [], memoryMaxBytes: 0, cpuMaxPercent: 0
  */
 export function assignedSpec(
   spec: JobSpec,
-  { part, gpus, inputs }: Pick<WireAssignment, 'part' | 'gpus'> & Partial<Pick<WireAssignment, 'inputs'>>,
+  assignment: AssignmentInputs,
   host: HostDevices = { gpuNames: [], canLimit: false },
 ): AssignedSpec {
+  const assigned = withInputs(spec, assignment, host);
+  if (!assignment.values) return assigned;
+  const inlineResultBytes = assignment.inlineResultMaxBytes || RESULT_MAX_BYTES;
+  return Object.assign({}, assigned, { inlineResultBytes }, assignment.part && fromStore(spec, assignment.part));
+}
+
+/** Returns the fields that tell a step what it needs from the value store. */
+function fromStore({ task }: JobSpec, part: WirePartInput): Pick<AssignedSpec, 'results' | 'storedInputs' | 'refusal'> {
+  const storedSteps = new Set(part.storedResults.map(({ step }) => step));
+  if (task.kind === 'http') {
+    if (storedSteps.size === 0 || !sendsInputsAsBody(task)) return {};
+    const steps = [...storedSteps].join(', ');
+    return {
+      refusal: `the results of earlier steps (${steps}) are too large for a request: give this step a body of its own`,
+    };
+  }
+  const storedInputs = storedInputsOf(part);
+  if (storedInputs === undefined) return {};
+  const results = Object.fromEntries(Object.entries(part.results).filter(([step]) => !storedSteps.has(step)));
+  return { storedInputs, results };
+}
+
+function withInputs(spec: JobSpec, { part, gpus, inputs }: AssignmentInputs, host: HostDevices): AssignedSpec {
   const { task, resources } = spec;
   const params = inputs?.params ?? [];
   const hasInputs = Boolean(part) || params.length > 0;
@@ -101,7 +135,8 @@ function requestOf(task: HttpTask, part: WirePartInput | null, values: readonly 
   const params = JSON.stringify(Object.fromEntries(values.map(({ name, value }) => [name, value])));
   const facts = {
     ...(part && variablesOf(part)),
-    ...(results === '{}' ? {} : { SYNOD_RESULTS: results }),
+    // A stored result is too long for a header, and `results` only has a placeholder for it.
+    ...(results === '{}' || part?.storedResults.length ? {} : { SYNOD_RESULTS: results }),
     ...(params === '{}' ? {} : { SYNOD_PARAMS: params }),
   };
   const inputHeaders = Object.entries(facts)
@@ -113,14 +148,17 @@ function requestOf(task: HttpTask, part: WirePartInput | null, values: readonly 
     ...(part?.step && part.item !== undefined ? [`"item":${JSON.stringify(part.item)}`] : []),
     ...(params === '{}' ? [] : [`"params":${params}`]),
   ];
-  if (members.length === 0 || task.body !== '' || !['POST', 'PUT', 'PATCH'].includes(task.method))
-    return { ...task, headers };
+  if (members.length === 0 || !sendsInputsAsBody(task)) return { ...task, headers };
   const body = `{${members.join()}}`;
   return {
     ...task,
     headers: { 'content-type': 'application/json', ...headers },
     body: Buffer.from(body).toString('base64'),
   };
+}
+
+function sendsInputsAsBody({ body, method }: HttpTask): boolean {
+  return body === '' && ['POST', 'PUT', 'PATCH'].includes(method);
 }
 
 /**

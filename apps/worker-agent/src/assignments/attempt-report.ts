@@ -1,11 +1,24 @@
 import { join } from 'node:path';
-import type { AttemptEnd, AttemptRef, AttemptReport } from '@synod/jobs';
+import type { AttemptEnd, AttemptRef, AttemptReport, RetryAdvice } from '@synod/jobs';
 import { OUTPUT_LOST } from '@synod/wire/limits';
-import type { AttemptEnding, AttemptProcess } from '../guard/guard-protocol.js';
+import type { AttemptEnding, AttemptProcess, HostFault } from '../guard/guard-protocol.js';
 import { readTail } from '../output/segments.js';
 
 /** How many trailing bytes of each output stream go into an attempt's end report. */
 export const TAIL_BYTES = 4_096;
+
+/** How an attempt ended, together with what only the agent knows, because only the agent uses the value store. */
+export interface ReportedEnding
+  extends
+    Omit<AttemptEnding, 'errorType' | 'result'>,
+    Pick<AttemptEnd, 'resultRef' | 'outputs' | 'waitsForValueStore'> {
+  readonly result?: string | undefined;
+  readonly errorType?: HostFault | 'outputMissing' | 'valueMissing' | 'valueDamaged' | 'valueExpired';
+  /** Set if the job is to fail even though it has tries left. */
+  readonly isFinal?: true;
+}
+
+const NO_RETRY: RetryAdvice = { isFinal: true, isRequested: false, delayMs: undefined, defaultPolicy: undefined };
 
 /** The last bytes of an attempt's stdout and stderr, in base64. */
 export interface Tails {
@@ -25,7 +38,7 @@ export function startReport(ref: AttemptRef, { startedAtMs, imageDigest }: Attem
   return withDigest({ ...ref, startedAtMs, finishedAtMs: undefined, end: undefined }, imageDigest);
 }
 
-export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails): AttemptReport {
+export function endReport(ref: AttemptRef, ending: ReportedEnding, tails: Tails): AttemptReport {
   // If the job succeeded but some output couldn't be written, say so in the report. The output files normally record
   // such a gap themselves, but that fails when the disk is completely full.
   const lostOutput = ending.outcome === 'succeeded' && ending.tails !== undefined;
@@ -38,10 +51,14 @@ export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails):
     result: ending.result ?? '',
     ...(errorType === undefined ? {} : { errorType }),
     ...(ending.snoozeMs === undefined ? {} : { snoozeMs: ending.snoozeMs }),
+    ...(ending.resultRef === undefined ? {} : { resultRef: ending.resultRef }),
+    ...(ending.outputs === undefined ? {} : { outputs: ending.outputs }),
+    ...(ending.waitsForValueStore ? { waitsForValueStore: true } : {}),
     stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,
     stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };
   const report = { ...ref, startedAtMs: ending.startedAtMs ?? undefined, finishedAtMs: ending.finishedAtMs, end };
+  if (ending.isFinal) return { ...report, retryAdvice: NO_RETRY };
   return withDigest(ending.causedByHost ? { ...report, causedByHost: true } : report, ending.imageDigest);
 }
 

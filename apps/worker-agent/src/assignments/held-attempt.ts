@@ -10,7 +10,7 @@ import type { AssignedSpec } from './assigned-spec.js';
  *
  *   waiting   assigned, but waiting for a lease, for free capacity, for its files or for the guard
  *   ordered   sent to the guard
- *   running   the guard has started its process
+ *   running   the guard has started its process; after a success, it stays so while its values are stored
  *   ended     finished; its report waits for a coordinator's acknowledgement
  */
 export type Phase = 'waiting' | 'ordered' | 'running' | 'ended';
@@ -32,7 +32,9 @@ export interface HeldAttempt {
   readonly isCheck: boolean;
   /** True if the attempt was assigned beyond the worker's capacity. It is given back if it can't start soon. */
   prefetched: boolean;
-  /** True once the job's `files` and `fetch` are in its working directory. */
+  /** False if the attempt certainly gets nothing from the value store, so that nothing has to be removed after it. */
+  readonly mayHaveInputs: boolean;
+  /** True once the job's `files`, `fetch` and stored inputs are in place. */
   prepared: boolean;
   phase: Phase;
   /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
@@ -67,6 +69,7 @@ export function heldAttempt(
     leaseMs,
     atMostOnce,
     isCheck: spec?.poll !== undefined,
+    mayHaveInputs: spec === undefined || spec.storedInputs !== undefined,
     prefetched: false,
     prepared: false,
     phase,

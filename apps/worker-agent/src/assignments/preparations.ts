@@ -1,9 +1,9 @@
 import type { CancelTimer, Clock, Timers } from '@synod/base';
-import type { ExecTask, Task } from '@synod/jobs';
-import type { AttemptEnding } from '../guard/guard-protocol.js';
+import type { ExecTask } from '@synod/jobs';
 import type { DirectoryPreparer, PreparationFailure } from '../preparation/directory-preparer.js';
 import type { AttemptSpool } from '../storage/spool-records.js';
-import { endReport, NO_TAILS } from './attempt-report.js';
+import type { AssignedSpec } from './assigned-spec.js';
+import { endReport, NO_TAILS, type ReportedEnding } from './attempt-report.js';
 import { spooled, type HeldAttempt } from './held-attempt.js';
 
 export interface PreparationsModules {
@@ -13,7 +13,7 @@ export interface PreparationsModules {
   readonly preparer: Pick<DirectoryPreparer, 'prepare'>;
   /** Called when an attempt's files are in place. */
   onPrepared(): void;
-  onFailed(held: HeldAttempt, ending: AttemptEnding): void;
+  onFailed(held: HeldAttempt, ending: ReportedEnding): void;
 }
 
 const INTERRUPTED = notStarted('its agent stopped while it prepared the files');
@@ -21,11 +21,6 @@ const NOT_RECORDED = notStarted('its start could not be recorded on disk');
 
 function notStarted(message: string): PreparationFailure {
   return { outcome: 'lost', message, exitCode: null, errorType: 'notStarted' };
-}
-
-/** Whether files must be put into the working directory before the task can start. */
-export function needsPreparation(task: Task): task is ExecTask {
-  return task.kind === 'exec' && (task.files !== undefined || task.fetch !== undefined);
 }
 
 /**
@@ -41,14 +36,15 @@ export class Preparations {
     return this.#running.has(held);
   }
 
-  /** Starts to prepare an attempt's files. With a `timeoutMs` of 0, that may take any time. */
-  start(held: HeldAttempt, task: ExecTask, timeoutMs: number): void {
+  /** Starts to prepare an attempt's files. If the job has no timeout, that may take any time. */
+  start(held: HeldAttempt, task: ExecTask, spec: AssignedSpec): void {
+    const timeoutMs = spec.startToCloseTimeoutMs;
     const abort = new AbortController();
     const message = `preparing its files took longer than ${timeoutMs} ms`;
     const timeOut = () => this.#fail(held, { outcome: 'timedOut', message, exitCode: null });
     const timeout = timeoutMs === 0 ? {} : { cancelTimeout: this.modules.timers.after(timeoutMs, timeOut) };
     this.#running.set(held, { abort, ...timeout });
-    void this.#prepare(held, task, abort.signal).then((failure) => {
+    void this.#prepare(held, task, spec, abort.signal).then((failure) => {
       if (abort.signal.aborted) return;
       if (failure !== undefined) return this.#fail(held, failure);
       this.stop(held);
@@ -74,11 +70,16 @@ export class Preparations {
    * While the files are prepared, the spool holds the report that the next agent sends if this one dies. It says that
    * the command never started, so even an at-most-once job runs again. The report must be gone before that is untrue.
    */
-  async #prepare(held: HeldAttempt, task: ExecTask, signal: AbortSignal): Promise<PreparationFailure | undefined> {
+  async #prepare(
+    held: HeldAttempt,
+    task: ExecTask,
+    spec: AssignedSpec,
+    signal: AbortSignal,
+  ): Promise<PreparationFailure | undefined> {
     const { spool, preparer } = this.modules;
     const report = { ...endReport(held.ref, this.#ending(INTERRUPTED), NO_TAILS), finishedAtMs: undefined };
     void spool.put(held.key, { ...spooled(held), report });
-    const failure = await preparer.prepare(held.ref, task, signal);
+    const failure = await preparer.prepare(held.ref, task, signal, spec.storedInputs);
     if (failure !== undefined || signal.aborted) return failure;
     return (await spool.put(held.key, { ...spooled(held), report: undefined })) ? undefined : NOT_RECORDED;
   }
@@ -88,7 +89,7 @@ export class Preparations {
     this.modules.onFailed(held, this.#ending(failure));
   }
 
-  #ending(failure: PreparationFailure): AttemptEnding {
+  #ending(failure: PreparationFailure): ReportedEnding {
     return { signal: '', startedAtMs: null, finishedAtMs: this.modules.clock.wallMs(), ...failure };
   }
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { assert } from '@synod/base';
 import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
-import type { AttemptRef, ExecTask, FencingToken, HttpTask } from '@synod/jobs';
+import type { AttemptRef, ExecTask, FencingToken, HttpTask, Task } from '@synod/jobs';
 import { namesSecretFiles, secretValues } from '@synod/jobs';
 import { containerRefusal, type ContainerRules } from '../containers/container-rules.js';
 import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protocol.js';
@@ -46,8 +46,13 @@ export interface WorkerRules {
 export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };
 
 /** Returns why this host refuses to run the job, or undefined if it accepts the job. */
-export function refusalOf({ task }: AssignedSpec, rules: WorkerRules): string | undefined {
+export function refusalOf(spec: AssignedSpec, rules: WorkerRules): string | undefined {
+  const { task } = spec;
   const { secrets, jobUser, allowUsers, containers } = rules;
+  if (spec.refusal !== undefined) return spec.refusal;
+  if (task.kind === 'exec' && task.outputs !== undefined && spec.inlineResultBytes === undefined) {
+    return 'the job has outputs, and the cluster has no --value-store';
+  }
   if (task.kind === 'workflow') return 'a workflow is run by its steps';
   if (task.kind === 'wait') return 'a wait step needs no worker';
   if (task.kind === 'handler') return 'this worker calls no handlers';
@@ -86,12 +91,24 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
     ...(spec.resources?.['memory'] === undefined ? {} : { reservedMemoryBytes: spec.resources['memory'] }),
-    ...(held.prepared ? { prepared: true } : {}),
+    ...(held.prepared && hasFiles(task) ? { prepared: true } : {}),
+    ...valuesOf(spec),
     ...secretsOf(task, rules),
     ...(spec.results === undefined ? {} : { results: spec.results }),
     ...(spec.webhookBody === undefined ? {} : { webhookBody: spec.webhookBody }),
     ...(task.kind === 'http' ? { request: requestOf(task, rules.http) } : {}),
   };
+}
+
+/** Whether files must be put into the task's working directory. */
+export function hasFiles(task: Task): boolean {
+  return task.kind === 'exec' && (task.files !== undefined || task.fetch !== undefined);
+}
+
+function valuesOf({ task, inlineResultBytes, storedInputs }: AssignedSpec): Pick<StartOrder, 'values'> {
+  if (inlineResultBytes === undefined) return {};
+  const outputs = (task.kind === 'exec' && task.outputs) || [];
+  return { values: { inlineResultBytes, outputs, hasInputs: storedInputs !== undefined } };
 }
 
 function secretsOf(task: ExecTask | HttpTask, rules: WorkerRules): Pick<StartOrder, 'secretFiles' | 'hidden'> {

@@ -13,18 +13,28 @@ import type {
   StopOrder,
 } from '../guard/guard-protocol.js';
 import type { ContainerHost } from '../containers/container-host.js';
-import { endReport, startReport } from './attempt-report.js';
+import { endReport, startReport, type ReportedEnding } from './attempt-report.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
 import { endingWithoutGuard, heldAttempt, leaseOf, spooled, type HeldAttempt } from './held-attempt.js';
 import { HeldAttempts } from './held-attempts.js';
 import type { HostHealth } from '../health/host-health.js';
 import type { Orphan } from '../guard/orphans.js';
-import { needsPreparation, Preparations, type PreparationsModules } from './preparations.js';
+import { Preparations } from './preparations.js';
 import { ReportBatcher } from './report-batcher.js';
 import { scriptCommand, type ScriptRefusal } from '../scripts/script-command.js';
 import type { AttemptSpool } from '../storage/spool-records.js';
-import { NO_RULES, refFromProcess, refusalOf, startOrder, tokenText, type WorkerRules } from './start-order.js';
+import {
+  hasFiles,
+  NO_RULES,
+  refFromProcess,
+  refusalOf,
+  startOrder,
+  tokenText,
+  type WorkerRules,
+} from './start-order.js';
+import { Uploads, type UploadsModules } from './uploads.js';
+import type { DirectoryPreparer } from '../preparation/directory-preparer.js';
 
 export interface WorkerAgentOptions {
   readonly workerId: string;
@@ -56,8 +66,10 @@ export interface WorkerAgentModules {
      */
     supports?(feature: GuardFeature): boolean;
   };
-  /** Puts the `files` and `fetch` of a job into its working directory. */
-  readonly preparer: PreparationsModules['preparer'];
+  /** Puts the `files`, `fetch` and stored inputs of a job in place. */
+  readonly preparer: Pick<DirectoryPreparer, 'prepare' | 'removeInputs'>;
+  /** Uploads the outputs and the large result of an attempt. */
+  readonly storer: UploadsModules['storer'];
   /** Tracks whether this host can run jobs. If absent, the host counts as healthy. */
   readonly health?: Pick<HostHealth, 'problem' | 'failed'>;
   /**
@@ -125,6 +137,7 @@ export class WorkerAgent {
   readonly #waiting = new Set<HeldAttempt>();
   readonly #batcher: ReportBatcher;
   readonly #preparations: Preparations;
+  readonly #uploads: Uploads;
   #highestToken: FencingToken = { generation: 0, counter: 0 };
   readonly #lease = new WorkerLease();
   #inDoubt = false;
@@ -147,6 +160,7 @@ export class WorkerAgent {
       onPrepared: () => this.#startWaiting(),
       onFailed: (held, ending) => this.#ended(held, ending),
     });
+    this.#uploads = new Uploads({ storer: modules.storer, onEnded: (held, ending) => this.#ended(held, ending) });
   }
 
   /** Loads the attempts that an earlier agent process left on disk. Must be called before any other method. */
@@ -334,7 +348,7 @@ export class WorkerAgent {
     for (const held of unsupported) this.#waiting.delete(held);
     for (const held of unsupported) this.#endWithoutGuard(held, 'lost', OLD_GUARD);
     for (const snapshot of snapshots) this.#reconcile(snapshot);
-    const orphans = this.#held.withGuard().filter((it) => !known.has(it.key));
+    const orphans = this.#held.withGuard().filter((it) => !known.has(it.key) && !this.#uploads.isRunning(it));
     this.modules.guard.send({ type: 'heard', heardAtMs: this.#lease.heardAtMs });
     this.#startWaiting();
     if (orphans.length > 0) await this.#endOrphans(orphans);
@@ -355,7 +369,7 @@ export class WorkerAgent {
     const isHostFaulty = ending.errorType !== undefined && ending.errorType !== 'notSent' && !ending.passedTrial;
     if (ending.engineProblem !== undefined) this.modules.containers?.failed(ending.engineProblem, ending.failedTrial);
     else if (isHostFaulty) this.modules.health?.failed(ending.message);
-    if (held !== undefined) this.#ended(held, ending);
+    if (held !== undefined) this.#endedInGuard(held, ending);
     else this.modules.guard.send({ type: 'forget', keys: [key] });
   }
 
@@ -383,10 +397,11 @@ export class WorkerAgent {
     return this.modules.reportUnhealthy?.(problem === undefined ? undefined : `can't run jobs: ${problem}`) ?? false;
   }
 
-  /** Aborts all downloads and starts no more attempts. Call it before the spool is closed. */
+  /** Aborts all downloads and uploads, and starts no more attempts. Call it before the spool is closed. */
   close(): void {
     this.#stopping = true;
     this.#preparations.stopAll();
+    this.#uploads.close();
   }
 
   /** Resolves when every assigned attempt has been sent to the guard, the helper process that runs jobs. */
@@ -421,7 +436,7 @@ export class WorkerAgent {
    * Whether the guard process is too old to run this job. That can happen because the guard keeps running while the
    * agent is upgraded.
    */
-  #lacks({ task, webhookBody }: AssignedSpec): boolean {
+  #lacks({ task, webhookBody, storedInputs }: AssignedSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecretFiles(task) && !guard.supports('secrets')) return true;
@@ -430,7 +445,8 @@ export class WorkerAgent {
     if (task.kind === 'http' && usesProxy && !guard.supports('proxy')) return true;
     if (task.kind === 'http') return !guard.supports(task.maxSnoozes === undefined ? 'http' : 'snoozing');
     if (task.kind === 'exec' && task.image !== undefined && !guard.supports('containers')) return true;
-    if (needsPreparation(task) && !guard.supports('files')) return true;
+    if (hasFiles(task) && !guard.supports('files')) return true;
+    if (task.kind === 'exec' && (task.outputs ?? storedInputs) !== undefined && !guard.supports('values')) return true;
     if (task.kind === 'exec' && task.script !== undefined && !guard.supports('results')) return true;
     return task.kind === 'exec' && task.limits !== undefined && !guard.supports('limits');
   }
@@ -442,7 +458,7 @@ export class WorkerAgent {
       return;
     }
     if (snapshot.process !== null) this.guardStarted(snapshot.process);
-    if (snapshot.ending !== null) this.#ended(held, snapshot.ending);
+    if (snapshot.ending !== null) this.#endedInGuard(held, snapshot.ending);
     else if (held.stop !== undefined) this.modules.guard.send({ type: 'stop', key: held.key, stop: held.stop });
   }
 
@@ -486,10 +502,10 @@ export class WorkerAgent {
     const { task } = spec;
     const engineProblem = this.#engineProblem(spec);
     if (engineProblem !== undefined) return this.#endWithoutGuard(held, 'lost', engineProblem, HOST_CANNOT_START);
-    if (!held.prepared && needsPreparation(task)) {
+    if (!held.prepared && task.kind === 'exec' && (hasFiles(task) || spec.storedInputs !== undefined)) {
       // The attempt now takes its share of the capacity, so it is not given back however long its files take.
       held.prefetched = false;
-      return this.#preparations.start(held, task, spec.startToCloseTimeoutMs);
+      return this.#preparations.start(held, task, spec);
     }
     const order = this.#orderFor(held, spec);
     if ('exitCode' in order) {
@@ -523,7 +539,8 @@ export class WorkerAgent {
 
   #stop(held: HeldAttempt, stop: StopOrder): void {
     if (held.stop === undefined || stop.immediate) held.stop = stop;
-    this.modules.guard.send({ type: 'stop', key: held.key, stop });
+    if (this.#uploads.isRunning(held)) this.#uploads.stop(held, stop);
+    else this.modules.guard.send({ type: 'stop', key: held.key, stop });
   }
 
   async #endOrphans(orphans: readonly HeldAttempt[]): Promise<void> {
@@ -543,6 +560,7 @@ export class WorkerAgent {
     const times = { startedAtMs, finishedAtMs: this.modules.clock.wallMs() };
     const ending = written ?? endingWithoutGuard('lost', 'its guard died', times);
     if (written === undefined) this.modules.files.keepEnding(held.key, ending);
+    // An ending with values to store stays lost. The host may have crashed, and the outputs were never flushed.
     this.#ended(held, ending);
   }
 
@@ -556,7 +574,16 @@ export class WorkerAgent {
     this.#ended(held, endingWithoutGuard(outcome, message, { ...times, ...why }));
   }
 
-  #ended(held: HeldAttempt, ending: AttemptEnding): void {
+  #endedInGuard(held: HeldAttempt, ending: AttemptEnding): void {
+    if (ending.toStore === undefined) return this.#ended(held, ending);
+    if (held.phase === 'ended' || this.#held.get(held.key) !== held) return;
+    // The start of a short attempt is not reported at once, but its uploads may take long.
+    const process = held.process === null ? this.modules.files.process(held.key) : null;
+    if (process !== null) this.guardStarted(process);
+    this.#uploads.start(held, ending, ending.toStore);
+  }
+
+  #ended(held: HeldAttempt, ending: ReportedEnding): void {
     if (held.phase === 'ended' || this.#held.get(held.key) !== held) return;
     held.phase = 'ended';
     this.#waiting.delete(held);
@@ -593,6 +620,7 @@ export class WorkerAgent {
   }
 
   #forget(key: string): void {
+    if (this.#held.get(key)?.mayHaveInputs) void this.modules.preparer.removeInputs(key);
     this.modules.spool.delete(key);
     this.modules.guard.send({ type: 'forget', keys: [key] });
     this.#held.remove(key);

@@ -12,10 +12,12 @@ import { messageOf } from '../platform/platform.js';
 import { masked } from '../secrets/masker.js';
 import { readSecrets } from '../secrets/secrets.js';
 import { writeAttemptRecord, type AttemptDirectory } from '../storage/data-directory.js';
+import { withPendingValues } from '../values/pending-values.js';
 import { removeHome } from './container-account.js';
 import { createContainer, obtainImage, openUnlinked } from './container-creation.js';
 import { lostToHost, outcomeOfError, outcomeOfExit, type Outcome } from './container-outcome.js';
-import { checkContainerOrder, planContainer, type ContainerPlan, type ContainerStartOrder } from './container-plan.js';
+import { checkContainerOrder, outputSubdirectory, planContainer } from './container-plan.js';
+import type { ContainerPlan, ContainerStartOrder } from './container-plan.js';
 import { ContainerRecord } from './container-record.js';
 import { ContainerEngine } from './engine.js';
 import { hasCode } from './errors.js';
@@ -265,7 +267,9 @@ export class ContainerAttempt implements GuardedWork {
       ...this.#digest(),
     };
     const losses = this.#outputs.flatMap(({ loss }) => loss ?? []);
-    return withLosses(withResult(ending, this.#results?.take(this.#hidden) ?? { result: '' }), losses);
+    const left = (await this.#results?.take(this.#hidden)) ?? { result: '' };
+    const place = { subdirectory: outputSubdirectory(this.order) };
+    return withPendingValues(withLosses(withResult(ending, left), losses), this.order, left, place);
   }
 
   #digest(): { readonly imageDigest?: string } {

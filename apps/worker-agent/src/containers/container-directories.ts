@@ -8,7 +8,7 @@ import type { BindMount } from './container-order.js';
 
 /** Where a container sees the attempt's working directory, which holds the job's files. */
 export const WORK_TARGET = '/synod/work';
-/** Where a container sees its script, its result file, the results of earlier steps and a webhook's body. */
+/** Where a container sees its script, its result file, the results and outputs of earlier steps, and a webhook's body. */
 const HANDED_TARGET = '/synod/run';
 export const SCRIPT_TARGET = `${HANDED_TARGET}/script`;
 
@@ -36,17 +36,17 @@ export interface ContainerDirectories {
  * records.
  */
 export async function createContainerDirectories(
-  { results, webhookBody }: StartOrder,
+  { results, webhookBody, values }: StartOrder,
   script: string | undefined,
   files: AttemptDirectory,
   user: DirectoryUser,
 ): Promise<ContainerDirectories> {
   const handed = join(files.root, HANDED_DIRECTORY);
   await mkdir(files.work, { recursive: true, mode: 0o700 });
-  // A cluster that was restored from a backup may run an attempt number again.
-  await rm(handed, { recursive: true, force: true });
-  await mkdir(handed, { mode: 0o700 });
-  const resultFiles = new ResultFiles(handed, undefined);
+  // A cluster that was restored from a backup may run an attempt number again. With inputs, the agent has done this.
+  if (values?.hasInputs !== true) await rm(handed, { recursive: true, force: true });
+  await mkdir(handed, { recursive: true, mode: 0o700 });
+  const resultFiles = new ResultFiles(handed, undefined, values && files.largeResultFile);
   if (results !== undefined) await resultFiles.provide(results);
   if (webhookBody !== undefined) await resultFiles.provideWebhookBody(Buffer.from(webhookBody, 'base64'));
   if (script !== undefined) await writeFile(join(handed, 'script'), script, { mode: 0o600 });

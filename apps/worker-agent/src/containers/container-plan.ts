@@ -49,12 +49,36 @@ export interface ContainerPlan {
 export async function checkContainerOrder(order: ContainerStartOrder, log: Logger): Promise<UserIds | undefined> {
   const { mounts, allowMounts, engine } = order.container;
   for (const mount of mounts) checkedMount(mount, allowMounts);
+  checkOutputs(order);
   const missing = cgroupLimits(order.limits).flatMap(({ name }) => (engine.limits.includes(name) ? [] : [name]));
   if (missing.length > 0 && order.limits?.policy === 'require') {
     throw refusal(`${engine.kind} can't limit ${missing.join(' and ')} on this host`, NOT_EXECUTABLE);
   }
   if (missing.length > 0) log.warn({ key: order.key, missing }, 'an attempt runs without its preferred limits');
   return order.user === '' ? undefined : idsOf(order.user);
+}
+
+/** The agent reads a container's outputs from the attempt's working directory, so they can't be anywhere else. */
+function checkOutputs({ values, cwd, container }: ContainerStartOrder): void {
+  for (const output of values?.outputs ?? []) {
+    const path = posix.resolve(WORK_TARGET, cwd, output);
+    const mount = container.mounts.find(({ target }) => isWithin(path, target) || isWithin(target, path));
+    if (isWithin(posix.resolve(WORK_TARGET, cwd), WORK_TARGET) && mount === undefined) continue;
+    const problem =
+      mount === undefined
+        ? `leave out cwd, or set it within ${WORK_TARGET}`
+        : `it overlaps the mount at ${mount.target}`;
+    throw refusal(`the agent can't read the output ${path} from the container: ${problem}`, NOT_EXECUTABLE);
+  }
+}
+
+function isWithin(path: string, directory: string): boolean {
+  return posix.relative(directory, path).split('/')[0] !== '..';
+}
+
+/** Returns the working directory of a container that has outputs, relative to the attempt's own. */
+export function outputSubdirectory({ cwd }: StartOrder): string {
+  return posix.relative(WORK_TARGET, posix.resolve(WORK_TARGET, cwd));
 }
 
 /** Looks up a user of the host. A number needs no account there, because it may be meant for the image. */
@@ -156,10 +180,11 @@ function commandOf({ command, args }: StartOrder, script: string | undefined, im
   throw refusal('neither the job nor its image names a command', NOT_EXECUTABLE);
 }
 
-/** A job starts among its files. A job without files starts where its image wants it to. */
-function workDirectoryOf({ cwd, prepared }: StartOrder, image: Image): string {
+/** A job with files or outputs starts in the attempt's directory. Any other job starts where its image wants it to. */
+function workDirectoryOf({ cwd, prepared, values }: StartOrder, image: Image): string {
   const imageHasOne = image.workDirectory !== '' && image.workDirectory !== '/';
-  return posix.resolve(imageHasOne && prepared !== true ? image.workDirectory : WORK_TARGET, cwd);
+  const needsOwn = prepared === true || (values?.outputs.length ?? 0) > 0;
+  return posix.resolve(imageHasOne && !needsOwn ? image.workDirectory : WORK_TARGET, cwd);
 }
 
 function gpuVariables(gpus: readonly string[]): Record<string, string> {

@@ -2,7 +2,7 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import { HAS_PROC } from '@synod/observability';
 import type { AttemptDirectory } from '../storage/data-directory.js';
 import { writeAttemptRecord } from '../storage/data-directory.js';
-import type { StartOrder } from '../guard/guard-protocol.js';
+import type { StartOrder, ValuesToStore } from '../guard/guard-protocol.js';
 import {
   sessionOf,
   snapshotTaker,
@@ -39,7 +39,9 @@ export interface StartedProcess {
   /** Cleans up after the attempt's processes have exited. Never throws. */
   readonly tidy?: (() => void) | undefined;
   /** Reads the command's result. Call it after the processes have exited and before `tidy`. */
-  readonly takeResult?: () => LeftResult;
+  readonly takeResult?: () => LeftResult | Promise<LeftResult>;
+  /** Where the agent finds the command's outputs. */
+  readonly outputPlace?: Pick<ValuesToStore, 'cwd' | 'user'>;
   readonly child: {
     once(event: 'exit', listener: (code: number | null, signal: NodeJS.Signals | null) => void): unknown;
   };

@@ -10,6 +10,7 @@ import type { AttemptListener, GuardedWork } from './guarded-work.js';
 import type { LaunchRefused } from './launch.js';
 import type { OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from './result-files.js';
+import { withPendingValues } from '../values/pending-values.js';
 
 export interface AttemptModules {
   readonly clock: Clock;
@@ -202,15 +203,17 @@ export class GuardedAttempt implements GuardedWork {
     await processes.gone;
     if (processes.includesDaemons) await launched.contained?.end();
     else launched.contained?.release();
-    const left = launched.takeResult?.() ?? { result: '' };
+    const taking = launched.takeResult?.() ?? { result: '' };
     launched.tidy?.();
     for (const output of outputs) output.finish();
     await Promise.all(outputs.map((output) => output.closed));
+    const left = await taking;
     const finishedAtMs = this.modules.clock.wallMs();
     if (isInDoubt(how)) await this.#awaitStopSignal(UNIT_STOP_MS);
     else if (how.code === 0 && how.atMs - startedAtMs > SHORT_COMMAND_MS) await this.#awaitStopSignal(SUCCESS_DELAY_MS);
     const losses = outputs.flatMap(({ loss }) => loss ?? []);
-    return withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
+    const ending = withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
+    return withPendingValues(ending, this.order, left, launched.outputPlace);
   }
 
   /**

@@ -15,7 +15,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Logger } from '@synod/base';
 import type { AttemptDirectory } from '../storage/data-directory.js';
-import type { StartOrder } from '../guard/guard-protocol.js';
+import type { StartOrder, ValuesToStore } from '../guard/guard-protocol.js';
 import { errnoOf, messageOf } from '../platform/platform.js';
 import { familyVariable } from './process-family.js';
 import {
@@ -48,7 +48,8 @@ export interface Launched {
   /** Secret values to mask in the command's output. */
   readonly hidden: readonly Buffer[];
   readonly tidy: (() => void) | undefined;
-  readonly takeResult: () => LeftResult;
+  readonly takeResult: () => LeftResult | Promise<LeftResult>;
+  readonly outputPlace: Pick<ValuesToStore, 'cwd' | 'user'>;
 }
 
 /**
@@ -126,7 +127,22 @@ export async function launch(
     const stderr = outputs[1]?.reader ?? (child.stderr as Readable);
     const tidy = switchUser && (() => reclaimWorkDirectory(files));
     const takeResult = () => results.take(hidden);
-    launched = { kind: 'launched', child, pid: child.pid, stdout, stderr, contained, hidden, tidy, takeResult };
+    const outputPlace = {
+      ...(order.cwd === '' ? {} : { cwd: resolve(order.cwd) }),
+      ...(switchUser === undefined || switchUser.uid === 0 ? {} : { user: switchUser }),
+    };
+    launched = {
+      kind: 'launched',
+      child,
+      pid: child.pid,
+      stdout,
+      stderr,
+      contained,
+      hidden,
+      tidy,
+      takeResult,
+      outputPlace,
+    };
     return launched;
   } catch (error) {
     return refusedBy(error, given.command);
@@ -260,15 +276,15 @@ function attemptEnvironment(
  * directory, where that user can reach them.
  */
 async function resultFiles(
-  { results, webhookBody }: StartOrder,
+  { results, webhookBody, values }: StartOrder,
   work: string,
   files: AttemptDirectory,
   user: HostUser | undefined,
 ): Promise<ResultFiles> {
   const owner = work === files.work ? undefined : user;
   const directory = owner === undefined ? files.root : join(dirname(work), HANDED_DIRECTORY);
-  if (owner !== undefined) mkdirSync(directory, { mode: 0o700 });
-  const prepared = new ResultFiles(directory, owner);
+  if (owner !== undefined) mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const prepared = new ResultFiles(directory, owner, values && files.largeResultFile);
   if (results !== undefined) await prepared.provide(results);
   if (webhookBody !== undefined) await prepared.provideWebhookBody(Buffer.from(webhookBody, 'base64'));
   if (owner !== undefined) chownSync(directory, owner.uid, owner.gid);
@@ -285,7 +301,8 @@ function createDirectories(order: StartOrder, files: AttemptDirectory, user: Hos
   mkdirSync(files.work, { recursive: true, mode: 0o700 });
   if (user === undefined || user.uid === 0) return files.work;
   try {
-    if (order.prepared !== true) createOutsideWorkDirectory(files, order.workDirectory);
+    if (order.prepared !== true && order.values?.hasInputs !== true)
+      createOutsideWorkDirectory(files, order.workDirectory);
     return openOutsideWorkDirectory(files, user);
   } catch (cause) {
     // The working directory for the job's user could not be created. A job that sets `cwd` can run without that

@@ -17,6 +17,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AttemptDirectory } from '../storage/data-directory.js';
+import { INPUTS_DIRECTORY, RESULTS_DIRECTORY } from './result-files.js';
 
 // An attempt that runs as a different user than the agent can't enter the agent's data directory. The agent therefore
 // creates a temporary directory elsewhere, and the attempt works in its `work` subdirectory. `LINK` is the name of a
@@ -53,12 +54,24 @@ export function openOutsideWorkDirectory(
   return work;
 }
 
-/** Deletes an attempt's working directory, wherever it is. The attempt's output stays. */
+/** Deletes what an attempt has got from earlier steps, wherever it is. */
+export async function removeInputs(files: AttemptDirectory): Promise<void> {
+  const outside = outsideDirectory(files);
+  const parents = [files.root, join(files.root, HANDED_DIRECTORY)];
+  if (outside !== undefined) parents.push(join(outside, HANDED_DIRECTORY));
+  for (const parent of parents) {
+    for (const name of [INPUTS_DIRECTORY, RESULTS_DIRECTORY])
+      await rm(join(parent, name), { recursive: true, force: true });
+  }
+}
+
+/** Deletes an attempt's working directory and its inputs, wherever they are. The attempt's output stays. */
 export async function removeWorkDirectory(files: AttemptDirectory): Promise<void> {
   const outside = outsideDirectory(files);
   if (outside !== undefined) await rm(outside, { recursive: true, force: true });
   await rm(join(files.root, LINK), { force: true });
   await rm(files.work, { recursive: true, force: true });
+  await removeInputs(files);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { ExecLimits } from '@synod/jobs';
 import type { ProxySettings } from '@synod/outbound';
 import type { ContainerOrder, Trial } from '../containers/container-order.js';
+import type { HostUser } from '../execution/user.js';
 
 /**
  * The version of the protocol between the agent and its guard, the helper process that runs the jobs. They exchange
@@ -29,6 +30,7 @@ export const GUARD_FEATURES = [
   'containers',
   'snoozing',
   'proxy',
+  'values',
 ] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
@@ -148,6 +150,36 @@ export interface StartOrder {
    * field.
    */
   readonly container?: ContainerOrder;
+  /**
+   * Set if the cluster has a value store. Only a guard that lists `values` in its `welcome` message supports this field.
+   */
+  readonly values?: ValuesOrder;
+}
+
+/** What an attempt has to do with the value store. Only the agent talks to the store. */
+export interface ValuesOrder {
+  /** A larger result goes to the store. */
+  readonly inlineResultBytes: number;
+  /** The paths of the command's outputs. */
+  readonly outputs: readonly string[];
+  /** True if the agent has created the attempt's directories, and has filled `$SYNOD_INPUTS` and `$SYNOD_RESULTS`. */
+  readonly hasInputs: boolean;
+}
+
+/** What the agent must store before it may report that an attempt has succeeded. */
+export interface ValuesToStore {
+  /** The paths of the command's outputs. */
+  readonly outputs: readonly string[];
+  /** True if the result goes to the store. It is the ending's `result`, or else the attempt's `largeResultFile`. */
+  readonly storesResult: boolean;
+  /** The message to report with the success. */
+  readonly message: string;
+  /** The command's working directory, if that is not in the attempt's own. */
+  readonly cwd?: string;
+  /** The container's working directory, relative to the attempt's own. */
+  readonly subdirectory?: string;
+  /** The user that ran the command, if that is not the agent's own. */
+  readonly user?: HostUser;
 }
 
 /** How and why an attempt is to be ended. */
@@ -191,6 +223,8 @@ export interface AttemptEnding {
   readonly imageDigest?: string;
   /** The last bytes of stdout or stderr, in base64. Set only for a stream that could not be fully written to disk. */
   readonly tails?: { readonly stdout?: string; readonly stderr?: string };
+  /** Set if the attempt has succeeded, but counts as lost unless the agent stores these values. */
+  readonly toStore?: ValuesToStore;
 }
 
 /**

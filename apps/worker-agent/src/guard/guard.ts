@@ -292,8 +292,10 @@ export class Guard {
     if (reporting.signal.aborted) return;
     if (this.#target !== undefined) {
       const all = [...this.#attempts.values()].map((attempt) => attempt.snapshot());
-      const ended = all.filter((it) => it.ending?.outcome === 'lost');
-      const results = all.filter((it) => it.ending?.outcome !== 'lost');
+      // An attempt whose values were not stored is reported in full, so that its job shows why it was lost.
+      const isKilled = ({ ending }: AttemptSnapshot) => ending?.outcome === 'lost' && ending.toStore === undefined;
+      const ended = all.filter(isKilled);
+      const results = all.filter((it) => !isKilled(it));
       await this.modules.report({ ...this.#last, target: this.#target, ended, results }, reporting.signal);
     }
     if (!reporting.signal.aborted) this.modules.exit();

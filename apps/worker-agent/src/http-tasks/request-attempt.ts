@@ -11,6 +11,7 @@ import type {
 import { messageOf } from '../platform/platform.js';
 import type { AttemptModules } from '../execution/attempt.js';
 import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js';
+import { withPendingValues } from '../values/pending-values.js';
 
 /** The outcome of an HTTP request. */
 export interface RequestOutcome {
@@ -62,7 +63,7 @@ export class GuardedRequest implements GuardedWork {
   }
 
   async run(): Promise<void> {
-    const ending = await this.#end();
+    const ending = withPendingValues(await this.#end(), this.order);
     this.#ending = ending;
     try {
       this.modules.host.writeFile(this.files.endedFile, ending);

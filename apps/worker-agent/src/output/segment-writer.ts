@@ -28,7 +28,7 @@ export class SegmentWriter {
   readonly #segments: Segment[] = [];
   #open: OpenSegment | undefined;
   /** The offset of the next byte to write, counted from the start of the whole output stream. */
-  #position = 0;
+  #position: number;
 
   constructor(
     /**
@@ -37,7 +37,10 @@ export class SegmentWriter {
      */
     readonly base: string,
     readonly segmentBytes: number,
-  ) {}
+    position = 0,
+  ) {
+    this.#position = position;
+  }
 
   /**
    * The number of finished output files (segments), not counting the file being written. A file that a failed write cut

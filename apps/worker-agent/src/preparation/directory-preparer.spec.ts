@@ -34,6 +34,7 @@ class Bench {
         clock: hostClock,
         timers: hostTimers,
         log,
+        values: { download: () => Promise.reject(new Error('these jobs have no inputs')) },
         onPrepared: () => undefined,
         bundles: async (sha256, { jobId }) => {
           this.downloads.push(jobId);

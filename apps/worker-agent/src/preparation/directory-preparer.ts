@@ -1,14 +1,25 @@
 import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { AttemptRef, ExecTask } from '@synod/jobs';
+import type { AttemptValues } from '@synod/rpc';
+import type { ReportedEnding } from '../assignments/attempt-report.js';
 import type { WorkerRules } from '../assignments/start-order.js';
 import { NOT_EXECUTABLE } from '../execution/executable.js';
+import { INPUTS_DIRECTORY } from '../execution/result-files.js';
 import { findUser, type HostUser } from '../execution/user.js';
-import { createOutsideWorkDirectory, removeWorkDirectory } from '../execution/work-directory.js';
+import {
+  createOutsideWorkDirectory,
+  HANDED_DIRECTORY,
+  removeInputs,
+  removeWorkDirectory,
+} from '../execution/work-directory.js';
 import { GuardError } from '../guard/errors.js';
-import type { AttemptEnding } from '../guard/guard-protocol.js';
 import { messageOf } from '../platform/platform.js';
 import { attemptDirectory, attemptKey } from '../storage/data-directory.js';
 import type { AttemptDirectory, DataDirectory } from '../storage/data-directory.js';
+import { ValueError } from '../values/errors.js';
+import { InputFiles } from '../values/input-files.js';
+import type { StoredInputs } from '../values/stored-inputs.js';
 import type { BundleSource } from './bundle-download.js';
 import { changeOwner, forbidExecution, placeBundle, placeFile } from './directory-contents.js';
 import type { Download, DownloadCache } from './download-cache.js';
@@ -25,16 +36,20 @@ export interface DirectoryPreparerOptions {
 export interface DirectoryPreparerModules extends UrlDownloadModules {
   readonly cache: DownloadCache;
   readonly bundles: BundleSource;
+  readonly values: Pick<AttemptValues, 'download'>;
   /** Called with the size of the files that an attempt has been given. */
   onPrepared(bytes: number): void;
 }
 
 /** Why an attempt ends before its command starts. */
-export type PreparationFailure = Pick<AttemptEnding, 'outcome' | 'message' | 'exitCode' | 'errorType'>;
+export type PreparationFailure = Pick<
+  ReportedEnding,
+  'outcome' | 'message' | 'exitCode' | 'errorType' | 'isFinal' | 'waitsForValueStore'
+>;
 
 /**
- * Creates the working directory of an attempt that has `files` or `fetch`, and fills it. It starts nothing: the guard
- * later opens the directory to the job's user, and runs the command there.
+ * Creates the directories of an attempt that has `files`, `fetch` or stored inputs, and fills them. It starts nothing:
+ * the guard later opens the directories to the job's user, and runs the command there.
  */
 export class DirectoryPreparer {
   constructor(
@@ -46,7 +61,12 @@ export class DirectoryPreparer {
    * Resolves with undefined when the directory is ready. After a failure or an abort it removes the directory, and
    * resolves with the cause. Never rejects.
    */
-  async prepare(ref: AttemptRef, task: ExecTask, signal: AbortSignal): Promise<PreparationFailure | undefined> {
+  async prepare(
+    ref: AttemptRef,
+    task: ExecTask,
+    signal: AbortSignal,
+    inputs?: StoredInputs,
+  ): Promise<PreparationFailure | undefined> {
     const key = attemptKey(ref.jobId, ref.attempt);
     const files = attemptDirectory(this.options.directory, key);
     try {
@@ -54,10 +74,18 @@ export class DirectoryPreparer {
       const isPlain = task.image === undefined;
       const owner = isPlain ? await otherUser(task.user || this.options.rules.jobUser) : undefined;
       const work = await this.#createDirectory(files, owner);
-      const bytes = await this.#fill(work, ref, task, signal);
       // Otherwise an allowed program that calls another by name could be led to one of these files.
-      if (isPlain && this.options.rules.allowCommands !== undefined) await forbidExecution(work);
+      const forbidsExecution = isPlain && this.options.rules.allowCommands !== undefined;
+      const bytes = await this.#fill(work, ref, task, signal);
+      if (forbidsExecution) await forbidExecution(work);
       if (owner !== undefined) await changeOwner(work, owner);
+      if (inputs !== undefined) {
+        // This is the directory in which the guard puts the attempt's result files.
+        const handed = isPlain && owner === undefined ? files.root : join(dirname(work), HANDED_DIRECTORY);
+        await new InputFiles(handed, ref, this.modules.values, signal).place(inputs);
+        if (forbidsExecution) await forbidExecution(join(handed, INPUTS_DIRECTORY));
+        if (owner !== undefined) await changeOwner(handed, owner);
+      }
       this.modules.onPrepared(bytes);
       return undefined;
     } catch (error) {
@@ -67,6 +95,13 @@ export class DirectoryPreparer {
       await removeWorkDirectory(files).catch(() => undefined);
       return failureOf(error);
     }
+  }
+
+  /** Deletes the inputs of an attempt that has ended. Never rejects. */
+  async removeInputs(key: string): Promise<void> {
+    await removeInputs(attemptDirectory(this.options.directory, key)).catch((error: unknown) => {
+      this.modules.log.warn({ key, error: messageOf(error) }, 'the inputs of an attempt were not removed');
+    });
   }
 
   async #createDirectory(files: AttemptDirectory, owner: HostUser | undefined): Promise<string> {
@@ -126,6 +161,14 @@ function failureOf(error: unknown): PreparationFailure {
   if (error instanceof PreparationError && error.code === 'fetchFailed') {
     return { outcome: 'failed', message, exitCode: null };
   }
+  if (error instanceof ValueError) return failureOfInput(error);
   const cause = `its files could not be prepared: ${message}`;
   return { outcome: 'lost', message: cause, exitCode: null, errorType: 'notStarted' };
+}
+
+function failureOfInput({ facts: { code }, message }: ValueError): PreparationFailure {
+  const failure = { outcome: 'failed', message, exitCode: null } as const;
+  if (code === 'storeUnavailable') return { ...failure, waitsForValueStore: true };
+  const isLost = code === 'valueMissing' || code === 'valueDamaged' || code === 'valueExpired';
+  return { ...failure, isFinal: true, ...(isLost ? { errorType: code } : {}) };
 }

@@ -66,8 +66,10 @@ export function guardSocketPath(directory: DataDirectory, temporary: string = tm
 export interface AttemptDirectory {
   readonly root: string;
   readonly work: string;
-  /** An empty file that marks a working directory into which the agent has copied `files` or `fetch`. */
+  /** An empty file that marks a working directory with copies of `files`, `fetch` or stored outputs. */
   readonly preparedFile: string;
+  /** A result that is too large for a report, with its secrets masked, until it is in the value store. */
+  readonly largeResultFile: string;
   readonly startedFile: string;
   readonly endedFile: string;
 }
@@ -90,6 +92,7 @@ export function attemptDirectory(directory: DataDirectory, key: string): Attempt
     root,
     work: join(root, 'work'),
     preparedFile: join(root, 'prepared'),
+    largeResultFile: join(root, 'large-result'),
     startedFile: join(root, 'started.json'),
     endedFile: join(root, 'ended.json'),
   };

@@ -144,8 +144,8 @@ export class Pruner {
   }
 
   /**
-   * While the directories take too much space, deletes the working directories that hold copies of `files` and `fetch`,
-   * oldest first. Otherwise one large file would push out the output of all earlier attempts, and its own.
+   * While the directories take too much space, deletes the working directories that hold copies of `files`, `fetch`
+   * or outputs, oldest first. Otherwise one large file would push out the output of all earlier attempts, and its own.
    */
   async #removeCopies(measured: Map<string, Measured>): Promise<void> {
     const directories = [...measured.values()];
