@@ -21,13 +21,16 @@ export interface OutputKind {
  */
 export async function writeOutput(
   { isDirectory = false, executable = false }: OutputKind,
-  content: AsyncIterable<Buffer>,
+  content: AsyncIterable<Uint8Array>,
   target: string,
 ): Promise<void> {
   await mkdir(dirname(target), { recursive: true });
   if (!isDirectory) return writeFile(target, content, { flag: 'wx', mode: executable ? 0o755 : 0o644 });
   const chunks = content[Symbol.asyncIterator]();
-  const nextChunk = async () => (await chunks.next()).value as Buffer | undefined;
+  const nextChunk = async (): Promise<Buffer | undefined> => {
+    const next = await chunks.next();
+    return next.done ? undefined : Buffer.from(next.value.buffer, next.value.byteOffset, next.value.length);
+  };
   try {
     await mkdir(target);
     await unpack(new ChunkReader(nextChunk), target);

@@ -75,7 +75,7 @@ import { Schedules } from './schedules.js';
 import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
-import { loadStoredResult } from './stored-values/stored-results.js';
+import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
@@ -396,8 +396,9 @@ export class SynodClient {
    * If that fails, the job is still returned, and {@link resultOf} throws the cause.
    * @throws SynodClientError `notFound` if the job doesn't exist
    */
-  async get(jobId: string, options: CallOptions = {}): Promise<Job> {
+  async get(jobId: string, options: CallOptions & LoadResultOptions = {}): Promise<Job> {
     const job = await getJob(this.calls, jobId, options);
+    if (options.loadResult === false) return job;
     const retryForMs = Math.min(RESULT_RETRY_MS, options.deadlineMs ?? this.calls.deadlineMs);
     await loadStoredResult(this.calls, job, { ...options, retryForMs });
     if (options.signal?.aborted) throw abortedError(options.signal);
@@ -581,7 +582,7 @@ export class SynodClient {
   }
 
   /** Waits for a job to finish, and resolves with the job. The wait survives coordinator failures. It includes the download of a stored result, as in {@link get}, and lasts while the value store is down. */
-  wait(jobId: string, options: WaitOptions = {}): Promise<Job> {
+  wait(jobId: string, options: WaitOptions & LoadResultOptions = {}): Promise<Job> {
     return this.waits.wait(jobId, options);
   }
 

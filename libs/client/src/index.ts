@@ -204,6 +204,7 @@ export { readJsonResult } from './json-result.js';
 export type { HttpResult } from './http-result.js';
 export type { Submitter, SubmitterOptions } from './submitter.js';
 export { isFinal } from './types.js';
+export type { LoadResultOptions } from './stored-values/stored-results.js';
 export type { WaitOptions } from './wait.js';
 export type { Handler, HandlerContext, HandlerResult, NamedHandler, RetryMethods } from './worker/handlers/context.js';
 export { defineHandler } from './worker/handlers/define-handler.js';

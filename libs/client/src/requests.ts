@@ -1,7 +1,9 @@
 // The functions with which the client builds its requests. `libs/job-file` uses them to validate job files without a
 // cluster. This entry point is not part of the published package.
+export { within } from './convert/checks.js';
 export { scheduleSpecOf, scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';
 export { setNotificationRequest } from './notifications.js';
 export { setQueueRequest } from './queues.js';
+export { detachLargePayloads } from './stored-values/large-payloads.js';
 export { setWorkdaysRequest } from './workdays.js';

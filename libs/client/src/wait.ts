@@ -8,7 +8,7 @@ import { abortedError, clientError } from './errors.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
 import { observeWait } from './observed-waits.js';
-import { loadStoredResult } from './stored-values/stored-results.js';
+import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { STREAMED_END, type WithStreamedEnd } from './submit/streamed-end.js';
 import { isFinal } from './types.js';
 
@@ -86,13 +86,13 @@ export class JobWaits {
   }
 
   /** Resolves with the job when it has finished. Retries indefinitely if coordinators fail. */
-  wait(jobId: string, options: WaitOptions & WithStreamedEnd): Promise<Job> {
+  wait(jobId: string, options: WaitOptions & LoadResultOptions & WithStreamedEnd): Promise<Job> {
     const expected = options[STREAMED_END]?.expected;
     const endObservation = observeWait(this.calls, jobId);
     const finished = withWaitLimits(this.calls.time, jobId, options, async (signal) => {
       const streamed = expected?.jobId === jobId ? await unlessAborted(expected.job, signal) : null;
       const job = streamed === null ? await this.finishedJob(jobId, signal) : jobFromWire(streamed);
-      if (job.attempts.at(-1)?.resultRef === undefined) return job;
+      if (job.attempts.at(-1)?.resultRef === undefined || options.loadResult === false) return job;
       await loadStoredResult(this.calls, job, { signal, retryForMs: Infinity });
       if (options.signal?.aborted) throw abortedError(options.signal);
       return job;

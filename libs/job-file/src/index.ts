@@ -1,4 +1,5 @@
 export { bundlesOf, mapBundles } from './bundles/job-bundles.js';
+export { handlersOf, mapHandlers } from './bundles/job-handlers.js';
 export { jobsIn, packJobFile } from './bundles/pack-job-file.js';
 export type { FilePacker } from './bundles/pack-job-file.js';
 export { JobFileError } from './job-file-error.js';

@@ -9,6 +9,7 @@ import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
 import { secretFieldNames } from '../output/secret-text.js';
 import type { CliSession } from '../session/session.js';
+import { exportPayloads } from '../values/export-payloads.js';
 
 const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
 
@@ -19,8 +20,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     .description(
       'Writes schedules, working days and queue settings as YAML that `synod apply` accepts, for review or for moving them to ' +
         'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
-        'as secret. The files that scheduled jobs send are written to the folder NAME.files beside the file, which ' +
-        'only admins may do. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
+        'as secret. Large payloads and the files that scheduled jobs send are written to the folder NAME.files beside ' +
+        'the file; only admins may export such files. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
         'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
     )
     .argument('[file]', 'file to write (default: standard output)');
@@ -45,7 +46,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     }
     const workdays = await listWorkdays(session);
     const isPrinted = file === undefined || file === '-';
-    const exported = await exportBundles(session, schedules, isPrinted ? undefined : file);
+    const target = isPrinted ? undefined : file;
+    const exported = await exportPayloads(session, await exportBundles(session, schedules, target), target);
     const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
     if (text === undefined) {
       const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';

@@ -19,6 +19,10 @@ const withWorkflow = async () => {
   const parts = { size: 1, failed: 1, steps: [{ name: 'load', state: 'PART_STATE_FAILED' }] };
   Object.assign(cli.cluster.jobs.get('j1') ?? {}, { state: 'JOB_STATE_FAILED', parts });
 };
+const withResult = async () => {
+  cli.cluster.fate = { attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', result: Buffer.from('{"rows": 2}') } };
+  await cli.run('submit', '--', 'true');
+};
 const withQueue = { queue: 'mail', revision: 3 };
 
 interface Row {
@@ -55,6 +59,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   'job lines': { text: /^hi\n$/, json: { lines: [{ text: 'hi' }], stdout: { sizeBytes: 3 } } },
   'job resubmit': { before: withJob, text: /^j2\n$/, json: { jobId: 'j2' } },
+  'job download': { before: withResult, text: /^{"rows": 2}$/, json: { rows: 2 } },
   'job delete': { text: /^job j1 is deleted\n$/, json: { jobId: 'j1' } },
   'bulk delete': { text: '1 job deleted', json: { jobIds: ['j1'] } },
   'bulk cancel': {

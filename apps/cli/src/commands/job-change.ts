@@ -59,7 +59,7 @@ function addRetry(job: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (jobId: string, { force, ...given }: RetryFlags) => {
     checkRetryFlags(given);
-    const before = await session.client.get(jobId);
+    const before = await session.client.get(jobId, { loadResult: false });
     const flags = retryOptions(before, given);
     if (!force && !given.dryRun) await refuseIfAbandoned(session, before, flags);
     const { parent, spec } = before;
@@ -136,7 +136,7 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
   withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
-    const usedDays = await findUsedDayOf(session, await session.client.get(likeId));
+    const usedDays = await findUsedDayOf(session, await session.client.get(likeId, { loadResult: false }));
     const { jobId, duplicate } = await session.client.resubmit(likeId, flags);
     noteUsedDays(session, usedDays);
     if (duplicate) session.note(duplicateText(jobId));

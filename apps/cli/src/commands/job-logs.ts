@@ -88,7 +88,7 @@ export async function printLogs(
     if (wanted(chunk.stream) || isMissingChild(chunk)) await printChunk(session, chunk, stamper, about);
   }
   // A step or a task whose record is gone can still be named through its parent, as in `ID.load`.
-  if (isEmpty && jobId.includes('.') && (await client.get(jobId)).attemptsNotKept)
+  if (isEmpty && jobId.includes('.') && (await client.get(jobId, { loadResult: false })).attemptsNotKept)
     session.note(`the output of ${jobId} is no longer kept; see the history in synod cluster status`);
 }
 

@@ -51,7 +51,7 @@ export function addSignal(job: UsageCommand, session: CliSession): void {
 /** Says what the step's run is for. The signal has been given, so a failed look-up doesn't fail the command. */
 async function runText(session: CliSession, jobId: string): Promise<string> {
   try {
-    const step = await session.client.get(jobId);
+    const step = await session.client.get(jobId, { loadResult: false });
     const purpose = purposeText(step);
     const override = step.awaitedRun?.status === 'overridden' ? `it ${awaitedRunText(step.awaitedRun)}\n` : '';
     return override + (purpose === '' ? '' : `its run is for ${purpose}\n`);

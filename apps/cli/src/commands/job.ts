@@ -6,6 +6,7 @@ import { FORCE_CANCEL } from '../job-options/force-flag.js';
 import { failedChildText, jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
 import { printable } from '../text/printable.js';
+import { statusOfResult } from '../values/result-status.js';
 import { failedChildOf } from '../waiting/failed-child.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
@@ -13,6 +14,7 @@ import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
 import { addDelete } from './job-delete.js';
+import { addDownload } from './job-download.js';
 import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
@@ -26,6 +28,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
   addShow(job, session);
   addLogs(job, session);
   addLines(job, session);
+  addDownload(job, session);
   addCancel(job, session);
   addWait(job, session);
   addSignal(job, session);
@@ -43,7 +46,7 @@ function addShow(job: UsageCommand, session: CliSession): void {
   withExamples(command, [['synod job show ID --output json', 'print an object with jobId, state, attempts[], …']]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
-      const found = await session.client.get(jobId);
+      const found = await session.client.get(jobId, { loadResult: false });
       const changes = await changesText(session, 'job', found.jobId);
       const child = session.structured ? undefined : await failedChildOf(session.client, found);
       const failure = child === undefined ? '' : failedChildText(child.name, child.job, session.paint);
@@ -114,6 +117,6 @@ function addWait(job: UsageCommand, session: CliSession): void {
   command.action(async (jobId: string, flags: { readonly timeout?: number }) => {
     const found = await waitForJob(session, jobId, flags.timeout);
     await session.show(found, () => `${found.state}\n`);
-    session.exitStatus = await reportOutcomeAndTail(session, found);
+    session.exitStatus = (await reportOutcomeAndTail(session, found)) || statusOfResult(session, found);
   });
 }

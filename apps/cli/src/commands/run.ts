@@ -18,6 +18,7 @@ import { addSecretFlags } from '../job-options/secret-options.js';
 import { addUniqueFlags } from '../job-options/unique-options.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import type { CliSession } from '../session/session.js';
+import { statusOfResult } from '../values/result-status.js';
 import { IdleTimeout } from '../waiting/idle-timeout.js';
 import { reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
@@ -113,7 +114,7 @@ class JobRun {
     const { client, structured } = this.session;
     const idleTimeout = new IdleTimeout(OUTPUT_IDLE_TIMEOUT_MS);
     const output = this.copyOutput(idleTimeout);
-    const ended = client.wait(this.jobId, { signal: this.leaving.signal });
+    const ended = client.wait(this.jobId, { signal: this.leaving.signal, loadResult: structured });
     const job = await reportWhileWaiting(this.session, ended, () =>
       jobStatusLine(this.session, this.jobId, () => this.hasOutput),
     );
@@ -145,7 +146,7 @@ class JobRun {
     const status = reportOutcome(this.session, job, missesOutput);
     const hint = unsentFileHint(job);
     if (hint !== undefined) this.session.note(hint);
-    return status === EXIT.ok && missesOutput ? EXIT.failure : status;
+    return status === EXIT.ok && missesOutput ? EXIT.failure : status || statusOfResult(this.session, job);
   }
 
   private reportMissing(what: string): void {

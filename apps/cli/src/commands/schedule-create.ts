@@ -12,6 +12,7 @@ import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { doubtfulBounds, rulesOf, timingFieldsOf } from '../schedule-options/schedule-options.js';
 import { editedWebhook, webhookFields, withNewKey } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
+import { payloadOf, refusePayload } from '../values/payload-flags.js';
 import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
 
 export function addCreate(schedule: UsageCommand, session: CliSession): void {
@@ -80,13 +81,15 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
 
 async function jobOf(session: CliSession, words: readonly string[], flags: DefinitionFlags): Promise<JobSpec> {
   const request = await httpSpec(session, words, flags);
+  const { handler } = flags;
+  if (handler === undefined) refusePayload(flags);
   if (request !== undefined) return request;
-  const { handler, payload } = flags;
   if (handler === undefined) return execSpec(words, flags, undefined);
   const { script, image, keepEntrypoint, pull, mount, network } = flags;
-  if ((script ?? flags.with ?? image ?? keepEntrypoint ?? pull ?? mount ?? network) !== undefined)
+  if ((script ?? flags.with ?? flags.outputs ?? image ?? keepEntrypoint ?? pull ?? mount ?? network) !== undefined)
     refuseExecFlags(flags, '--handler');
-  return { ...jobOptions(flags), handler: { handler, payload: Buffer.from(payload ?? ''), ...handlerSecrets(flags) } };
+  const payload = (await payloadOf(session.io, flags)) ?? Buffer.alloc(0);
+  return { ...jobOptions(flags), handler: { handler, payload, ...handlerSecrets(flags) } };
 }
 
 /** Returns the schedule, or undefined if it doesn't exist. */

@@ -11,6 +11,7 @@ import { addRulesFlags, addTimingFlags } from '../schedule-options/schedule-opti
 import { addWebhookFlags } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
 import { waitNoticesOfUpdate } from '../validation/wait-notices.js';
+import { addPayloadFlags } from '../values/payload-flags.js';
 
 export interface RevisionFlags {
   readonly ifRevision?: number;
@@ -23,8 +24,8 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
   command
     .argument('<id>', 'id of the schedule')
     .argument('[command...]', 'the command and its arguments, after --')
-    .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
-    .option('--payload <text>', 'input for the handler');
+    .option('--handler <name>', 'run this handler of an SDK worker instead of a command');
+  addPayloadFlags(command);
   command.addOption(new Option('--if-revision <n>', ifRevision).argParser(checked('--if-revision', revision)));
   addTimingFlags(command);
   addRulesFlags(command);

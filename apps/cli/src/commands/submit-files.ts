@@ -149,7 +149,7 @@ async function waitForAll(session: CliSession, jobIds: readonly string[]): Promi
   const bar = session.progress(jobIds.length, 'jobs have ended');
   bar.update(0);
   const waitFor = async (jobId: string) => {
-    const job = await session.client.wait(jobId);
+    const job = await session.client.wait(jobId, { loadResult: false });
     const isQuoted = job.state === 'failed' && quoted < MOST_QUOTED;
     if (isQuoted) quoted += 1;
     const status = isQuoted ? await reportOutcomeAndTail(session, job) : reportOutcome(session, job);

@@ -10,20 +10,19 @@ import { refuseFolderAsCommand } from '../job-file/folder.js';
 import { execSpec, refuseExecFlags, takesArguments } from '../job-options/exec-options.js';
 import { jobNotices } from '../job-options/flag-notices.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
-import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
+import { addJobFlags, jobOptions, keyOptions, type JobFlags } from '../job-options/job-options.js';
 import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import { addUniqueFlags } from '../job-options/unique-options.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import type { CliSession } from '../session/session.js';
+import { addPayloadFlags, payloadOf, refusePayload, type PayloadFlags } from '../values/payload-flags.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
 
-export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags {
+export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags, PayloadFlags {
   readonly handler?: string;
-  readonly payload?: string;
-  readonly payloadFile?: string;
   readonly file?: string;
   readonly stdin?: boolean;
   readonly wait?: boolean;
@@ -44,9 +43,9 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     )
     .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
     .argument('[command...]', 'the command and its arguments, after --')
-    .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
-    .option('--payload <text>', 'input for the handler')
-    .option('--payload-file <file>', "read the handler's input from this file; - reads standard input")
+    .option('--handler <name>', 'run this handler of an SDK worker instead of a command');
+  addPayloadFlags(command);
+  command
     .option('--stdin', 'read standard input to its end and pass it to the command')
     .option('-f, --file <file>', 'a job file whose name does not end in .yaml, .yml or .json; - reads standard input')
     .addOption(parameterFlag('the job file'))
@@ -104,26 +103,18 @@ export function filesOf(
 }
 
 export async function specOf(session: CliSession, words: readonly string[], flags: SubmitFlags): Promise<JobSpec> {
-  const { handler, payload, payloadFile } = flags;
+  const { handler } = flags;
   refuseUnknownValues([], flags);
   if (flags.http !== undefined && handler !== undefined) throw conflict('--http', 'and --handler exclude each other');
   const request = await httpSpec(session, words, flags);
-  if (request !== undefined && payload === undefined && payloadFile === undefined) return request;
   if (handler === undefined) {
-    if (payload !== undefined || payloadFile !== undefined) throw conflict('--payload', 'belongs to --handler');
-    return execSpec(words, flags, flags.stdin === true ? await readStdin(session.io) : undefined);
+    refusePayload(flags);
+    return request ?? execSpec(words, flags, flags.stdin === true ? await readStdin(session.io) : undefined);
   }
   if (words.length > 0) throw conflict('--handler', 'takes no command; give its input with --payload');
   refuseExecFlags(flags, '--handler');
-  if (payload !== undefined && payloadFile !== undefined)
-    throw conflict('--payload-file', 'and --payload exclude each other');
-  const bytes =
-    payloadFile === undefined
-      ? Buffer.from(payload ?? '')
-      : payloadFile === '-'
-        ? await readStdin(session.io)
-        : readFlagFile('--payload-file', payloadFile);
-  return { ...jobOptions(flags), handler: { handler, payload: bytes, ...handlerSecrets(flags) } };
+  const payload = (await payloadOf(session.io, flags)) ?? Buffer.alloc(0);
+  return { ...jobOptions(flags), handler: { handler, payload, ...handlerSecrets(flags) } };
 }
 
 function conflict(option: string, what: string): UsageError {
@@ -138,5 +129,8 @@ async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags)
   if (duplicate) session.note(duplicateText(jobId, spec.onDuplicate));
   await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
   if (flags.wait !== true) return;
-  session.exitStatus = await reportOutcomeAndTail(session, await jobEnd(session, jobId, session.client.wait(jobId)));
+  session.exitStatus = await reportOutcomeAndTail(
+    session,
+    await jobEnd(session, jobId, session.client.wait(jobId, { loadResult: false })),
+  );
 }

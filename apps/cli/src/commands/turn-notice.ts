@@ -7,7 +7,7 @@ import type { CliSession } from '../session/session.js';
  */
 export async function turnNotice({ client }: CliSession, retried: Job): Promise<string | undefined> {
   if (!retried.scheduleId) return undefined;
-  const lookUp = (jobId: string) => client.get(jobId).catch(() => undefined);
+  const lookUp = (jobId: string) => client.get(jobId, { loadResult: false }).catch(() => undefined);
   let run = await lookUp(retried.parent ?? retried.jobId);
   if (run?.parent !== undefined) run = await lookUp(run.parent);
   if (run?.waitReason !== 'overlap') return undefined;

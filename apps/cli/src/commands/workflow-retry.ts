@@ -65,7 +65,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       const message = '--param needs --file: a retry keeps the values of its run';
       throw new UsageError({ code: 'invalidCombination', option: '--param' }, message);
     }
-    const before = await session.client.get(jobId);
+    const before = await session.client.get(jobId, { loadResult: false });
     const { state, revision, scheduleId } = before;
     const hasAllowedFailures = before.parts?.allowedFailures !== undefined;
     if (from === undefined && state === 'succeeded' && !hasAllowedFailures) {

@@ -28,7 +28,7 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
   ]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags & { readonly svg?: boolean }) =>
     watching(session, flags, async () => {
-      const job = await session.client.get(jobId);
+      const job = await session.client.get(jobId, { loadResult: false });
       const { parts, state } = job;
       if (parts === undefined || parts.steps.length === 0) {
         throw new UsageError(

@@ -25,6 +25,7 @@ export type CliErrorCode =
   | 'fileExists'
   | 'filesRefused'
   | 'inputTooLarge'
+  | 'nothingToDownload'
   | 'portInUse'
   | 'directoryInUse'
   | 'directoryDiffers'

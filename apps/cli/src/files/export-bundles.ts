@@ -28,7 +28,10 @@ export async function exportBundles(
     }
     try {
       for (const sha256 of new Set(missing.map((bundle) => bundle.sha256)))
-        archives.set(sha256, await writeArchive(file, sha256, await session.client.bundles.download(sha256)));
+        archives.set(
+          sha256,
+          await writeBeside(file, `${sha256}.tar.gz`, await session.client.bundles.download(sha256)),
+        );
     } catch (error) {
       if (!(error instanceof SynodClientError) || !['permissionDenied', 'notFound'].includes(error.code)) throw error;
       session.note(`${leftOut}: ${describeFailure(error).line}`);
@@ -36,7 +39,7 @@ export async function exportBundles(
     }
   }
   if (file !== undefined && archives.size > 0)
-    session.note(`the schedules' files are in ${join(dirname(file), folderName(file))}: keep it beside ${file}`);
+    session.note(`the schedules' files are in ${exportFolder(file)}: keep it beside ${file}`);
 
   const withArchive = (bundle: Bundle) =>
     archives.has(bundle.sha256) ? { archive: archives.get(bundle.sha256), ...bundle } : bundle;
@@ -50,13 +53,18 @@ function folderName(file: string): string {
   return `${parse(file).name}.files`;
 }
 
-/** Returns the archive's path relative to the job file. */
-async function writeArchive(file: string, sha256: string, archive: Uint8Array): Promise<string> {
-  const name = `${folderName(file)}/${sha256}.tar.gz`;
+/** The folder for the files that belong to an exported job file. */
+export function exportFolder(file: string): string {
+  return join(dirname(file), folderName(file));
+}
+
+/** Writes a file into the {@link exportFolder}, and returns its path relative to the job file. */
+export async function writeBeside(file: string, fileName: string, content: Uint8Array): Promise<string> {
+  const name = `${folderName(file)}/${fileName}`;
   const path = resolve(dirname(file), name);
   await mkdir(dirname(path), { mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') throw new CliError('fileUnreadable', `the export can't be written: ${error.message}`);
   });
-  await writeAtomically(path, [archive], 'the export');
+  await writeAtomically(path, [content], 'the export');
   return name;
 }

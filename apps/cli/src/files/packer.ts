@@ -4,6 +4,7 @@ import type { GitCheckouts } from '@synod/bundles';
 import type { Bundle, JobSpec } from '@synod/client';
 import { readBytes } from '@synod/config';
 import type { FilePacker, Place } from '@synod/job-file';
+import { VALUE_MAX_BYTES } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { localBundle, type LocalContent } from './local-content.js';
 import { sentFileNotices } from './sent-file-notices.js';
@@ -33,11 +34,16 @@ export class Packer implements FilePacker {
     const { BUNDLE_LIMITS, inspectArchive, verifyBundle } = await import('@synod/bundles');
     const content = await this.once([resolve(directory), name, sha256], origin, async () => {
       // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
-      const archive = readArchive(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin);
+      const archive = readInside(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin, USE_FETCH);
       const manifest = await verifyBundle(archive, { sha256: sha256 || undefined });
       return { ...manifest, archive, inspection: await inspectArchive(archive, manifest) };
     });
     return localBundle(content, paths, origin);
+  }
+
+  /** @throws CliError `filesRefused` */
+  async readPayload(directory: string, name: string, origin: Place): Promise<Uint8Array> {
+    return readInside(directory, name, VALUE_MAX_BYTES, origin, 'a payload may have 64 MiB');
   }
 
   async review(jobs: readonly JobSpec[]): Promise<void> {
@@ -59,14 +65,16 @@ export class Packer implements FilePacker {
   }
 }
 
-function readArchive(directory: string, name: string, maxBytes: number, origin: Place): Buffer {
+const USE_FETCH = 'let the agent download it with fetch';
+
+/** Reads a file in or below `directory`. `advice` is for a file that is too large. */
+function readInside(directory: string, name: string, maxBytes: number, origin: Place, advice: string): Buffer {
   try {
     const path = realpathSync(resolve(directory, name));
     const root = realpathSync(directory);
     if (path.startsWith(root.endsWith(sep) ? root : root + sep)) return readBytes(path, maxBytes);
   } catch (error) {
-    if (error instanceof RangeError)
-      throw refused(origin, `${name} is too large: let the agent download it with fetch`);
+    if (error instanceof RangeError) throw refused(origin, `${name} is too large: ${advice}`);
     throw refused(origin, `${name} can't be read (${(error as NodeJS.ErrnoException).code})`);
   }
   throw refused(origin, `${name} is outside ${resolve(directory)}: move it there`);

@@ -60,6 +60,7 @@ export async function execFields(
     ...(flags.secretStdin ? { secretStdin: true } : {}),
     ...(flags.cwd === undefined ? {} : { cwd: flags.cwd }),
     ...(flags.with === undefined ? {} : { files: [await new Packer().pack('.', flags.with, '--with')] }),
+    ...(flags.outputs === undefined ? {} : { outputs: flags.outputs }),
     ...(flags.user === undefined ? {} : { user: flags.user }),
     ...(stdin === undefined ? {} : { stdin }),
     ...(limits === undefined ? {} : { limits }),
@@ -91,6 +92,7 @@ function commandFields([command = '', ...args]: readonly string[]): Partial<Exec
 const EXEC_FLAGS = {
   script: '--script',
   with: '--with',
+  outputs: '--outputs',
   image: '--image',
   keepEntrypoint: '--keep-entrypoint',
   pull: '--pull',

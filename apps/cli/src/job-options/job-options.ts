@@ -43,6 +43,7 @@ export interface JobFlags
   /** The text of the file that `--script` names. */
   readonly script?: string;
   readonly with?: readonly string[];
+  readonly outputs?: readonly string[];
   readonly cwd?: string;
   readonly user?: string;
   readonly idempotencyKey?: string;
@@ -82,6 +83,14 @@ export function addJobFlags(command: Command): Command {
   );
   command.addOption(
     new Option('--with <path>', "send this local file or folder to the job's working directory; may be repeated")
+      .argParser((path, paths: readonly string[] = []) => [...paths, path])
+      .helpGroup(GROUP),
+  );
+  command.addOption(
+    new Option(
+      '--outputs <path>',
+      'keep this file or folder that the command creates, for job download; may be repeated',
+    )
       .argParser((path, paths: readonly string[] = []) => [...paths, path])
       .helpGroup(GROUP),
   );

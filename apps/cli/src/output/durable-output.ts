@@ -7,7 +7,7 @@ import type { CliSession } from '../session/session.js';
  * reading the output does.
  */
 export async function findDurableJob({ client }: CliSession, jobId: string, follow = false): Promise<Job | undefined> {
-  const job = await client.get(jobId, follow ? { deadlineMs: Infinity } : {});
+  const job = await client.get(jobId, { loadResult: false, ...(follow && { deadlineMs: Infinity }) });
   return job.journal === undefined ? undefined : job;
 }
 

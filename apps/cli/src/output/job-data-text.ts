@@ -2,16 +2,27 @@ import { isUtf8 } from 'node:buffer';
 import type { Job, ProgressMark } from '@synod/client';
 import { counted } from '../text/counted.js';
 import { printable } from '../text/printable.js';
+import { outputsText, storedText } from '../values/value-text.js';
 
 const MAX_CHARACTERS = 2_000;
 const MAX_LINES = 20;
 
-/** Returns the lines of `job show` for a job's payload, progress and result. A value may span several lines. */
-export function dataLines({ spec, attempts, signal }: Job, progress: ProgressMark | undefined): [string, string][] {
+/** Returns the lines of `job show` for a job's payload, progress, result and outputs. A value may span several lines. */
+export function dataLines(job: Job, progress: ProgressMark | undefined): [string, string][] {
+  const { jobId, spec, attempts, signal } = job;
+  const { payload, payloadRef } = spec.handler ?? {};
+  const { result, resultRef } = attempts.at(-1) ?? {};
+  const download = `synod job download ${jobId}`;
   const lines: [string, string][] = [
-    ['payload', bytesText(spec.handler?.payload)],
+    ['payload', payloadRef ? storedText(payloadRef, `${download} --payload`) : bytesText(payload)],
     ['progress', progress === undefined ? '' : progressText(progress)],
-    ['result', bytesText(signal === undefined ? attempts.at(-1)?.result : Buffer.from(signal.data))],
+    [
+      'result',
+      resultRef
+        ? storedText(resultRef, `${download} --result`)
+        : bytesText(signal === undefined ? result : Buffer.from(signal.data)),
+    ],
+    ['outputs', outputsText(job)],
   ];
   return lines.filter(([, value]) => value !== '');
 }

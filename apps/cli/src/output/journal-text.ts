@@ -3,6 +3,7 @@ import stringWidth from 'string-width';
 import { counted } from '../text/counted.js';
 import { printable } from '../text/printable.js';
 import { shortened } from '../text/shortened.js';
+import { storedText } from '../values/value-text.js';
 import { paintState, type Paint } from './colours.js';
 import { messageLines } from './message-text.js';
 import { signalText } from './signal-text.js';
@@ -97,7 +98,7 @@ function outcomeText(job: Job, entry: Entry): string {
     signal !== undefined && shortened(signalText(signal), MAX_ERROR_CHARACTERS),
     // The error of a rejected signal only repeats who rejected it.
     error !== undefined && signal === undefined && errorText(error),
-    shortened(value, MAX_VALUE_CHARACTERS),
+    entry.valueRef ? storedText(entry.valueRef) : shortened(value, MAX_VALUE_CHARACTERS),
     entry.caught && 'the handler went on',
   ];
   return texts.filter(Boolean).join('; ');
@@ -132,10 +133,10 @@ function childLines({ children }: Entry, paint: Paint): string[] {
   return lines;
 }
 
-function childText({ jobId, state, result, error }: CalledJob, paint: Paint): string {
+function childText({ jobId, state, result, resultRef, error }: CalledJob, paint: Paint): string {
   if (jobId === '') return 'a job that the next attempt creates again';
   // Control characters are removed from a job's texts before they get here, but not from bytes such as a result.
-  const value = printable(Buffer.from(result).toString());
+  const value = resultRef ? storedText(resultRef) : printable(Buffer.from(result).toString());
   const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : errorText(error);
   return `job ${jobId}: ${paintState(paint, state ?? 'unfinished')}${outcome && `, ${outcome}`}`;
 }

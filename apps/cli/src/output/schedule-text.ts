@@ -3,6 +3,7 @@ import { offsetMsAt } from '@synod/cron';
 import { KEEP_RUNS_DEFAULT } from '@synod/wire';
 import { counted } from '../text/counted.js';
 import { stateWithFailures } from './child-jobs-text.js';
+import { declaredValueLines } from '../values/value-text.js';
 import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
 import { sourceLines, taskText } from './job-text.js';
@@ -43,6 +44,7 @@ export function scheduleText(schedule: Schedule): string {
     ...containerLines(spec.job),
     ...filesLines(spec.job),
     ...fetchLines(spec.job),
+    ...declaredValueLines(spec.job),
     ...declarationLines(spec.params),
     ...secretLines(spec.job),
     ['state', schedule.paused ? `paused${reasonOf(schedule)}` : 'active'],

@@ -5,6 +5,8 @@ import { plainName } from '@synod/job-file';
 import type { Command } from 'commander';
 import { flagName } from '../text/field-names.js';
 
+const PAYLOAD_FLAGS = ['--payload', '--payload-file', '--secret-payload'];
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
@@ -60,9 +62,10 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   secretEnv: ['--env', '--secret-env'],
   secretHeaders: ['--header', '--secret-header'],
   secretBody: ['--body', '--secret-body'],
-  secretPayload: ['--payload', '--secret-payload'],
+  secretPayload: PAYLOAD_FLAGS,
   body: ['--body', '--secret-body'],
-  payload: ['--payload', '--secret-payload'],
+  payload: PAYLOAD_FLAGS,
+  payloadRef: PAYLOAD_FLAGS,
 };
 
 /**
@@ -115,6 +118,7 @@ export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: 
     Object.entries(had).flatMap(([key, value]) => {
       const [givenValue, now] = [given, has].map((it) => (isMapping(it) ? it[key] : undefined));
       if (isDeepStrictEqual(value, now) || (isReplaced(path, key) && !isMapping(value))) return [];
+      if (key === 'payloadRef' && isMapping(given) && (given['payload'] as Uint8Array | undefined)?.length) return [];
       const isMessage = MESSAGES.has(key) && key !== 'retry' && key !== 'poll' && key !== 'webhook';
       if (isMapping(value) && (isMessage || isMapping(givenValue)))
         return lost(value, givenValue, now, `${path}${key}.`, !MESSAGES.has(key));

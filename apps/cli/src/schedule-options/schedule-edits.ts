@@ -6,14 +6,14 @@ import { httpFields, methodFor, type HttpFlags } from '../job-options/http-optio
 import { plainOptions, retryFields, retryPolicy, type JobFlags } from '../job-options/job-options.js';
 import { handlerSecrets, secretFiles } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
+import { payloadOf, type PayloadFlags } from '../values/payload-flags.js';
 import { isMapping, SECRET_NAMES } from './removed-settings.js';
 import { rulesOf, timingFieldsOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
 import { editedWebhook, webhookFields, type WebhookFlags } from './webhook-options.js';
 
 /** Flags that define a schedule. */
-export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags, WebhookFlags {
+export interface DefinitionFlags extends JobFlags, HttpFlags, TimingFlags, RulesFlags, WebhookFlags, PayloadFlags {
   readonly handler?: string;
-  readonly payload?: string;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -37,13 +37,15 @@ export interface Edits {
 }
 
 export async function editsOf(session: CliSession, words: readonly string[], flags: DefinitionFlags): Promise<Edits> {
-  const { handler, payload } = flags;
+  const { handler } = flags;
+  const payload = await payloadOf(session.io, flags);
   const tasks = {
     exec: await execFields(words, flags, undefined),
     http: await httpFields(session, flags),
     handler: {
       ...(handler === undefined ? {} : { handler }),
-      ...(payload === undefined ? {} : { payload: Buffer.from(payload) }),
+      // A new payload also replaces a stored one.
+      ...(payload === undefined ? {} : { payload, payloadRef: undefined }),
       ...(flags.secretPayload ? { secretPayload: true } : {}),
     },
   };

@@ -24,6 +24,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'job send': ['j1', 'add'],
   'job explain': ['j1'],
   'job lines': ['j1'],
+  'job download': ['j1', '--result'],
   'job resubmit': ['j1'],
   'job delete': ['j1'],
   'bulk delete': ['--queue', 'mail'],

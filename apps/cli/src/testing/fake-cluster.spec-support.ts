@@ -23,6 +23,7 @@ import {
 } from '@synod/wire';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
 import { FakeBundles } from './fake-bundles.spec-support.js';
+import { FakeValues } from './fake-values.spec-support.js';
 import { fakeNotifications, JOB_SET_ANSWERS } from './fake-insights.spec-support.js';
 
 interface Watcher {
@@ -72,6 +73,7 @@ const EXPLAINED: WireExplainJobResponseInput = {
 export class FakeCluster {
   address = '';
   readonly bundles = new FakeBundles();
+  readonly values = new FakeValues();
   readonly submitted: WireJobSpec[] = [];
   readonly keys: string[] = [];
   readonly keyLifetimesMs: string[] = [];
@@ -281,6 +283,7 @@ export class FakeCluster {
       setBacklogBudget: unary(async () => ({})),
     });
     this.bundles.addTo(server);
+    this.values.addTo(server);
     this.address = await server.listen('127.0.0.1:0');
     this.server = server;
     return this;

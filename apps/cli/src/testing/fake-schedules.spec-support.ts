@@ -11,12 +11,14 @@ import {
 } from '@synod/wire';
 import { FAKE_ACCESS } from './fake-access.spec-support.js';
 import { FakeBundles } from './fake-bundles.spec-support.js';
+import { FakeValues } from './fake-values.spec-support.js';
 import { fakeNotifications } from './fake-insights.spec-support.js';
 
 /** A fake coordinator on loopback that stores schedules but never fires them. */
 export class FakeSchedules {
   address = '';
   readonly bundles = new FakeBundles();
+  readonly values = new FakeValues();
   /** The calls received, in order, each with its method and request. */
   readonly asked: unknown[] = [];
   readonly known = new Map<string, WireSetScheduleRequest>();
@@ -96,6 +98,7 @@ export class FakeSchedules {
       }),
     });
     this.bundles.addTo(server);
+    this.values.addTo(server);
     this.address = await server.listen('127.0.0.1:0');
     this.server = server;
     return this;

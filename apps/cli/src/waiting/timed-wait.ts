@@ -10,7 +10,11 @@ export const waitTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: 3_6
 /** Waits for a job to finish. @throws CliError `waitedTooLong` if the timeout expires first */
 export async function waitForJob(session: CliSession, jobId: string, timeoutMs: number | undefined): Promise<Job> {
   try {
-    return await jobEnd(session, jobId, session.client.wait(jobId, timeoutMs === undefined ? {} : { timeoutMs }));
+    return await jobEnd(
+      session,
+      jobId,
+      session.client.wait(jobId, { loadResult: session.structured, ...(timeoutMs !== undefined && { timeoutMs }) }),
+    );
   } catch (error) {
     if (!(error instanceof SynodClientError) || error.code !== 'waitTimedOut') throw error;
     const message = `job ${jobId} has not ended within ${formatDuration(timeoutMs ?? 0)}; it goes on`;

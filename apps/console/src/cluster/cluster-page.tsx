@@ -10,6 +10,7 @@ import { timeOf } from '../text/times.js';
 import { Backlog } from './backlog.js';
 import { Notifications } from './notifications.js';
 import { HealthSummary } from './health-summary.js';
+import { ValueStore } from './value-store.js';
 
 export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
   const { data, error } = cluster;
@@ -25,6 +26,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
             ))}
           </div>
           <Backlog backlog={data.backlog} />
+          <ValueStore valueStore={data.valueStore} />
           <History history={data.history} />
           <Backups backup={data.backup} />
         </>

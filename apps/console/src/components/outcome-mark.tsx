@@ -16,6 +16,7 @@ const CLOCK_STATES = new Set([
   'awaitsMessage',
   'awaitsRetry',
   'awaitsRun',
+  'awaitsStore',
   'awaitsTurn',
   'polling',
   'sleeping',

@@ -20,6 +20,7 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'cancelling',
     'cleaningUp',
     'awaitsRetry',
+    'awaitsStore',
     'leaves',
     'backlog',
     'stuck',

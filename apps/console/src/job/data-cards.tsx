@@ -1,18 +1,56 @@
-import type { Attempt, Job, JobSpec } from '../api/types.js';
+import type { Attempt, Job, JobSpec, ValueRef } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { decoded, size } from '../text/format.js';
 import { inputOf } from './job-input.js';
 import { indented } from './json-text.js';
+import { StoredValue } from './stored-value.js';
 
 /** Shows what a job received and what one of its attempts returned, side by side. */
-export function DataCards({ job: { spec, signal, awaitedRun }, attempt }: { job: Job; attempt: Attempt | undefined }) {
+export function DataCards({ job, attempt }: { job: Job; attempt: Attempt | undefined }) {
+  const { jobId, spec, signal, awaitedRun } = job;
+  const payloadRef = spec?.handler?.payloadRef;
   const waitResult = awaitedRun?.result ?? signal?.data;
   return (
     <div class="cards job-data">
       {spec && <InputCard spec={spec} />}
+      {payloadRef && <StoredCard title="Payload" jobId={jobId} value={payloadRef} />}
       {waitResult && <TextCard title="Result" text={waitResult} />}
       {attempt?.result && <BytesCard title="Result" base64={attempt.result} />}
+      {attempt?.resultRef && <StoredCard title="Result" jobId={jobId} value={attempt.resultRef} />}
+      {attempt?.outputs?.length ? <OutputsCard jobId={jobId} outputs={attempt.outputs} /> : null}
     </div>
+  );
+}
+
+function StoredCard({ title, jobId, value }: { title: string; jobId: string; value: ValueRef }) {
+  return (
+    <Card title={title}>
+      <p>
+        <StoredValue jobId={jobId} value={value} fileName={`${jobId}.${title.toLowerCase()}`} />
+      </p>
+    </Card>
+  );
+}
+
+/** A directory is downloaded as the tar archive that is stored. */
+function OutputsCard({ jobId, outputs }: { jobId: string; outputs: Attempt['outputs'] }) {
+  return (
+    <Card title="Output files">
+      <ul class="output-files">
+        {outputs.map(({ path, value, isDirectory }) => (
+          <li key={path}>
+            <code>{isDirectory ? `${path}/` : path}</code>
+            {value && (
+              <StoredValue
+                jobId={jobId}
+                value={value}
+                fileName={`${path.split('/').at(-1)}${isDirectory ? '.tar' : ''}`}
+              />
+            )}
+          </li>
+        ))}
+      </ul>
+    </Card>
   );
 }
 

@@ -118,6 +118,7 @@ const UNTIL_TEXTS: Readonly<Record<string, string>> = {
   stepBackOff: 'The next try is due',
   sleep: 'It wakes',
   snooze: 'Its next attempt is due',
+  valueStore: 'It tries again',
 };
 
 function WhyItWaits({ jobId }: { jobId: string }) {
@@ -191,6 +192,7 @@ function Origin({ job }: { job: Job }) {
           'Files sent': filesOf(spec),
           Secrets: secretsOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
+          Outputs: spec?.exec?.outputs?.join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
           Restarts: job.journal?.restarts,
           'Clean-up timeout': Number(spec?.cleanUpTimeoutMs) > 0 && exactly(Number(spec?.cleanUpTimeoutMs)),

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { CalledJob } from '../api/types.js';
 import { LinkTo } from '../components/marks.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
+import { StoredValue } from '../job/stored-value.js';
 import { counted, decoded, number, size } from '../text/format.js';
 import { byUrgency, errorText } from './entries.js';
 import { Value } from './value.js';
@@ -10,7 +11,7 @@ const SHOWN_AT_FIRST = 5;
 const SHOWN_PER_CLICK = 100;
 
 /** Links to the jobs of a call, with the outcome of each. In a long list, those that need attention come first. */
-export function CalledJobs({ jobs }: { jobs: readonly CalledJob[] }) {
+export function CalledJobs({ callerId, jobs }: { callerId: string; jobs: readonly CalledJob[] }) {
   const [shown, setShown] = useState(SHOWN_AT_FIRST);
   const ordered = jobs.length > SHOWN_AT_FIRST ? byUrgency(jobs) : jobs;
   const succeeded = jobs.filter(({ state }) => state === 'succeeded').length;
@@ -26,7 +27,7 @@ export function CalledJobs({ jobs }: { jobs: readonly CalledJob[] }) {
           <li key={job.jobId || index} class="called-job">
             <OutcomeMark state={job.state ?? 'unfinished'} />
             {job.jobId ? <LinkTo section="jobs" id={job.jobId} /> : 'The next attempt creates this job again.'}
-            <Result job={job} />
+            <Result callerId={callerId} job={job} />
           </li>
         ))}
       </ul>
@@ -39,8 +40,9 @@ export function CalledJobs({ jobs }: { jobs: readonly CalledJob[] }) {
   );
 }
 
-function Result({ job: { error, result } }: { job: CalledJob }) {
+function Result({ callerId, job: { jobId, error, result, resultRef } }: { callerId: string; job: CalledJob }) {
   if (error) return <Value text={errorText(error)} />;
+  if (resultRef) return <StoredValue jobId={callerId} value={resultRef} fileName={`${jobId}.result`} />;
   if (!result) return null;
   const data = decoded(result);
   return typeof data === 'string' ? <Value text={data} /> : <span>{size(data.length)} of binary data</span>;

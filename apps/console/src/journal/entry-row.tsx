@@ -3,6 +3,7 @@ import { withBase } from '../api/public-url.js';
 import type { Job, JournalEntry } from '../api/types.js';
 import { Ago } from '../components/marks.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
+import { StoredValue } from '../job/stored-value.js';
 import { spaced } from '../text/format.js';
 import { signalOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
@@ -82,9 +83,10 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
       {error && !signal && <Value text={errorText(error)} />}
       {consequence && <small>{consequence}</small>}
       {value && <Value text={value} />}
+      {entry.valueRef && <StoredValue jobId={job.jobId} value={entry.valueRef} fileName={`${entry.name}.json`} />}
       {kind === 'receive' && state === 'succeeded' && messages.length === 0 && <p>No message came in time.</p>}
       {messages.length > 0 && <Messages messages={messages} />}
-      {children.length > 0 && <CalledJobs jobs={children} />}
+      {children.length > 0 && <CalledJobs callerId={job.jobId} jobs={children} />}
     </div>
   );
 }

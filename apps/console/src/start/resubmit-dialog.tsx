@@ -81,10 +81,10 @@ function ResubmitJob({ job, spec }: Props) {
   );
 }
 
-/** The input that a text field can edit: a handler's payload, or another input that is in use. Never binary data. */
+/** The input that a text field can edit: a handler's payload, or another input that is in use. Never binary or stored data. */
 function editableInput(spec: JobSpec): { label: string; text: string } | undefined {
   const input = inputOf(spec);
-  if (input === undefined || (input.base64 === '' && !spec.handler)) return undefined;
+  if (input === undefined || spec.handler?.payloadRef || (input.base64 === '' && !spec.handler)) return undefined;
   const text = decoded(input.base64);
   return typeof text === 'string' ? { label: input.label, text } : undefined;
 }

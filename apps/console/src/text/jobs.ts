@@ -67,6 +67,7 @@ export function stateOf(job: Job): string | undefined {
   if (job.cleanUp?.state === 'running') return 'cleaningUp';
   if (job.waitReason === 'message') return 'awaitsMessage';
   if (job.waitReason === 'stepBackOff') return 'awaitsRetry';
+  if (job.waitReason === 'valueStore') return 'awaitsStore';
   if (job.waitReason === 'sleep') return 'sleeping';
   if (job.waitReason === 'call') return 'awaitsCall';
   if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';

@@ -45,7 +45,9 @@ describe('a step after one whose result is stored', () => {
   it('gets no header of results if it is a request', () => {
     const { task, refusal } = assigned({ http: { url: 'http://example.org/' } });
     expect(refusal).toBeUndefined();
-    expect(task).toMatchObject({ headers: expect.not.objectContaining({ 'synod-results': expect.anything() as unknown }) as unknown });
+    expect(task).toMatchObject({
+      headers: expect.not.objectContaining({ 'synod-results': expect.anything() as unknown }) as unknown,
+    });
   });
 
   it('is refused if it is a request whose body would be the results', () => {

@@ -97,6 +97,9 @@ describe('an attempt with outputs', () => {
   test('fails without running if the cluster has no value store', () => {
     const bench = new Bench();
     bench.agent.assigned([{ ref: REF, spec: spec({ task }) }]);
-    expect(endOf(bench)).toMatchObject({ outcome: 'failed', message: expect.stringContaining('--value-store') as string });
+    expect(endOf(bench)).toMatchObject({
+      outcome: 'failed',
+      message: expect.stringContaining('--value-store') as string,
+    });
   });
 });

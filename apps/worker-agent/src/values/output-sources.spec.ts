@@ -70,7 +70,10 @@ test.each([
   [`mkdir d; : > "d/$(printf '\\377')"`, 'd', 'outputUnusable', '"d" contains a name that is not UTF-8'],
   [`mkdir d; : > "d/$(printf 'a\\nb')"`, 'd', 'outputUnusable', 'control character'],
 ])('after `%s`, the output %s is refused by name', async (script, path, code, text) => {
-  await expect(findOne(after(script), path)).rejects.toMatchObject({ code, message: expect.stringContaining(text) as string });
+  await expect(findOne(after(script), path)).rejects.toMatchObject({
+    code,
+    message: expect.stringContaining(text) as string,
+  });
 });
 
 test('the output that passes the limit of all outputs is named', async () => {

@@ -4,6 +4,11 @@ import { toClientError } from '../faults.js';
 import type { Attempt, Job } from '../generated/api-types.js';
 import { readValue, type DownloadOptions } from './transfers.js';
 
+export interface LoadResultOptions {
+  /** If false, a result in the value store is not downloaded, and only `resultRef` names it. Defaults to true. */
+  readonly loadResult?: boolean;
+}
+
 /** Why the stored result of an attempt could not be loaded. */
 const loadFailures = new WeakMap<Attempt, SynodClientError>();
 

@@ -1,18 +1,22 @@
 import { dirname } from 'node:path';
 import { TypedError } from '@synod/base';
-import type { Bundle, JobSpec } from '@synod/client';
+import type { Bundle, HandlerTaskSpec, JobSpec } from '@synod/client';
 import { problemOf } from '../job-file-error.js';
 import type { Problem } from '../problems.js';
 import type { FilePlace } from '../read/file-place.js';
 import { localSourceOf, type LocalSource } from '../read/files.js';
+import { payloadFileOf } from '../read/handlers.js';
 import type { JobFile } from '../read/job-file.js';
 import { bundlesOf, mapBundles } from './job-bundles.js';
+import { handlersOf, mapHandlers } from './job-handlers.js';
 
 /** Turns the local files that a job file names at `place` into bundles. It refuses files with a `TypedError`. */
 export interface FilePacker {
   pack(directory: string, paths: readonly string[], place: FilePlace): Promise<Bundle>;
   /** Reads a ready archive for `bundle`. */
   load(directory: string, archive: string, bundle: Bundle, place: FilePlace): Promise<Bundle>;
+  /** Reads a `payloadFile`. */
+  readPayload(directory: string, path: string, place: FilePlace): Promise<Uint8Array>;
   /** Gets the jobs of a file once their files are packed, to add notices about what they send. */
   review?(jobs: readonly JobSpec[]): Promise<void>;
 }
@@ -26,7 +30,7 @@ export function jobsIn({ jobs, schedules }: JobFile): JobSpec[] {
 }
 
 /**
- * Packs the local files that a job file names, and returns it with their ids filled in. Nothing is uploaded. Paths are
+ * Packs the local files that a job file names, and returns it with their ids and payloads filled in. Nothing is uploaded. Paths are
  * relative to the job file at `path`, or to the current directory if that is `-`. With `report`, files that can't be
  * packed are reported, and the result must not be submitted. Without it, this throws the packer's error.
  */
@@ -48,8 +52,13 @@ export async function packJobFile(
       packed.set(bundle, { sha256: NO_ID });
     }
   }
-  if (packed.size === 0) return file;
-  const withIds = (job: JobSpec) => mapBundles(job, (bundle) => packed.get(bundle) ?? bundle);
+  const withPayloads = await readPayloadFiles(file, dirname(path), packer, report);
+  if (packed.size === 0 && withPayloads.size === 0) return file;
+  const withIds = (job: JobSpec) =>
+    mapHandlers(
+      mapBundles(job, (bundle) => packed.get(bundle) ?? bundle),
+      (task) => withPayloads.get(task) ?? task,
+    );
   const packedFile = {
     ...file,
     jobs: file.jobs.map(withIds),
@@ -60,6 +69,27 @@ export async function packJobFile(
   };
   await packer.review?.(jobsIn(packedFile));
   return packedFile;
+}
+
+/** Maps each task that has a `payloadFile` to the same task with that file's content. */
+async function readPayloadFiles(
+  file: JobFile,
+  directory: string,
+  packer: FilePacker,
+  report: ((problem: Problem) => void) | undefined,
+): Promise<Map<HandlerTaskSpec, HandlerTaskSpec>> {
+  const tasks = new Map<HandlerTaskSpec, HandlerTaskSpec>();
+  for (const task of new Set(jobsIn(file).flatMap(handlersOf))) {
+    const source = payloadFileOf(task);
+    if (source === undefined) continue;
+    try {
+      tasks.set(task, { ...task, payload: await packer.readPayload(directory, source.path, source.place) });
+    } catch (error) {
+      if (report === undefined || !(error instanceof TypedError)) throw error;
+      report(problemOf(error, source.place));
+    }
+  }
+  return tasks;
 }
 
 function packListed(

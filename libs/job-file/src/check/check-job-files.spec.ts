@@ -12,7 +12,7 @@ async function check(content: string) {
   const source = {
     nameOf: () => 'a:9',
     read: () => Promise.resolve(decodeText(Buffer.from(content), 'a:9')),
-    packer: { pack: refuse, load: refuse },
+    packer: { pack: refuse, load: refuse, readPayload: refuse },
   };
   const { problems, duplicates } = await checkJobFiles(source, ['path']);
   return [...problems, ...duplicates];

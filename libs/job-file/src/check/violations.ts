@@ -1,10 +1,12 @@
 import { SynodClientError, type FieldViolation, type JobSpec } from '@synod/client';
 import {
+  detachLargePayloads,
   scheduleSpecToWire,
   setNotificationRequest,
   setQueueRequest,
   setWorkdaysRequest,
   specsToWire,
+  within,
 } from '@synod/client/requests';
 import {
   ContractError,
@@ -56,10 +58,9 @@ export function workdaysViolations({ name, spec }: WorkdaysOfFile): readonly Fie
 export function scheduleViolations({ scheduleId, spec, paused, pauseReason }: ScheduleOfFile): FieldViolation[] {
   const violations: FieldViolation[] = [];
   const thrown = violationsOf(() => {
-    const request = received(services.ScheduleService.service.SetSchedule, {
-      scheduleId,
-      spec: scheduleSpecToWire(spec),
-    });
+    const sent = { scheduleId, spec: scheduleSpecToWire(spec) };
+    within('spec.job', () => detachLargePayloads([sent.spec.job]));
+    const request = received(services.ScheduleService.service.SetSchedule, sent);
     violations.push(...violationsOf(() => setScheduleFromWire(request)));
     const when = request.spec === null ? undefined : scheduleTimingFromWire(request.spec);
     if (when !== undefined) violations.push(...timingViolations(when));
@@ -76,6 +77,7 @@ export function submissionViolations(jobs: readonly JobSpec[], key?: SubmissionK
       idempotencyKey: key?.idempotencyKey ?? '',
       idempotencyKeyLifetimeMs: key?.idempotencyKey === undefined ? 0 : (key.idempotencyKeyLifetimeMs ?? 0),
     };
+    for (const [index, spec] of request.specs.entries()) within(`specs[${index}]`, () => detachLargePayloads([spec]));
     submitJobsFromWire(received(services.JobService.service.SubmitJobs, request));
   });
 }

@@ -6,7 +6,7 @@ const waiting = (name: string, wait: string) => `${name}: {every: 1d, jobs: {w: 
 
 function check(...schedules: readonly string[]) {
   const text = `schedules:\n${schedules.map((line) => `  ${line}\n`).join('')}`;
-  const packer = { pack: bundle, load: bundle };
+  const packer = { pack: bundle, load: bundle, readPayload: () => Promise.resolve(Buffer.alloc(0)) };
   return checkJobFiles({ nameOf: () => 'f', read: () => Promise.resolve(text), packer }, ['f']);
 }
 

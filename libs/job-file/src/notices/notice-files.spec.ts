@@ -18,7 +18,11 @@ function noticesAt(text: string): string[] {
 
 /** Returns the notices of a file, which must be valid. */
 async function noticesOf(text: string): Promise<string[]> {
-  const source = { nameOf: () => 'f', read: () => Promise.resolve(text), packer: { pack: bundle, load: bundle } };
+  const source = {
+    nameOf: () => 'f',
+    read: () => Promise.resolve(text),
+    packer: { pack: bundle, load: bundle, readPayload: () => Promise.resolve(Buffer.alloc(0)) },
+  };
   expect((await checkJobFiles(source, ['f'])).problems).toEqual([]);
   return noticesAt(text);
 }

@@ -5,7 +5,11 @@ const bundle = () => Promise.resolve({ sha256: 'ab'.repeat(32) });
 
 /** Checks a job file as `synod validate` does. */
 async function check(text: string) {
-  const source = { nameOf: () => 'f', read: () => Promise.resolve(text), packer: { pack: bundle, load: bundle } };
+  const source = {
+    nameOf: () => 'f',
+    read: () => Promise.resolve(text),
+    packer: { pack: bundle, load: bundle, readPayload: () => Promise.resolve(Buffer.alloc(0)) },
+  };
   const { problems, notices } = await checkJobFiles(source, ['f']);
   return { problems: problems.map(({ message }) => message), notices };
 }

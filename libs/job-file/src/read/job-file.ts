@@ -5,9 +5,9 @@ import { readAt } from '../job-file-error.js';
 import { withOwnContainer } from './containers.js';
 import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
 import { withOwnFetch } from './fetch.js';
+import { parseHandler } from './handlers.js';
 import {
   duration,
-  flag,
   isFields,
   malformed,
   messageOf,
@@ -20,7 +20,7 @@ import type { Fields } from './fields.js';
 import { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs, refuseMisplaced } from './foreign-keys.js';
 import { JOB_KEYS, keysFor, TASK_KEYS, WORKFLOW_KEYS, type JobRole } from './job-keys.js';
-import { bytesOrJson } from './json-text.js';
+import { withOwnOutputs } from './outputs.js';
 import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
@@ -203,7 +203,7 @@ function parseJob(job: unknown, place: FilePlace, role: JobRole): JobSpec {
   }
   refuseUnknownInJob(job, JOB_KEYS, place, role);
   const spec = withOwnFetch({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
-  return inOwnEnvironment(withOwnContainer(spec, job, place), job, place);
+  return inOwnEnvironment(withOwnContainer(withOwnOutputs(spec, job, place), job, place), job, place);
 }
 
 function refuseUnknownInJob(job: Fields, known: readonly string[], place: FilePlace, role: JobRole): void {
@@ -239,7 +239,7 @@ function parseOptions(job: Fields, place: FilePlace): JobOptions {
 }
 
 function parseTask(job: Fields, place: FilePlace): JobSpec {
-  const { exec, http, handler, payload, secretPayload } = job;
+  const { exec, http, handler } = job;
   if (job['wait'] !== undefined) {
     needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs', 'wait'], place);
     return { wait: parseWait(job['wait'], place.at('wait')) };
@@ -249,13 +249,9 @@ function parseTask(job: Fields, place: FilePlace): JobSpec {
     return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };
   }
   needsOne(job, ['exec', 'script', 'http', 'handler'], place);
-  if (handler !== undefined) {
-    const name = scalar(handler, place.at('handler'));
-    const mark = secretPayload === undefined ? {} : { secretPayload: flag(secretPayload, place.at('secretPayload')) };
-    if (payload === undefined) return { handler: { handler: name, ...mark } };
-    return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')), ...mark } };
-  }
-  if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
+  if (handler !== undefined) return { handler: parseHandler(job, place) };
+  const ofHandler = ['payloadFile', 'payloadRef', 'secretPayload'].find((key) => job[key] !== undefined);
+  if (ofHandler !== undefined) throw malformed(place.at(ofHandler), 'belongs to a handler');
   if (job['script'] !== undefined) return { exec: parseScript(job, place) };
   return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
 }

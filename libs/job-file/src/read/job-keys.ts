@@ -1,6 +1,7 @@
 import { CONTAINER_KEYS } from './containers.js';
 import { ENVIRONMENT_KEYS } from './environment.js';
 import { keysOf } from './fields.js';
+import { PAYLOAD_KEYS } from './handlers.js';
 
 /** Where a job stands in its file, which decides the keys that it may have. */
 export type JobRole = 'submitted' | 'step' | 'scheduled' | 'onFailure';
@@ -14,10 +15,11 @@ export const JOB_KEYS: readonly string[] = [
   'script',
   'http',
   'handler',
-  'payload',
+  ...PAYLOAD_KEYS,
   'secretPayload',
   'retries',
   'fetch',
+  'outputs',
   ...CONTAINER_KEYS,
   ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
   'jobs',

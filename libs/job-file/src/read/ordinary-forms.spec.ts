@@ -9,7 +9,11 @@ function refuse(): never {
 }
 
 async function check(text: string) {
-  const source = { nameOf: () => 'f', read: () => Promise.resolve(text), packer: { pack: refuse, load: refuse } };
+  const source = {
+    nameOf: () => 'f',
+    read: () => Promise.resolve(text),
+    packer: { pack: refuse, load: refuse, readPayload: refuse },
+  };
   const { files, problems } = await checkJobFiles(source, ['f']);
   return { file: files[0], problems: problems.map(({ message }) => message) };
 }

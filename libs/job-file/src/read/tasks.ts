@@ -26,6 +26,7 @@ import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 import { parseFiles } from './files.js';
 import { bytesOrJson } from './json-text.js';
+import { parseOutputs } from './outputs.js';
 
 const LIMIT_KEYS: readonly string[] = ['umask', 'ulimits', 'memory', 'cpus', 'pids', 'limitsPolicy'];
 /** The settings of a process. They are written inside the mapping of `exec`, beside `script`, or beside a lone `image`. */
@@ -37,6 +38,7 @@ export const PROCESS_KEYS: readonly string[] = [
   'user',
   'files',
   'fetch',
+  'outputs',
   'image',
   ...CONTAINER_KEYS,
   ...LIMIT_KEYS,
@@ -127,7 +129,7 @@ function execFields(exec: Fields, at: FilePlace): ExecTaskSpec {
 }
 
 function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command'> {
-  const { args = [], env, cwd, stdin, user, files, fetch } = exec;
+  const { args = [], env, cwd, stdin, user, files, fetch, outputs } = exec;
   if (!Array.isArray(args)) throw malformed(at, 'has args that are not a list');
   const limits = parseLimits(exec, at);
   return {
@@ -138,6 +140,7 @@ function processFields(exec: Fields, at: FilePlace): Omit<ExecTaskSpec, 'command
     ...(user === undefined ? {} : { user: scalar(user, at.at('user')) }),
     ...(files === undefined ? {} : { files: parseFiles(files, at.at('files')) }),
     ...(fetch === undefined ? {} : { fetch: parseFetch(fetch, at.at('fetch')) }),
+    ...(outputs === undefined ? {} : { outputs: parseOutputs(outputs, at.at('outputs')) }),
     ...imageField(exec, at),
     ...containerSettings(exec, at),
     ...(Object.keys(limits).length === 0 ? {} : { limits }),

@@ -39,6 +39,8 @@ const FORMS: readonly string[] = [
   'http: {url: "http://a", method: post, body: {a: 1}, expectStatus: [200-299, 404], requestTimeout: 1m}',
   '{exec: ls, retry: {initial: 1s, maxMs: 5000, backoff: fixed}, retries: 2, onFailure: {exec: ls}}',
   '{exec: ls, retry: 3, timeout: 1h 30min, delay: 0, killGraceMs: 10, priority: "-1", runAt: 2026-12-24T18:00Z}',
+  '[{exec: make, outputs: [out/a.csv]}, {script: make, outputs: site}, {handler: h, payloadFile: in.json}]',
+  `{handler: h, payloadRef: {sha256: ${'a'.repeat(64)}, sizeBytes: 300000}}`,
   '{handler: trip, cleanUpTimeout: 10m}',
   '{exec: ls, array: {size: 3}, placement: spread, placementOptions: {spreadLabel: zone}, constraints: ssd exists}',
   '[{exec: ls, array: 0-9%2}, {exec: ls, array: [0, 1]}, {exec: ls, resources: {cpu: 500m, gpu: 1}}]',

@@ -68,7 +68,9 @@ const OWN_PROPERTIES: Properties = {
 export const JOB_PROPERTIES: Properties = propertiesOf('JobSpec', OWN_PROPERTIES, ['workflow']);
 
 /** The settings of a process that belong inside the mapping of `exec`, and can't stand beside it. */
-const INNER_KEYS = PROCESS_KEYS.filter((key) => !['fetch', ...CONTAINER_KEYS, ...ENVIRONMENT_KEYS].includes(key));
+const INNER_KEYS = PROCESS_KEYS.filter(
+  (key) => !['fetch', 'outputs', ...CONTAINER_KEYS, ...ENVIRONMENT_KEYS].includes(key),
+);
 
 const SCRIPT_OR_ENTRYPOINT: Schema = { if: hasAnyOf(TASK_KEYS), then: { required: ['script'] } };
 

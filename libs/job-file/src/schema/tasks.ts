@@ -1,6 +1,6 @@
 import { ULIMITS } from '../values/limits.js';
 import { mapping, messageSchema, propertiesOf } from './messages.js';
-import { AMOUNT, described, hasAnyOf, hasOneOf, oneOrListOf, ref, TEXT, TEXTS } from './values.js';
+import { AMOUNT, described, hasAnyOf, hasOneOf, oneOrListOf, ref, TEXT, TEXTS, WHOLE_NUMBER } from './values.js';
 import type { Properties, Schema } from './values.js';
 
 const { policy: limitsPolicy = {}, ...LIMITS } = propertiesOf('ExecLimits', {
@@ -35,6 +35,11 @@ export const EXEC_PROPERTIES: Properties = {
     fetch: described(
       "Large files that the agent downloads, verifies and puts into the attempt's working directory.",
       oneOrListOf(ref('remoteFile')),
+    ),
+    outputs: described(
+      'Files and folders that the command creates, relative to its working directory. The steps that need this step ' +
+        'find them in `$SYNOD_INPUTS/STEP`.',
+      oneOrListOf(TEXT),
     ),
     image: described(
       'The container image to run in, such as `python:3.13-slim`. Without `exec` and `script`, its entrypoint runs. ' +
@@ -106,5 +111,12 @@ export const TASK_PROPERTIES: Properties = {
   ...propertiesOf('HandlerTask', {
     handler: described('The name of a function that a handler worker has registered.', TEXT),
     payload: described("The handler's input. A text is sent as it is, and anything else as JSON.", {}),
+    payloadFile: described("A file that holds the handler's input, relative to the job file.", TEXT),
+    payloadRef: described('A payload that is in the value store of the cluster.', {
+      ...messageSchema('ValueRef', { sizeBytes: described('The size of the value in bytes.', WHOLE_NUMBER) }, [
+        'expired',
+      ]),
+      required: ['sha256', 'sizeBytes'],
+    }),
   }),
 };

@@ -216,7 +216,7 @@ describe('an exported file', () => {
     const job = { ...OPTIONS, exec: 0, http: 0, handler: 0, wait: 0, workflow: 0, params: 0, paramValues: 0 };
     const all = {
       JobSpec: job,
-      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0, ...CONTAINER },
+      ExecTask: { ...EXEC, script: 0, files: 0, fetch: 0, outputs: 0, ...CONTAINER },
       ExecLimits: LIMITS,
       HttpTask: HTTP,
       RetryPolicy: RETRY,
@@ -251,6 +251,8 @@ describe('an exported file', () => {
     ['a shell with more', { exec: { command: 'sh', args: ['-c', 'echo $1', 'sh', '027'] } }],
     ['files', { exec: { command: 'a', args: ['b'], files: [{ sha256: 'ab'.repeat(32), paths: ['a', 'lib/'] }] } }],
     ['files to fetch', { exec: { command: 'a', args: ['b'], fetch: [REMOTE_FILE] } }],
+    ['outputs', { exec: { command: 'a', args: ['b'], outputs: ['out/report.csv'] } }],
+    ['a stored payload', { handler: { handler: 'h', payloadRef: { sha256: '1'.repeat(64), sizeBytes: 300_000 } } }],
     ['a command in a container', { exec: { command: 'a', args: ['b'], ...CONTAINER } }],
     ['a script in a container', { exec: { ...EXEC, command: '', script: 'a', ...CONTAINER } }],
     ['the entrypoint of an image', { ...OPTIONS, exec: { ...EXEC, command: '', ...CONTAINER } }],

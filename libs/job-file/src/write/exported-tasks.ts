@@ -1,4 +1,12 @@
-import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange, WaitTaskSpec } from '@synod/client';
+import type {
+  ExecLimits,
+  ExecTaskSpec,
+  HandlerTaskSpec,
+  HttpTaskSpec,
+  JobSpec,
+  StatusRange,
+  WaitTaskSpec,
+} from '@synod/client';
 import { formatDuration } from '@synod/config/duration';
 import type { Fields } from '../read/fields.js';
 import { mountText } from '../values/containers.js';
@@ -20,10 +28,17 @@ export function taskFields({ exec, http, handler, wait }: JobSpec): Fields {
   if (wait !== undefined) return { wait: waitForm(wait) };
   if (exec !== undefined) return { ...containerFields(exec), ...commandFields(exec) };
   if (http !== undefined) return { http: httpForm(http) };
+  return handler === undefined ? {} : handlerFields(handler);
+}
+
+/** An export that has written a stored payload to a file gives its path as `payloadFile`. */
+function handlerFields(task: HandlerTaskSpec & { readonly payloadFile?: string }): Fields {
+  const { handler, payload, payloadFile, payloadRef, secretPayload } = task;
   return {
-    handler: handler?.handler,
-    ...contentOf('payload', handler?.payload),
-    ...filled({ secretPayload: handler?.secretPayload }),
+    handler,
+    ...contentOf('payload', payload),
+    ...(payloadRef && { payloadRef: { sha256: payloadRef.sha256, sizeBytes: payloadRef.sizeBytes } }),
+    ...filled({ payloadFile, secretPayload }),
   };
 }
 
@@ -49,10 +64,10 @@ function execForm(exec: ExecTaskSpec): unknown {
 }
 
 function processFields(exec: ExecTaskSpec): Fields {
-  const { env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin, files, fetch } = exec;
+  const { env, cwd, stdin, user, limits, secrets, secretEnv, secretStdin, files, fetch, outputs } = exec;
   return {
     ...filled({ env, secrets, secretEnv, secretStdin, cwd, user }),
-    ...filled({ files, fetch }),
+    ...filled({ files, fetch, outputs }),
     ...contentOf('stdin', stdin),
     ...limitFields(limits),
   };

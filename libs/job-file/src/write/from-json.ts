@@ -36,8 +36,12 @@ export function scheduleSpecFromJson(json: object): ScheduleSpec {
 /** The JSON form differs from a received message only in its enums, which are words, and its bytes, which are base64. */
 function wireOf<Message>(message: string, json: object): Message {
   const given = json as Fields;
-  const present = messageShape(message).fields.filter(({ name }) => given[name] !== undefined);
-  return Object.fromEntries(present.map((field) => [field.name, fieldOf(field, given[field.name])])) as Message;
+  const fields = messageShape(message).fields.flatMap((field) => {
+    if (given[field.name] !== undefined) return [[field.name, fieldOf(field, given[field.name])]];
+    // An older coordinator leaves out the lists that it doesn't know.
+    return field.repeated && !field.isMap ? [[field.name, []]] : [];
+  });
+  return Object.fromEntries(fields) as Message;
 }
 
 function fieldOf(field: FieldShape, value: unknown): unknown {

@@ -28,6 +28,7 @@ const MAX_NOTICES = 100;
 const NO_LOCAL_FILES: FilePacker = {
   pack: (_directory, _paths, place) => refuseLocalFiles(place),
   load: (_directory, _archive, _bundle, place) => refuseLocalFiles(place),
+  readPayload: (_directory, _path, place) => refuseLocalFiles(place),
 };
 
 /** Checks the text of a job file as `synod validate` does, and converts its contents to the messages of the API. */
