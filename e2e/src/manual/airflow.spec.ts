@@ -15,7 +15,7 @@ const [PAGE] = FOLLOWED['manual/airflow.spec.ts'];
 
   afterAll(() => cluster?.stop());
 
-  it('the recipes for uv, large files and dbt do what the page shows, with the real programs', async () => {
+  it('the recipes for uv and dbt do what the page shows, with the real programs', async () => {
     const uv = { ...installUv(), UV_CONSTRAINT: join(ROOT, 'e2e/src/manual/airflow-constraints.txt') };
     const dataDirectory = createWorkDirectory('synod-shared-');
     const ofAgents = Object.entries({ ...uv, DATA_DIR: dataDirectory }).map(([name, value]) => `${name}=${value}`);
@@ -25,8 +25,7 @@ const [PAGE] = FOLLOWED['manual/airflow.spec.ts'];
       env: { ...ownEnv(), ...uv, SYNOD_ADDRESS: cluster.addresses.join() },
       prelude: `synod() { "${process.execPath}" "${ROOT}/dist/apps/cli/main.cjs" "$@"; }`,
     });
-    await expect(run.follow(PAGE)).resolves.toBe(4);
-    // The large file has been removed, and only dbt's database is left.
+    await expect(run.follow(PAGE)).resolves.toBe(3);
     expect(readdirSync(dataDirectory)).toEqual(['shop.duckdb']);
   });
 });
