@@ -34,6 +34,7 @@ import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
 import { STREAM_MUTANTS } from './catalogue/streams.mjs';
 import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
+import { VALUE_MUTANTS } from './catalogue/values.mjs';
 
 const number = ({ pitfall }) => Number(pitfall.slice(1));
 
@@ -73,5 +74,6 @@ export const MUTANTS = Object.freeze([
     ...DURABLE_STEP_MUTANTS,
     ...MESSAGE_MUTANTS,
     ...CLEAN_UP_MUTANTS,
+    ...VALUE_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

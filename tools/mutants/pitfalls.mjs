@@ -37,4 +37,5 @@ export const PITFALLS = Object.freeze({
   P32: 'a durable step runs again after its result was acknowledged, a replaced holder goes on, or a wait ends wrongly',
   P33: 'a message is lost, received twice or received out of order',
   P34: 'a clean-up outlasts its deadline, or a retry resumes work that was undone',
+  P35: 'a stored value is removed while it is needed, or stays for ever',
 });

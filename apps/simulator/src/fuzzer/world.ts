@@ -13,6 +13,11 @@ export const COORDINATORS = ['c1', 'c1/2'] as const;
 export const TOKENS = ['t1', 't1/2'] as const;
 export const SECRETS = ['db', 'db.2'] as const;
 export const BUNDLES = ['a'.repeat(64), 'b'.repeat(64)] as const;
+export const VALUES = [
+  { sha256: 'c'.repeat(64), sizeBytes: 300_000 },
+  { sha256: 'd'.repeat(64), sizeBytes: 300_000 },
+  { sha256: 'e'.repeat(64), sizeBytes: 300_000 },
+] as const;
 export const HANDLERS = ['mail', 'bill'] as const;
 export const WORKDAY_SETS = ['bank'] as const;
 export const NOTIFICATIONS = ['on-call', 'on-call.2'] as const;
@@ -53,6 +58,7 @@ export function capableWorker(workerId: string) {
       'snoozing',
       'journals',
       'journalsV2',
+      'values',
     ],
   } satisfies WireHelloInput;
 }

@@ -7,6 +7,7 @@ import { OPERATOR_ACTIONS } from './operator.js';
 import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
 import { WORKER_ACTIONS } from './workers.js';
+import { VALUE_ACTIONS } from './values.js';
 
 /** All types of action, by the name that scripts use. */
 export const ACTION_TYPES: ActionTypes = {
@@ -17,5 +18,6 @@ export const ACTION_TYPES: ActionTypes = {
   ...DEFINITION_ACTIONS,
   ...LEADER_ACTIONS,
   ...OPERATOR_ACTIONS,
+  ...VALUE_ACTIONS,
   ...REPLICA_ACTIONS,
 };

@@ -35,6 +35,7 @@ export async function drain(cluster: Cluster): Promise<void> {
   const { waiting, ready, assigned, running } = cluster.machine.counts();
   const unfinished = waiting + ready + assigned + running;
   assert(unfinished === 0, 'no job is stuck after draining', () => describeUnfinished(cluster));
+  cluster.valueObjects.checkNothingIsLeft(cluster.machine);
   cluster.restartTwin();
 }
 

@@ -67,6 +67,7 @@ function queriesOf(view: JobsView): Record<string, unknown> {
     queues: view.queues(),
     schedules: view.listSchedules('', 100).map((schedule) => [schedule, view.scheduleJobs(schedule.scheduleId)]),
     backlog: view.backlog(),
+    'usage of values': view.values.usage(),
     nodes: view.nodes(),
   };
 }

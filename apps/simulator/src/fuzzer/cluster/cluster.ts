@@ -21,6 +21,7 @@ import { History } from './history.js';
 import { createRpcs } from './rpcs.js';
 import type { Rpcs } from './rpcs.js';
 import { Twin } from './twin.js';
+import { ValueObjects } from '../checks/values.js';
 
 export type EntryListener = (commands: readonly CommandEnvelope[], applied: AppliedEntry, cluster: Cluster) => void;
 
@@ -43,6 +44,7 @@ export class Cluster {
   readonly twin: Twin;
   readonly history = new History();
   readonly sessions = new ClientSessions();
+  readonly valueObjects = new ValueObjects(this.history);
   readonly rpcs: Rpcs;
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
@@ -175,6 +177,7 @@ export class Cluster {
       appliedByTwin,
     });
     this.history.applied(applied, machine);
+    if (this.check !== undefined) this.valueObjects.check(applied, machine);
     this.onApplied?.(commands, applied, this);
     return applied;
   }

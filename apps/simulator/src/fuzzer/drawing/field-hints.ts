@@ -8,6 +8,7 @@ import {
   QUEUES,
   SCHEDULES,
   SECRETS,
+  VALUES,
   WORKDAY_SETS,
 } from '../world.js';
 import type { Situation } from './situation.js';
@@ -51,6 +52,12 @@ const childCount = ({ dice, isCrowded }: Place) =>
   isCrowded && dice.chance(0.4) ? dice.integer(12, 40) : dice.integer(1, 3);
 const earlierStep = ({ dice, index }: Place) => stepName(dice.integer(0, Math.max(0, index - 1)));
 const recentDate = ({ dice, nowMs }: Place) => utcDateAt(nowMs - dice.integer(0, 2) * DAY_MS);
+
+/** How likely a request is to use the value store. Without a store, such a request is refused. */
+const chanceOfValues = ({ dice, view }: Place) =>
+  view.values.store() === undefined ? 0.01 : dice.habit('values', [0, 0.1, 0.3, 0.6]);
+const someValue = ({ dice }: Place) => (dice.chance(0.6) ? VALUES[0] : dice.pick(VALUES));
+const STORED_VALUE = { chance: chanceOfValues, values: someValue };
 
 /** Picks the revision of something that the request could be about, so that it is often the right one. */
 function someRevision({ dice, view, jobs }: Place): number {
@@ -120,6 +127,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   secretEnv: { ...RARELY, values: [['A']] },
   secrets: { values: [{ S: '/run/secret' }, ...SECRETS.map((name) => ({ S: `cluster:${name}` }))] },
   files: RARELY,
+  'ExecTask.outputs': { chance: chanceOfValues, values: [['out'], ['out', 'logs']] },
   cwd: { values: ['/srv'] },
   'Bundle.sha256': { ...ALWAYS, values: BUNDLES },
   'RemoteFile.sha256': { ...ALWAYS, values: BUNDLES },
@@ -137,6 +145,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'StatusRange.from': { ...ALWAYS, values: [200] },
   'StatusRange.to': { ...ALWAYS, values: [200, 299] },
   'HandlerTask.handler': { ...ALWAYS, values: HANDLERS },
+  payloadRef: STORED_VALUE,
 
   'WorkflowTask.steps': { ...ALWAYS, length: childCount },
   'Step.name': { ...ALWAYS, values: ({ index }) => stepName(index) },
@@ -244,7 +253,15 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   },
   'AttemptEnd.exitCode': { chance: 0.7 },
   'AttemptEnd.signal': { values: ['SIGKILL'] },
-  'AttemptEnd.result': { chance: 0.7, values: RESULTS.map((result) => Buffer.from(result).toString('base64')) },
+  'AttemptEnd.result': {
+    chance: (place) => 0.7 - chanceOfValues(place),
+    values: RESULTS.map((result) => Buffer.from(result).toString('base64')),
+  },
+  'AttemptEnd.resultRef': STORED_VALUE,
+  'AttemptEnd.outputs': { chance: chanceOfValues },
+  'AttemptEnd.waitsForValueStore': RARELY,
+  'Output.path': { ...ALWAYS, values: ({ index }) => ['out', 'logs'][index] },
+  'Output.value': { ...ALWAYS, values: someValue },
   'AttemptEnd.suspendedOn': { values: ENTRY_NAMES },
   'AttemptEnd.restart': { chance: ({ dice }) => dice.habit('restarts', [0, 0.1, 0.4]) },
   'JournalWrite.name': { ...ALWAYS, values: ENTRY_NAMES },
@@ -254,6 +271,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JournalWrite.caught': { weight: () => 0.2 },
   'JournalWrite.cancelled': { weight: () => 0.7 },
   'StepOutcome.value': { values: RESULTS },
+  'StepOutcome.valueRef': STORED_VALUE,
   'StepOutcome.error': { chance: 0.6 },
   'StepOutcome.tries': { chance: 0.6 },
   'StepOutcome.retryInMs': { chance: 0.4 },
