@@ -28,7 +28,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     registry = await ImageRegistry.start();
     await engine.reach(registry.address);
     digest = registry.publish('app', engine.busyboxTar, { Env: ['PATH=/bin', 'ORIGIN=registry'] });
-    for (const name of ['secrets', 'data', 'files/lib', 'login']) mkdirSync(path(name), { recursive: true });
+    for (const name of ['secrets', 'values', 'data', 'files/lib', 'login']) mkdirSync(path(name), { recursive: true });
     writeFileSync(path('secrets/key'), KEY, { mode: 0o600 });
     writeFileSync(path('files/lib/input'), 'from a bundle\n');
     writeFileSync(path('login/config.json'), '{}');
@@ -40,6 +40,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     cluster = await LocalCluster.start({
       coordinators: 1,
       agents: 2,
+      coordinatorArgs: ['--value-store', path('values')],
       agentWrapper: [...engine.wrapper, `DOCKER_CONFIG=${path('login')}`],
       argsOf: (id) => (id === 'c1' ? [] : [`--containers=${client}`, `--labels=name=${id}`, ...(args[id] ?? [])]),
     });
@@ -145,6 +146,20 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     const { jobId } = await cluster.client.submit({ workflow: { steps } });
     await cluster.client.wait(jobId);
     expect(summaryOf(await cluster.client.get(`${jobId}.b`)).stdout).toContain('from a bundle\n65534');
+  });
+
+  it('hands its outputs to a container of another user, unless the agent can’t read its working directory', async () => {
+    await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
+    const make = { image: USER_IMAGE, script: 'mkdir out; pwd > out/where', outputs: ['out'] };
+    const use = { script: 'cat "$SYNOD_INPUTS/make/out/where"; id -un' };
+    const steps: StepSpec[] = [
+      { name: 'make', job: specOf(make) },
+      { name: 'use', needs: { make: 'succeeded' }, job: specOf(use, {}, 'w2') },
+    ];
+    const { jobId } = await cluster.client.submit({ workflow: { steps } });
+    await cluster.client.wait(jobId);
+    expect(summaryOf(await cluster.client.get(`${jobId}.use`)).stdout).toBe('/synod/work\nnobody\n');
+    expect((await run({ ...make, cwd: '/tmp' })).message).toContain('set it within /synod/work');
   });
 
   it('writes to an allowed mount, unless that is read-only', async () => {
