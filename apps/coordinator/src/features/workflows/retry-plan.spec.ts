@@ -352,3 +352,16 @@ it('the retry of a failed run leaves a step with allowed failures alone if its i
   expect((await planRetry(finished, retry, options)).plan?.steps).toEqual(['fetch', 'mail']);
   expect((await planRetry(job, retry, options)).plan?.steps).toEqual(['mail']);
 });
+
+it('a corrected definition that gives a successful step a new output asks to run that step again', async () => {
+  const steps = (outputs?: string[]) => [
+    aStep('build', [], doing({ ...running('make').job.task, ...(outputs && { outputs }) })),
+    aStep('publish', ['build']),
+  ];
+  const run = new Run(steps(), TEST);
+  await run.run('build');
+  await run.run('publish', FAILED);
+  await expect(run.retry(TEST, { steps: steps(['site']) })).rejects.toThrow(
+    /step build has the new output site. Add --from build/,
+  );
+});
