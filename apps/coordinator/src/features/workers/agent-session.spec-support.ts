@@ -149,6 +149,7 @@ export function endOf(state: TestState, jobId: JobId, changes: object = {}): obj
     result: bytes,
     stdoutTail: bytes,
     stderrTail: bytes,
+    outputs: [],
     ...changes,
   };
   return { jobId, attempt, fencingToken: String(token), startedAtMs: '1', finishedAtMs: '2', end };
