@@ -175,7 +175,7 @@ def test_a_large_secret_payload_and_one_beyond_the_limit_are_refused_before_anyt
     job: JobSpec = {"handler": {"handler": "echo", "payload": bytes(size_bytes), "secret_payload": is_secret}}
     with pytest.raises(synod.InvalidArgumentError, match=text):
         call(lambda client: client.submit_many([LARGE, job]))
-    assert coordinators[0].uploads == coordinators[0].bodies == []
+    assert (coordinators[0].uploads, coordinators[0].bodies) == ([], [])
 
 
 @pytest.mark.parametrize("refusal", [(409, "NO_VALUE_STORE"), (409, "FEATURE_LEVEL_TOO_LOW"), (404, "NO_ROUTE")])

@@ -57,7 +57,7 @@ async def test_a_slow_download_lets_neither_a_later_result_nor_a_new_step_overta
         await asyncio.sleep(0)
     assert order == []
     download.set_result(b"1")
-    assert await steps == [2, 3, 1]
+    assert list(await steps) == [2, 3, 1]
     assert order == ["slow", "quick", "new"]
 
 

@@ -7,23 +7,23 @@ import synod
 TIMEOUT = timedelta(seconds=3)
 
 
-@synod.task
+@synod.task(name="shout")
 def shout(text: str) -> str:
     return text.upper()
 
 
-@synod.task
+@synod.task(name="shout_async")
 async def shout_async(text: str) -> str:
     return text.upper()
 
 
-@synod.task
+@synod.task(name="result_sizes")
 def result_sizes() -> list[int]:
     results = synod.current_context().results
     return [len(results["one"]), *map(len, results["many"])]
 
 
-@synod.task
+@synod.task(name="gathers")
 async def gathers(text: str = "") -> list[int]:
     context = synod.current_async_context()
     if not text:
@@ -37,7 +37,7 @@ async def gathers(text: str = "") -> list[int]:
     return [*sizes, *map(len, shouted)]
 
 
-@synod.task(timeout=TIMEOUT)
+@synod.task(name="returns_much", timeout=TIMEOUT)
 def returns_much(in_step: bool) -> str:
     def work() -> str:
         return "w" * 100_000
@@ -45,7 +45,7 @@ def returns_much(in_step: bool) -> str:
     return synod.current_context().step("work", work) if in_step else work()
 
 
-@synod.task
+@synod.task(name="replays")
 def replays() -> str:
     context = synod.current_context()
     try:

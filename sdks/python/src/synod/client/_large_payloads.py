@@ -50,7 +50,9 @@ def is_large(payload: object) -> bool:
 def checked_large_payload(call: Any, path: str) -> LargePayload:
     """Takes a `HandlerTask` whose payload is large."""
     if problem := payload_size_problem(len(call["payload"]), is_secret=bool(call.get("secret_payload"))):
-        raise InvalidArgumentError.for_field(path, f"the payload for {call.get('handler')} {problem}")
+        error = InvalidArgumentError.for_field(path, f"the payload for {call.get('handler')} {problem}")
+        error.reason = "PAYLOAD_TOO_LARGE"
+        raise error
     if call.get("payload_ref") is not None:
         raise InvalidArgumentError.for_field(path, "give either payload or payload_ref, not both")
     return LargePayload(bytes(call["payload"]))

@@ -45,7 +45,7 @@ def submit_on_commit(
             "Async code can't see Django's transactions: use `await task.adelay(...)`, or sync_to_async."
         )
     job = snapshot(job)
-    _check(job)
+    _check(job, robust=robust)
     pending = {using} if using else databases_in_transaction() or _database_outside_autocommit()
     if not pending:
         _submit(job, idempotency_key, robust=robust)
@@ -82,13 +82,18 @@ def _database_outside_autocommit() -> set[str]:
     return set()
 
 
-def _check(job: Any) -> None:
+def _check(job: Any, *, robust: bool) -> None:
     """Raises the errors of a submission that can be known before it is made. Only a large payload needs the cluster."""
     from synod.client._encode import encode
     from synod.client._large_payloads import PayloadRefs
 
     refs = PayloadRefs()
-    refs.dump(encode("JobSpec", job))
+    try:
+        refs.dump(encode("JobSpec", job))
+    except synod.InvalidArgumentError as error:
+        if error.reason == "PAYLOAD_TOO_LARGE":
+            raise synod.InvalidPayload(str(error)) from None
+        raise
     # This raises if the settings are wrong.
     client = synod.default_client()
     if refs.hashes:
@@ -96,6 +101,10 @@ def _check(job: Any) -> None:
             client.upload_value(_STORE_PROBE)
         except synod.ConflictError as error:
             raise synod.InvalidPayload(f"the payload is so large that it needs the value store: {error}") from None
+        except synod.SynodError:
+            # The submission tries again, and logs its failure.
+            if not robust:
+                raise
 
 
 def _submit(job: Any, idempotency_key: str | None, *, robust: bool) -> None:

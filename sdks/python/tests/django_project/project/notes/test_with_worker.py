@@ -54,6 +54,11 @@ class Backend(TestCase):
         signals = {note.text.split()[1] for note in Note.objects.filter(text__startswith=f"{result.id} ")}
         self.assertEqual(signals, {"READY", "RUNNING", "SUCCESSFUL"})
 
+    def test_a_result_has_its_large_arguments_and_its_large_value(self) -> None:
+        address = "x" * 300_000
+        found = mail.send.get_result(finished(mail.send.enqueue(address)).id)
+        self.assertEqual((found.args, found.return_value), ([address], [address, 1, 1, found.id]))
+
     def test_an_async_task_uses_the_orm(self) -> None:
         Note.objects.create(text="async")
         self.assertEqual(finished(async_to_sync(mail.count.aenqueue)("async")).return_value, 1)

@@ -1,6 +1,7 @@
 from datetime import timedelta
 from functools import partial
 from typing import Any
+from unittest import mock
 
 from django.core import checks
 from django.core.exceptions import ImproperlyConfigured, SynchronousOnlyOperation
@@ -76,6 +77,10 @@ class EagerMode(TestCase):
         writing.write.with_options(idempotency_key="shared by two tests").delay([])
         self.assertEqual(Note.objects.count(), 1)
 
+    def test_arguments_and_return_values_may_be_as_large_as_with_a_value_store(self) -> None:
+        result = mail.send.enqueue("x" * 300_000)
+        self.assertEqual(result.return_value, ["x" * 300_000, 1, 1, result.id])
+
     def test_a_job_that_a_cluster_refuses_is_refused(self) -> None:
         with self.assertRaisesMessage(synod.InvalidArgumentError, "67108864"):
             writing.write.delay(["x" * 2**26])
@@ -126,6 +131,17 @@ class OnCommit(TransactionTestCase):
         writing.write.delay_on_commit([])
         self.assertEqual(self.submitted(), 1)
 
+    def test_a_large_payload_is_refused_before_the_commit_unless_the_cluster_has_a_value_store(self) -> None:
+        refusal = synod.ConflictError("set --value-store", reason="NO_VALUE_STORE")
+        with transaction.atomic():
+            with (
+                mock.patch.object(self.jobs, "upload_value", side_effect=refusal),
+                self.assertRaisesMessage(synod.InvalidPayload, "--value-store"),
+            ):
+                writing.write.delay_on_commit(["x" * 300_000])
+            writing.write.delay_on_commit(["x" * 300_000])
+        self.assertEqual(self.submitted(), 1)
+
     def test_a_transaction_that_is_managed_by_hand_is_refused(self) -> None:
         transaction.set_autocommit(False)
         self.addCleanup(transaction.set_autocommit, True)
@@ -143,7 +159,7 @@ class OnCommit(TransactionTestCase):
         with transaction.atomic():
             synod.group([writing.write.job([])]).delay_on_commit()
             with self.assertRaises(synod.InvalidPayload):
-                synod.group([writing.write.job(["x" * 300_000])]).delay_on_commit()
+                synod.group([writing.write.job(["x" * 2**26])]).delay_on_commit()
             self.assertEqual(self.submitted(), 0)
         self.assertEqual(self.submitted(), 1)
 
@@ -164,7 +180,7 @@ class OnCommit(TransactionTestCase):
     def test_a_bad_job_is_refused_before_the_commit(self) -> None:
         wrong: Any = 7
         with transaction.atomic():
-            for words in (wrong, ["x" * 300_000]):
+            for words in (wrong, ["x" * 2**26]):
                 with self.assertRaises(synod.InvalidPayload):
                     writing.write.delay_on_commit(words)
 
