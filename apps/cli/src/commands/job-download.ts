@@ -8,6 +8,7 @@ import { writeOut } from '../io/io.js';
 import type { CliSession } from '../session/session.js';
 import { findOutputs, type JobOutput } from '../values/job-outputs.js';
 import { readValue } from '../values/read-value.js';
+import { checkTarget, saveOutput } from '../values/save-outputs.js';
 
 interface DownloadFlags {
   readonly to?: string;
@@ -71,8 +72,6 @@ async function resultOf({ client }: CliSession, job: Job): Promise<Uint8Array> {
 }
 
 async function saveOutputs(session: CliSession, job: Job, { to = '.', force = false }: DownloadFlags): Promise<void> {
-  // Only this command needs the library that unpacks archives, so the others start without it.
-  const { checkTarget, saveOutput } = await import('../values/save-outputs.js');
   const { outputs, gaps } = await findOutputs(session.client, job);
   const [onlyGap] = gaps.length === 1 ? gaps : [];
   if (outputs.length === 0)

@@ -1,13 +1,12 @@
 import { lstat, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { BundleError, normalizeRelativePath, writeOutput } from '@synod/bundles';
 import type { SynodClient } from '@synod/client';
 import { CliError } from '../errors/failure.js';
 import type { JobOutput } from './job-outputs.js';
 
 /** Checks that an output can be saved in `directory` without passing a link, or replacing anything unless `force`. */
 export async function checkTarget(directory: string, { path }: JobOutput, force: boolean): Promise<void> {
-  const names = normalizedPath(path).split('/');
+  const names = (await normalizedPath(path)).split('/');
   let target = directory;
   for (const [index, name] of names.entries()) {
     target = join(target, name);
@@ -35,7 +34,8 @@ export async function saveOutput(
   output: JobOutput,
   signal: AbortSignal,
 ): Promise<void> {
-  const target = join(directory, normalizedPath(output.path));
+  const { BundleError, writeOutput } = await import('@synod/bundles');
+  const target = join(directory, await normalizedPath(output.path));
   let temporary: string | undefined;
   try {
     await mkdir(directory, { recursive: true });
@@ -56,7 +56,8 @@ export async function saveOutput(
   }
 }
 
-function normalizedPath(path: string): string {
+async function normalizedPath(path: string): Promise<string> {
+  const { BundleError, normalizeRelativePath } = await import('@synod/bundles');
   try {
     const normalized = normalizeRelativePath(path);
     if (normalized !== '') return normalized;

@@ -1,5 +1,4 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
-import { encodeHeader, END_OF_ARCHIVE, paddingBytes } from '@synod/bundles';
 import type { WireAttemptInput, WireJobInput } from '@synod/wire';
 import { useCli } from '../testing/cli-bench.spec-support.js';
 import { FakeSchedules } from '../testing/fake-schedules.spec-support.js';
@@ -19,7 +18,8 @@ function addJob(jobId: string, attempt: WireAttemptInput, rest: WireJobInput = {
   cli.cluster.jobs.set(jobId, { jobId, state: 'JOB_STATE_SUCCEEDED', spec, attempts, ...rest });
 }
 
-function archiveOf(path: string, content: string): Buffer {
+async function archiveOf(path: string, content: string): Promise<Buffer> {
+  const { encodeHeader, END_OF_ARCHIVE, paddingBytes } = await import('@synod/bundles');
   const header = encodeHeader({ kind: 'file', path, executable: false }, content.length);
   return Buffer.concat([...header, Buffer.from(content), Buffer.alloc(paddingBytes(content.length)), END_OF_ARCHIVE]);
 }
@@ -112,7 +112,7 @@ describe('job download', () => {
   it('saves files with their executable bits, and unpacks directories', async () => {
     const outputs = [
       { path: 'bin/tool', value: stored('#!/bin/sh'), executable: true },
-      { path: 'site', value: stored(archiveOf('index.html', 'hi')), isDirectory: true },
+      { path: 'site', value: stored(await archiveOf('index.html', 'hi')), isDirectory: true },
     ];
     addJob('j1', { outputs });
     expect(await cli.run('job', 'download', 'j1', '--to', 'new')).toBe(0);
@@ -141,16 +141,16 @@ describe('job download', () => {
   });
 
   it.each([
-    ['a path that leads out', () => ({ path: '../elsewhere/x', value: stored('x') })],
+    ['a path that leads out', async () => ({ path: '../elsewhere/x', value: stored('x') })],
     [
       'an archive that leads out',
-      () => ({ path: 'd', value: stored(archiveOf('../../../elsewhere/x', 'x')), isDirectory: true }),
+      async () => ({ path: 'd', value: stored(await archiveOf('../../../elsewhere/x', 'x')), isDirectory: true }),
     ],
-    ['a path through a link', () => ({ path: 'link/x', value: stored('x') })],
+    ['a path through a link', async () => ({ path: 'link/x', value: stored('x') })],
   ])('refuses %s, even with --force', async (_, output) => {
     for (const directory of ['new', 'elsewhere']) mkdirSync(directory);
     symlinkSync('../elsewhere', 'new/link');
-    addJob('j1', { outputs: [output()] });
+    addJob('j1', { outputs: [await output()] });
     expect(await cli.run('job', 'download', 'j1', '--to', 'new', '--force')).toBe(1);
     expect(readdirSync('elsewhere')).toEqual([]);
     expect(readdirSync('new')).toEqual(['link']);

@@ -7,7 +7,7 @@ import {
   type StartOrder,
   type StopOrder,
 } from './guard-protocol.js';
-import { Guard, type AgentLink } from './guard.js';
+import { Guard, type AgentLink, type FinalReport } from './guard.js';
 
 const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: () => log };
 
@@ -45,6 +45,7 @@ export class Bench {
   readonly lastTimers = new Map<number, () => void>();
   readonly signals: string[] = [];
   readonly messages: GuardMessage[] = [];
+  readonly finalReports: FinalReport[] = [];
   readonly guard: Guard;
   /** Makes the command exit by itself. */
   exit: (code: number | null, signal: NodeJS.Signals | null) => void = noop;
@@ -65,7 +66,7 @@ export class Bench {
         timers,
         log,
         exit: noop,
-        report: () => Promise.resolve(),
+        report: async (report) => void this.finalReports.push(report),
         host: {
           launch: () => {
             this.launched += 1;
@@ -95,13 +96,20 @@ export class Bench {
     this.guard.receive(this.link, { type: 'hello', ...hello });
   }
 
-  async start(heardAtMs: number): Promise<void> {
-    this.guard.receive(this.link, { type: 'start', order, heardAtMs });
+  async start(heardAtMs: number, rest: Partial<StartOrder> = {}): Promise<void> {
+    this.guard.receive(this.link, { type: 'start', order: { ...order, ...rest }, heardAtMs });
     await settled();
   }
 
   async heard(heardAtMs: number): Promise<void> {
     this.guard.receive(this.link, { type: 'heard', heardAtMs });
+    await settled();
+  }
+
+  /** Disconnects the agent, and lets the grace period for its return pass. */
+  async loseAgent(): Promise<void> {
+    this.guard.disconnected(this.link);
+    this.lastTimers.get(this.guard.options.orphanGraceMs)?.();
     await settled();
   }
 

@@ -50,20 +50,20 @@ export class OpenEntry {
 
   /** Opens an entry of this directory. */
   async child(name: string, path = posix.join(this.path, name)): Promise<OpenEntry> {
-    if (this.stats.isDirectory()) await this.require('x');
+    if (this.stats.isDirectory()) await this.checkAccess('x');
     return OpenEntry.open(join(this.location, name), path, this.user);
   }
 
   /** Returns the names in this directory, in the order of their bytes. */
   async names(): Promise<string[]> {
-    await this.require('r');
+    await this.checkAccess('r');
     const names = await readdir(this.location, { encoding: 'buffer' });
     if (!names.every((name) => isUtf8(name))) throw outputUnusable(this.path, 'contains a name that is not UTF-8');
     return names.sort((a, b) => Buffer.compare(a, b)).map((name) => name.toString());
   }
 
   /** Throws unless the job's user may read (`r`) or enter (`x`) this entry. */
-  async require(permission: 'r' | 'x'): Promise<void> {
+  async checkAccess(permission: 'r' | 'x'): Promise<void> {
     const { user, stats } = this;
     if (user === undefined || this.#granted.has(permission)) return;
     const isOwn = stats.uid === BigInt(user.uid);

@@ -151,7 +151,7 @@ async function* entriesOf(place: OutputPlace, path: string): AsyncGenerator<Open
 async function* walk(entry: OpenEntry): AsyncGenerator<OpenEntry> {
   let current = entry.path;
   try {
-    await entry.require('r');
+    await entry.checkAccess('r');
     yield entry;
     if (!entry.stats.isDirectory()) return;
     for (const name of await entry.names()) {
