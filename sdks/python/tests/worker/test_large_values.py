@@ -98,3 +98,7 @@ def test_a_replay_waits_for_a_store_that_is_away_and_fails_for_good_without_its_
     assert (job.state, job.failed_attempts, job.attempts[-1].error_type) == ("failed", 1, "valueMissing")
     assert job.journal and (ref := job.journal.entries[0].value_ref)
     assert f"the result of step 'fetch' (SHA-256 {ref['sha256']})" in job.attempts[-1].message
+
+
+def test_a_cluster_adopts_the_store_that_it_sees(harness: Harness) -> None:
+    assert Path(harness.client.adopt_value_store()) == store_of(harness)

@@ -549,7 +549,7 @@ class AsyncClient:
         The cluster then removes everything from the store that it doesn't name. Call this after a restore, once the
         original cluster is gone, or after the store was replaced.
         """
-        answer = await self._calls.send_patiently(Request("POST", "/v1/cluster:adoptValueStore", {}))
+        answer = await self._calls.send_patiently(Request("POST", "/v1/values:adoptStore", {}))
         return str(answer["location"])
 
     async def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:

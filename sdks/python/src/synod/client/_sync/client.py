@@ -552,7 +552,7 @@ class Client:
         The cluster then removes everything from the store that it doesn't name. Call this after a restore, once the
         original cluster is gone, or after the store was replaced.
         """
-        answer = self._calls.send_patiently(Request("POST", "/v1/cluster:adoptValueStore", {}))
+        answer = self._calls.send_patiently(Request("POST", "/v1/values:adoptStore", {}))
         return str(answer["location"])
 
     def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:
