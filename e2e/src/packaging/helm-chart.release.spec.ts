@@ -199,7 +199,7 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const withStore = objects.filter((object) => /--value-store|bucket-login/.test(JSON.stringify(object)));
     expect(withStore.map(({ metadata }) => metadata.name)).toEqual(['synod-coordinator']);
     expect(withStore[0]?.spec.template?.spec.containers[0]).toMatchObject({
-      args: expect.arrayContaining(['--value-store=s3://jobs/synod']),
+      args: expect.arrayContaining(['--value-store=s3://jobs/synod']) as string[],
       envFrom: [{ secretRef: { name: 'bucket-login' } }],
     });
   });

@@ -53,7 +53,7 @@ if ('missing' in found) {
 
   test('an S3 store with a wrong secret key is unavailable, and says why', async () => {
     process.env['AWS_SECRET_ACCESS_KEY'] = 'another-key';
-    const failure = { code: 'unavailable', message: expect.stringContaining('SignatureDoesNotMatch') };
+    const failure = { code: 'unavailable', message: expect.stringContaining('SignatureDoesNotMatch') as string };
     await expect((await open()).has('a/1')).rejects.toMatchObject(failure);
   });
 
@@ -84,7 +84,7 @@ if ('missing' in found) {
       await writeBytes(store, 'a/1', bytes);
       expect((await buffer(store.read('a/1'))).equals(bytes)).toBe(true);
       expect(await listed(store.list('a'))).toEqual([{ key: 'a/1' }]);
-      expect([...methods].sort()).toEqual(['GET', 'POST', 'PUT']);
+      expect(methods).toEqual(new Set(['GET', 'POST', 'PUT']));
     } finally {
       proxy.close();
     }

@@ -24,5 +24,5 @@ test.each([
   ['/mnt/my values', {}],
   ['s3://jobs', { AWS_SESSION_TOKEN: 'brief' }],
 ])('the store %s is refused with the variables %j, because the service could not use it', (text, env) => {
-  expect(() => valueStoreSetup(text, env)).toThrow(expect.objectContaining({ code: 'invalidValue' }));
+  expect(() => valueStoreSetup(text, env)).toThrow(expect.objectContaining({ code: 'invalidValue' }) as Error);
 });

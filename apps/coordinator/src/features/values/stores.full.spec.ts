@@ -82,7 +82,8 @@ test('a new leader removes what a crash has left in the store, and nothing else'
   await eventually(() => expect(objectsIn(site.path('values'))).toHaveLength(1));
   await before.app.stop();
   const [kept = ''] = objectsIn(site.path('values'));
-  const [dropped, foreign] = [join(dirname(kept), '2'), join(dirname(kept), 'notes.txt')];
+  const dropped = join(dirname(kept), '2');
+  const foreign = join(dirname(kept), 'notes.txt');
   for (const path of [dropped, foreign]) writeFileSync(path, 'left');
 
   const after = await site.start('c1', ...storeAt('values'));

@@ -14,6 +14,7 @@ import { request } from 'node:http';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { Metadata } from '@grpc/grpc-js';
+import { SynodWorker } from '@synod/client';
 import { connect, messagesOf, receiveValue, sendValue, sourceOfBytes } from '@synod/rpc';
 import { services, VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireAssignment, WireSessionResponse } from '@synod/wire';
@@ -106,6 +107,34 @@ describe('a value', () => {
   });
 });
 
+describe('the stored result of a durable step', () => {
+  it.each([
+    ['can be read through its job', false, { status: 200 }],
+    ['is hidden if the job’s payload is secret', true, refusedWith(404, 'VALUE_UNKNOWN')],
+  ])('%s', async (_what, secretPayload, answer) => {
+    const text = randomBytes(100_000).toString('hex');
+    const worker = new SynodWorker({
+      addresses: [coordinator.address],
+      handlers: { draft: async (job) => (await job.step('write', () => text)).length },
+    });
+    await worker.start();
+    try {
+      const handler = { handler: 'draft', payload: Buffer.from('1').toString('base64'), secretPayload };
+      const jobId = String((await coordinator.send('POST', '/v1/jobs', { handler })).json['jobId']);
+      await eventually(async () =>
+        expect((await coordinator.fetch(`/v1/jobs/${jobId}`)).json['state']).toBe('succeeded'),
+      );
+      const [stored] = objectsIn(store)
+        .map((path) => readFileSync(path))
+        .filter((content) => content.includes(text));
+      if (stored === undefined) throw new Error('the result of the step is not in the store');
+      expect(await coordinator.download(jobId, stored)).toMatchObject(answer);
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
+  });
+});
+
 describe('an upload', () => {
   it('is refused if it is empty, too large, without a length, beyond the budget, or from another web site', async () => {
     const chunked = { method: 'POST', body: Readable.from([Buffer.from('data')]), duplex: 'half' } as const;
@@ -123,7 +152,7 @@ describe('an upload', () => {
     const error = await new Promise((resolve) =>
       values.uploadValue(resolve).end({ sizeBytes: 10, data: randomBytes(sentBytes) }),
     );
-    expect(error).toMatchObject({ details: expect.stringContaining('size_bytes: is 10') });
+    expect(error).toMatchObject({ details: expect.stringContaining('size_bytes: is 10') as string });
   });
 
   it('whose caller goes away leaves no object, and takes nothing from the budget', async () => {
@@ -168,7 +197,8 @@ describe('a lost object', () => {
 
 describe('a worker', () => {
   it('transfers only the values of an attempt that it holds with its own token', async () => {
-    const [payload, ofOnFailure] = [randomBytes(100), randomBytes(100)];
+    const payload = randomBytes(100);
+    const ofOnFailure = randomBytes(100);
     const own = metadataOf(await coordinator.tokenOf({ name: 'own', role: 'worker', queues: ['work'] }));
     const other = metadataOf(await coordinator.tokenOf({ name: 'stranger', role: 'worker', queues: ['mail'] }));
     const onFailure = { handler: { handler: 'resize', payloadRef: (await coordinator.upload(ofOnFailure)).json } };
