@@ -120,7 +120,7 @@ describe('a report that names stored values', () => {
     ['restart.payload_ref', { ...failure, restart: { payload: Buffer.from('x'), payloadRef: REF } }],
   ])('fails its attempt, instead of being refused, if %s is invalid', (field, wire) => {
     const { end } = report(wire);
-    expect(end).toMatchObject({ outcome: 'failed', message: expect.stringContaining(`${field}: `) });
+    expect(end).toMatchObject({ outcome: 'failed', message: expect.stringContaining(`${field}: `) as string });
     expect([end?.resultRef, end?.outputs, end?.restarted]).toEqual([undefined, undefined, undefined]);
   });
 
@@ -148,7 +148,7 @@ describe('a journal write that names a stored value', () => {
   it("keeps a step's reference, and refuses it beside a value", () => {
     expect(write({ step: { valueRef: REF } })?.write?.entry).toMatchObject({ value: '', valueRef: REF });
     expect(write({ step: { valueRef: REF, value: '1' } })).toMatchObject({
-      problem: expect.stringContaining('value_ref'),
+      problem: expect.stringContaining('value_ref') as string,
     });
   });
 

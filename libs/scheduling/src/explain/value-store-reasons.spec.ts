@@ -77,6 +77,6 @@ it('a job that only older workers could run names the feature that they lack', (
   const jobId = scene.submitOne(WITH_OUTPUTS);
   scene.settle();
   expect(scene.explain(jobId)?.hindrances).toMatchObject([
-    { code: 'workersUnfit', message: expect.stringContaining('lack the feature values') },
+    { code: 'workersUnfit', message: expect.stringContaining('lack the feature values') as string },
   ]);
 });

@@ -82,6 +82,9 @@ it('below feature level 14, a report with a stored result fails its attempt with
   const resultRef = { ...VALUE, sizeBytes: String(VALUE.sizeBytes), expired: false };
   await session.receive(reports(1, [endOf(coordinator.state, jobId, { resultRef })]));
   await applyAll();
-  expect(job().attempts[0]?.end).toMatchObject({ outcome: 'failed', message: expect.stringContaining('level 14') });
+  expect(job().attempts[0]?.end).toMatchObject({
+    outcome: 'failed',
+    message: expect.stringContaining('level 14') as string,
+  });
   expect(session.isOpen).toBe(true);
 });
