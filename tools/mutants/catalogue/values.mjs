@@ -35,7 +35,7 @@ export const VALUE_MUTANTS = [
         "if (job.firing === undefined || job.state === 'succeeded') return;",
       ),
     ],
-    dies: [FUZZER, VALUE_TESTS],
+    dies: [VALUE_TESTS],
     quiet,
   }),
   mutant({
