@@ -129,7 +129,7 @@ def misbehave(how: str) -> str:
         sys.exit(2)
     if how == "unicode":
         raise ValueError("\udc80" + "\N{COLLISION SYMBOL}" * 5_000)
-    return "x" * 100_000
+    return "x" * 2**26
 
 
 @synod.handler("chatter")
