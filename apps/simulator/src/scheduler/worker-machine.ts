@@ -125,7 +125,8 @@ export class WorkerMachine {
         ...base,
         files: this.files.attemptFiles(),
         spool: new AttemptSpool(spool, base),
-        preparer: { prepare: () => Promise.resolve(undefined) },
+        preparer: { prepare: () => Promise.resolve(undefined), removeInputs: () => Promise.resolve() },
+        storer: { store: () => Promise.reject(new Error('no simulated job has outputs or a large result')) },
         guard: {
           isConnected: () => running.socket !== undefined,
           send: (message) => running.socket?.send(JSON.stringify(message)),
