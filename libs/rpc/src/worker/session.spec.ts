@@ -13,6 +13,7 @@ class Scene {
   readonly clock = new VirtualClock();
   readonly opened: string[] = [];
   readonly written: object[] = [];
+  readonly received: object[] = [];
   readonly outbox = new ReportOutbox(() => undefined);
   readonly journalOutbox = new JournalOutbox();
   readonly session: WorkerSession;
@@ -35,7 +36,12 @@ class Scene {
         leaderSeeker: { follow: () => Promise.resolve('three') },
         connect: (address) => ({ session: () => this.open(address), close: nothing }),
       },
-      { hello: () => hello, welcomed: nothing, received: nothing, closed: nothing },
+      {
+        hello: () => hello,
+        welcomed: nothing,
+        received: (message) => void this.received.push(message),
+        closed: nothing,
+      },
     );
     this.session.start();
     this.clock.advance(1);
@@ -147,4 +153,24 @@ it('a worker with attempts has caught up only when a message after the Welcome i
   expect(scene.session.isCaughtUp).toBe(true);
   scene.breakStream();
   expect(scene.session.isCaughtUp).toBe(false);
+});
+
+it('each task of an array gets the results and outputs that were sent only with the first one', async () => {
+  const scene = new Scene();
+  await scene.welcome();
+  const value = { sha256: '1'.repeat(64), sizeBytes: '100000' };
+  const shared = {
+    parent: 'j1',
+    step: 'convert',
+    size: 2,
+    results: { extract: '' },
+    storedResults: [{ step: 'extract', value }],
+    outputs: [{ step: 'extract', outputs: [{ path: 'rows.csv', value }] }],
+  };
+  const unset = { parent: '', step: '', size: 0, results: {}, storedResults: [], outputs: [] };
+  const first = { fencingToken: '1', spec: { queue: 'default' }, part: { ...shared, index: 0, item: 'a' } };
+  const second = { fencingToken: '2', spec: null, part: { ...unset, index: 1, item: 'b' } };
+  scene.receive({ assignments: { assignments: [first, second] } });
+  const completed = { fencingToken: '2', spec: first.spec, part: { ...shared, index: 1, item: 'b' } };
+  expect(scene.received).toEqual([{ assignments: { assignments: [first, completed] } }]);
 });

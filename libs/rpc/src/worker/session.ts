@@ -311,13 +311,13 @@ export class WorkerSession {
         let before: WireAssignment | undefined;
         for (const it of message.assignments?.assignments ?? []) {
           this.modules.followed.assigned(Number(it.fencingToken));
-          // To keep the message small, the coordinator sends the spec, the run's inputs and the earlier steps' results
-          // only with the first of several consecutive tasks of an array job. Copy them from the previous assignment.
+          // To keep the message small, the coordinator sends the spec, the run's inputs and all of `part` except its
+          // index and item only with the first of several consecutive tasks of an array job.
           if (it.part && !it.spec && before?.part) {
             it.spec = before.spec;
             it.inputs = before.inputs;
-            const { parent, step, size, results } = before.part;
-            Object.assign(it.part, { parent, step, size, results });
+            const { index, item } = it.part;
+            it.part = { ...before.part, index, ...(item !== undefined && { item }) };
           }
           before = it;
         }
