@@ -7,6 +7,7 @@ describe('searching a folder for job files', () => {
   it.each([
     ['by name', '{exec: ls, files: [config.yaml, lib/regions.json]}'],
     ['in a folder', 'schedules: {x: {files: [config.yaml], jobs: {a: {exec: ls, files: [lib/]}, b: {exec: ls}}}}'],
+    ['as payloads', '{handler: a, payloadFile: config.yaml, onFailure: {handler: b, payloadFile: lib/regions.json}}'],
     ['with everything', '{exec: ls, files: [.]}'],
   ])('skips data that a job sends %s', (_, text) => {
     writeFiles({ 'etl/jobs.yaml': text });

@@ -1,6 +1,16 @@
 import { dirname, resolve, sep } from 'node:path';
 import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml } from '@synod/config';
-import { bundlesOf, isFields, jobsIn, localSourceOf, Notices, parseJobFile, Recovery } from '@synod/job-file';
+import {
+  bundlesOf,
+  handlersOf,
+  isFields,
+  jobsIn,
+  localSourceOf,
+  Notices,
+  parseJobFile,
+  payloadFileOf,
+  Recovery,
+} from '@synod/job-file';
 
 /** A document with one of these keys at its top level is a job file, valid or not. */
 const DEFINING_KEYS = 'queues|schedules|notifications|workdays|jobs|exec|script|handler|http';
@@ -46,16 +56,22 @@ function parses(text: string, path: string): boolean {
   }
 }
 
-/** Returns the absolute paths that a job file names in `files`. Its mistakes are reported later, when it is checked. */
+/**
+ * Returns the absolute paths that a job file names in `files` and `payloadFile`. Its mistakes are reported later, when it
+ * is checked.
+ */
 function pathsSentBy(path: string): string[] {
   const text = textOf(path);
-  if (!text.includes('files') || !(MENTIONS_KEY.test(text) || text.includes('image'))) return [];
+  if (!/files|payloadFile/.test(text) || !(MENTIONS_KEY.test(text) || text.includes('image'))) return [];
   try {
     const file = parseJobFile(text, path, new Notices(), new Recovery(() => undefined));
-    return jobsIn(file)
+    const jobs = jobsIn(file);
+    const bundled = jobs
       .flatMap(bundlesOf)
       .filter((bundle) => localSourceOf(bundle) !== undefined)
-      .flatMap(({ paths = [] }) => paths.map((named) => resolve(dirname(path), named)));
+      .flatMap(({ paths = [] }) => paths);
+    const payloads = jobs.flatMap(handlersOf).flatMap((task) => payloadFileOf(task)?.path ?? []);
+    return [...bundled, ...payloads].map((named) => resolve(dirname(path), named));
   } catch {
     return [];
   }
