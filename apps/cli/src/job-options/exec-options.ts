@@ -1,5 +1,6 @@
 import type { ExecTaskSpec, JobSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { outputPath } from '@synod/job-file';
 import { Packer } from '../files/packer.js';
 import { shellWord } from '../text/shell-word.js';
 import { containerFields, refuseWithoutImage } from './container-options.js';
@@ -60,7 +61,7 @@ export async function execFields(
     ...(flags.secretStdin ? { secretStdin: true } : {}),
     ...(flags.cwd === undefined ? {} : { cwd: flags.cwd }),
     ...(flags.with === undefined ? {} : { files: [await new Packer().pack('.', flags.with, '--with')] }),
-    ...(flags.outputs === undefined ? {} : { outputs: flags.outputs }),
+    ...(flags.outputs === undefined ? {} : { outputs: flags.outputs.map(outputPath) }),
     ...(flags.user === undefined ? {} : { user: flags.user }),
     ...(stdin === undefined ? {} : { stdin }),
     ...(limits === undefined ? {} : { limits }),

@@ -17,11 +17,20 @@ test.each([
   { exec: 'make', outputs: ['out/report.csv'] },
   { exec: { command: 'make', outputs: ['out/report.csv'] } },
   { script: 'make', outputs: 'out/report.csv' },
+  { script: 'make', outputs: ['./out//report.csv'] },
   { image: 'maker', outputs: ['out/report.csv'] },
 ])('outputs are read from %j, and survive an export', (file) => {
   const job = parse(file) ?? { exec: { command: '' } };
   expect(job.exec?.outputs).toEqual(['out/report.csv']);
   expect(parse(taskFields(job))).toEqual(job);
+});
+
+test('an output may end with a slash, and an absolute one stays absolute', () => {
+  expect(parse({ exec: 'make', outputs: ['dist/', '/tmp/out', './'] })?.exec?.outputs).toEqual([
+    'dist',
+    '/tmp/out',
+    './',
+  ]);
 });
 
 test('the reference to a stored payload survives an export', () => {

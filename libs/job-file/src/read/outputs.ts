@@ -5,8 +5,17 @@ import type { FilePlace } from './file-place.js';
 
 /** Parses `outputs`, which is a list of paths or a single path. @throws JobFileError */
 export function parseOutputs(outputs: unknown, place: FilePlace): string[] {
-  if (!Array.isArray(outputs)) return [scalar(outputs, place)];
-  return outputs.map((path, index) => scalar(path, place.at(index, '')));
+  if (!Array.isArray(outputs)) return [outputPath(scalar(outputs, place))];
+  return outputs.map((path, index) => outputPath(scalar(path, place.at(index, ''))));
+}
+
+/**
+ * Spells a relative path as the cluster requires it, so that `./dist/` becomes `dist`. A path that can't be an output is
+ * returned unchanged, for validation to refuse.
+ */
+export function outputPath(path: string): string {
+  const names = path.split('/').filter((name) => name !== '' && name !== '.');
+  return path.startsWith('/') || names.length === 0 ? path : names.join('/');
 }
 
 /** Applies the key `outputs` that a job has beside `exec`. Throws if the job runs no command. */
