@@ -35,7 +35,7 @@ export function valuesFeature(kernel: Kernel, { propose: proposeFor, findJob, tr
   const survey = () => surveyVoters({ members, identity, monitor, transport });
   const metrics = new ValueMetrics(view.values, monitor);
   const transfers = new Transfers({ clock, timers }, (direction, bytes) => metrics.transferred(direction, bytes));
-  const downloads = new ValueDownloads({ view, reads, logger, access, transfers, metrics });
+  const downloads = new ValueDownloads({ view, reads, identity, logger, access, monitor, transfers, metrics });
   const publisher = new StorePublisher({ view, proposeAsLeader, clock, timers, logger, own, survey });
   const sweeper = new StoreSweeper({ view, clock, timers, logger, monitor });
   if (own !== undefined) {

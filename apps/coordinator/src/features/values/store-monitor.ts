@@ -16,8 +16,8 @@ const CHECK_INTERVAL_MS = 2_000;
 const SLOW_CHECK_MS = 10_000;
 /** How long the coordinators may take to agree on a store before that is reported as a problem. */
 export const AGREEMENT_MS = 10_000;
-/** How long a failed write is reported, unless a later one succeeds. */
-const WRITE_PROBLEM_MS = 60_000;
+/** How long a failed read or write is reported. A successful write ends the report of a failed one earlier. */
+const FAILURE_REPORT_MS = 60_000;
 
 export const LACKS_OPTION = '--value-store is not set';
 
@@ -29,6 +29,11 @@ interface Finding {
   readonly failure?: string;
 }
 
+interface Failure {
+  readonly cause: string;
+  readonly atMs: number;
+}
+
 /** Keeps checking whether this coordinator sees the cluster's value store, and gives a new store its marker. */
 export class StoreMonitor {
   private finding: Finding | undefined;
@@ -37,7 +42,9 @@ export class StoreMonitor {
   /** The marker and the feature level at the last check. A change of either makes the next check due at once. */
   private checkedState = '';
   private unagreedSinceMs: number | undefined;
-  private failedWrite: { readonly cause: string; readonly atMs: number } | undefined;
+  private failedWrite: Failure | undefined;
+  private failedRead: Failure | undefined;
+  private failedRemoval: string | undefined;
   private loggedProblem: string | undefined;
   private cancel: CancelTimer | undefined;
 
@@ -76,10 +83,9 @@ export class StoreMonitor {
 
   /** What this coordinator tells the others. Undefined without `--value-store`. */
   report(): ValueStoreReport | undefined {
-    const { own, failedWrite } = this;
+    const { own } = this;
     if (own === undefined) return undefined;
-    const isRecent = failedWrite !== undefined && !this.isOlderThan(failedWrite.atMs, WRITE_PROBLEM_MS);
-    const problem = this.problem ?? (isRecent ? `the last write to ${own.location} failed: ${failedWrite.cause}` : '');
+    const problem = this.problem ?? this.failureIn(own.location) ?? '';
     return { location: own.location, markers: [...this.markers], problem };
   }
 
@@ -90,6 +96,25 @@ export class StoreMonitor {
   /** Records how a write has ended. A check only reads, so it doesn't notice a store that is full or read-only. */
   noteWrite(failure: string | undefined): void {
     this.failedWrite = failure === undefined ? undefined : { cause: failure, atMs: this.modules.clock.monotonicMs() };
+  }
+
+  /** Records that an object could not be read, for example because of its permissions or a bad disk block. */
+  noteFailedRead(cause: string): void {
+    this.failedRead = { cause, atMs: this.modules.clock.monotonicMs() };
+  }
+
+  /** Records how the removal of unused values has ended. The budget doesn't count the objects that were left. */
+  noteRemoval(failure: string | undefined): void {
+    this.failedRemoval = failure;
+  }
+
+  /** Describes a failure that the checks of the marker don't notice. */
+  private failureIn(location: string): string | undefined {
+    const { failedWrite, failedRead, failedRemoval } = this;
+    const isRecent = ({ atMs }: Failure): boolean => !this.isOlderThan(atMs, FAILURE_REPORT_MS);
+    if (failedWrite && isRecent(failedWrite)) return `the last write to ${location} failed: ${failedWrite.cause}`;
+    if (failedRead && isRecent(failedRead)) return `a value could not be read from ${location}: ${failedRead.cause}`;
+    return failedRemoval && `unused values could not be removed from ${location}: ${failedRemoval}`;
   }
 
   private get stateMarker(): string | undefined {
@@ -126,8 +151,11 @@ export class StoreMonitor {
     const wanted = this.stateMarker;
     try {
       const markers = wanted !== undefined && (await hasMarker(store, wanted)) ? [wanted] : await this.search(store);
-      // The outage that has just ended explains the writes that failed during it.
-      if (this.finding?.failure !== undefined) this.failedWrite = undefined;
+      // The outage that has just ended explains the transfers that failed during it.
+      if (this.finding?.failure !== undefined) {
+        this.failedWrite = undefined;
+        this.failedRead = undefined;
+      }
       this.finding = { wanted, markers };
     } catch (error) {
       if (!(error instanceof ValueStoreError)) throw error;

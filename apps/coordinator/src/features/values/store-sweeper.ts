@@ -6,13 +6,17 @@ import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { StoreMonitor } from './store-monitor.js';
 
 export interface SweeperModules extends Pick<Kernel, 'view' | 'clock' | 'timers' | 'logger'> {
-  readonly monitor: Pick<StoreMonitor, 'usableStore'>;
+  readonly monitor: Pick<StoreMonitor, 'usableStore' | 'noteRemoval'>;
 }
+
+type Listing = AsyncIterable<StoredObject> | Iterable<StoredObject>;
 
 const CHECK_INTERVAL_MS = 500;
 const SWEEP_INTERVAL_MS = 3_600_000;
-/** The pause after the store has failed a deletion or a listing. */
-const RETRY_MS = 10_000;
+/** How soon a sweep follows a failed deletion or listing. The pause doubles with each sweep that fails. */
+const FIRST_RETRY_MS = 10_000;
+/** The longest such pause. The status reports the failure until a sweep succeeds. */
+const LAST_RETRY_MS = 300_000;
 /** The most dropped objects that wait for their deletion. A sweep finds the others. */
 const MAX_WAITING = 100_000;
 const PARALLEL_DELETIONS = 8;
@@ -27,6 +31,7 @@ export class StoreSweeper implements LeaderTask {
   readonly loops: readonly [LeaderLoop, LeaderLoop];
   private waiting: StoredObject[] = [];
   private nextSweepAtMs = 0;
+  private retryMs = FIRST_RETRY_MS;
   private sweptFolders = '';
 
   constructor(private readonly modules: SweeperModules) {
@@ -39,6 +44,7 @@ export class StoreSweeper implements LeaderTask {
 
   onLeadershipLost(): void {
     this.waiting = [];
+    this.modules.monitor.noteRemoval(undefined);
   }
 
   /** Takes the objects that a log entry has dropped. */
@@ -58,14 +64,10 @@ export class StoreSweeper implements LeaderTask {
     const { monitor, view } = this.modules;
     const store = monitor.usableStore;
     if (store === undefined || this.waiting.length === 0) return CHECK_INTERVAL_MS;
-    const objects = this.waiting.splice(0);
-    const stillLeading = this.loops[0].stillLeading();
-    return this.guarded(async () => {
-      await this.deleteGarbage(store, objects, stillLeading);
-      // If the coordinator of a dropped upload has crashed, the store still has the parts of that upload.
-      const folder = view.values.store()?.folder;
-      if (folder !== undefined) await this.deleteGarbage(store, store.listUploads(folder), stillLeading);
-    });
+    // If the coordinator of a dropped upload has crashed, the store still has the parts of that upload.
+    const folder = view.values.store()?.folder;
+    const listings = [this.waiting.splice(0), folder === undefined ? [] : store.listUploads(folder)];
+    return this.deleteFrom(store, listings, this.loops[0].stillLeading()).then(() => CHECK_INTERVAL_MS);
   }
 
   private sweep(): number | Promise<number> {
@@ -81,40 +83,62 @@ export class StoreSweeper implements LeaderTask {
     if (clock.monotonicMs() < this.nextSweepAtMs && folders.join() === this.sweptFolders) return CHECK_INTERVAL_MS;
     this.nextSweepAtMs = clock.monotonicMs() + SWEEP_INTERVAL_MS;
     this.sweptFolders = folders.join();
-    const stillLeading = this.loops[1].stillLeading();
-    return this.guarded(async () => {
-      for (const folder of folders) {
-        await this.deleteGarbage(store, store.list(folder), stillLeading);
-        await this.deleteGarbage(store, store.listUploads(folder), stillLeading);
-      }
+    const listings = folders.flatMap((folder) => [store.list(folder), store.listUploads(folder)]);
+    return this.deleteFrom(store, listings, this.loops[1].stillLeading()).then((hasFailed) => {
+      this.retryMs = hasFailed ? Math.min(2 * this.retryMs, LAST_RETRY_MS) : FIRST_RETRY_MS;
+      if (!hasFailed) monitor.noteRemoval(undefined);
+      return CHECK_INTERVAL_MS;
     });
   }
 
-  private async deleteGarbage(
-    store: ValueStore,
-    objects: AsyncIterable<StoredObject> | Iterable<StoredObject>,
-    stillLeading: () => boolean,
-  ): Promise<void> {
-    const batch: StoredObject[] = [];
-    const deleteBatch = () => Promise.all(batch.splice(0).map((object) => store.delete(object)));
-    for await (const object of objects) {
-      if (!stillLeading()) return;
-      if (this.modules.view.values.isGarbage(object.key)) batch.push(object);
-      if (batch.length === PARALLEL_DELETIONS) await deleteBatch();
+  /** Deletes the garbage in each listing, and resolves with true if the store has failed. */
+  private async deleteFrom(store: ValueStore, listings: readonly Listing[], stillLeading: () => boolean) {
+    let firstFailure: string | undefined;
+    for (const objects of listings) {
+      const failure = await this.deleteGarbage(store, objects, stillLeading);
+      firstFailure ??= failure;
+      if (!stillLeading()) return false;
     }
-    await deleteBatch();
+    if (firstFailure !== undefined) this.sweepAgain(firstFailure);
+    return firstFailure !== undefined;
   }
 
-  /** Runs a pass, and resolves with the pause before the next one. After a failure, a sweep finds what was left. */
-  private async guarded(pass: () => Promise<void>): Promise<number> {
-    try {
-      await pass();
-      return CHECK_INTERVAL_MS;
-    } catch (error) {
-      this.sweepSoon();
+  /**
+   * Deletes the garbage among `objects`, and resolves with the store's first failure, if any. It continues after a
+   * failed deletion, so that one object that can't be deleted doesn't keep all later ones in the store.
+   */
+  private async deleteGarbage(
+    store: ValueStore,
+    objects: Listing,
+    stillLeading: () => boolean,
+  ): Promise<string | undefined> {
+    const { monitor, view } = this.modules;
+    let failure: string | undefined;
+    const noteFailure = (error: unknown): void => {
       if (!(error instanceof ValueStoreError)) throw error;
-      this.modules.logger.warn({ problem: error.message }, 'could not remove unused values; the leader will retry');
-      return RETRY_MS;
+      failure ??= error.message;
+    };
+    const batch: StoredObject[] = [];
+    const deleteBatch = () => Promise.all(batch.splice(0).map((object) => store.delete(object).catch(noteFailure)));
+    try {
+      for await (const object of objects) {
+        if (!stillLeading()) return failure;
+        if (monitor.usableStore === undefined) return failure ?? 'the store is unavailable';
+        if (view.values.isGarbage(object.key)) batch.push(object);
+        if (batch.length === PARALLEL_DELETIONS) await deleteBatch();
+      }
+    } catch (error) {
+      noteFailure(error);
     }
+    await deleteBatch();
+    return failure;
+  }
+
+  /** Reports a failure, and plans the sweep that finds what was left. */
+  private sweepAgain(failure: string): void {
+    const { monitor, clock, logger } = this.modules;
+    this.nextSweepAtMs = Math.min(this.nextSweepAtMs, clock.monotonicMs() + this.retryMs);
+    monitor.noteRemoval(failure);
+    logger.warn({ problem: failure }, 'could not remove unused values; the leader will retry');
   }
 }

@@ -1,18 +1,21 @@
 import type { StoredValue } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
+import { ValueStoreError } from '@synod/value-store';
 import type { ValueStore } from '@synod/value-store';
 import { VALUE_MAX_BYTES } from '@synod/wire';
 import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import { readValue } from './read-value.js';
 import type { StoreAccess } from './store-access.js';
+import type { StoreMonitor } from './store-monitor.js';
 import { SMALL_VALUE_BYTES } from './transfers.js';
 import type { Transfers } from './transfers.js';
 import { valueExpired, valueLost } from './value-errors.js';
 import type { ValueMetrics } from './value-metrics.js';
 
-export interface DownloadModules extends Pick<Kernel, 'view' | 'reads' | 'logger'> {
+export interface DownloadModules extends Pick<Kernel, 'view' | 'reads' | 'identity' | 'logger'> {
   readonly access: StoreAccess;
+  readonly monitor: Pick<StoreMonitor, 'own' | 'noteFailedRead'>;
   readonly transfers: Transfers;
   readonly metrics: Pick<ValueMetrics, 'lost'>;
 }
@@ -62,9 +65,12 @@ export class ValueDownloads {
   }
 
   private async read(store: ValueStore, sha256: string, take: Parameters<typeof readValue>[3]): Promise<void> {
-    const { access, reads, metrics, logger } = this.modules;
+    const { access, monitor, reads, identity, metrics, logger } = this.modules;
     const value = this.find(sha256);
-    const loss = await readValue(store, sha256, value, take);
+    const loss = await readValue(store, sha256, value, take).catch((error: unknown) => {
+      if (error instanceof ValueStoreError) monitor.noteFailedRead(error.message);
+      throw error;
+    });
     if (loss === undefined) return;
     // A lost value fails its job for good, so rule out the other causes first.
     await access.confirm(store);
@@ -72,6 +78,7 @@ export class ValueDownloads {
     if (this.find(sha256).object !== value.object) throw access.unavailable('the value has just been stored again');
     metrics.lost(loss);
     logger.error({ sha256, object: value.object, loss }, 'the value store has lost or changed a value');
-    throw valueLost(loss, sha256, `object ${value.object}`);
+    const place = `object ${value.object} in ${monitor.own?.location ?? ''}, read by coordinator ${identity.nodeId}`;
+    throw valueLost(loss, sha256, place);
   }
 }

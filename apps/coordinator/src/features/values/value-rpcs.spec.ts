@@ -183,7 +183,9 @@ describe('a lost object', () => {
     const bytes = randomBytes(2 * MIB);
     const jobId = await coordinator.submitWith(bytes);
     damage(objectOf(bytes));
-    expect(await coordinator.download(jobId, bytes)).toMatchObject(refusedWith(500, reason));
+    const answer = await coordinator.download(jobId, bytes);
+    expect(answer).toMatchObject(refusedWith(500, reason));
+    expect(answer.json['detail']).toContain(`in ${store}, read by coordinator c1`);
     let receivedBytes = 0;
     const receive = async () => {
       for await (const chunk of downloadOverGrpc(jobId, bytes)) receivedBytes += chunk.length;
@@ -238,6 +240,22 @@ describe('a worker', () => {
       session.cancel();
       agents.close();
     }
+  });
+});
+
+describe('an object that can’t be read', () => {
+  it('is reported in the status, and doesn’t count as lost', async () => {
+    const alone = await site.start('unreadable', '--value-store', site.path('unreadable-values'));
+    const bytes = randomBytes(100);
+    const jobId = await alone.submitWith(bytes);
+    const [path = ''] = objectsIn(site.path('unreadable-values'));
+    rmSync(path);
+    mkdirSync(path);
+    expect(await alone.download(jobId, bytes)).toMatchObject(refusedWith(503, 'VALUE_STORE_UNAVAILABLE'));
+    expect((await alone.status()).valueStore).toMatchObject({
+      available: true,
+      warnings: [expect.stringMatching(/a value could not be read from .*EISDIR/)],
+    });
   });
 });
 
