@@ -64,7 +64,7 @@ export {
   integerFromWire,
   unsignedFromWire,
 } from './integers.js';
-export { outputRefs, payloadAndResultRefs, payloadRefs } from './shown-values.js';
+export { addJournalPlaceholders, journalRefs, outputRefs, payloadAndResultRefs, payloadRefs } from './shown-values.js';
 export { jobToWire, summaryOf } from './job-records.js';
 export type { ShownJob } from './job-records.js';
 export { estimateShownJob, leadingPage, PAGE_MAX_BYTES } from './reply-sizes.js';

@@ -1,14 +1,31 @@
 import type { WireJobInput, WireJobSpecInput, WireValueRefInput } from '@synod/wire';
 
+/** What a journal shows in place of a stored result, to a client that doesn't know references. It is JSON text. */
+const STORED_PLACEHOLDER = '"[synod:stored; upgrade this client to read the value]"';
+
 /** Returns the references to payloads and results in a converted job. They are the job's own objects, not copies. */
-export function payloadAndResultRefs({ spec, attempts = [], journal }: WireJobInput): WireValueRefInput[] {
+export function payloadAndResultRefs({ spec, attempts = [] }: WireJobInput): WireValueRefInput[] {
   const refs = payloadRefs(spec);
   for (const { resultRef } of attempts) if (resultRef) refs.push(resultRef);
+  return refs;
+}
+
+/** Returns the references to the results of steps and called jobs in a converted job's journal. */
+export function journalRefs({ journal }: WireJobInput): WireValueRefInput[] {
+  const refs: WireValueRefInput[] = [];
   for (const { valueRef, children = [] } of journal?.entries ?? []) {
     if (valueRef) refs.push(valueRef);
     for (const { resultRef } of children) if (resultRef) refs.push(resultRef);
   }
   return refs;
+}
+
+/** Puts a placeholder beside each reference in a converted job's journal, so that its result doesn't look empty. */
+export function addJournalPlaceholders({ journal }: WireJobInput): void {
+  for (const entry of journal?.entries ?? []) {
+    if (entry.valueRef) entry.value = STORED_PLACEHOLDER;
+    for (const child of entry.children ?? []) if (child.resultRef) child.result = Buffer.from(STORED_PLACEHOLDER);
+  }
 }
 
 /** Returns the references to the payloads of a converted spec, its steps and its `onFailure` job. */

@@ -92,3 +92,13 @@ it('every reference to a value that the cluster no longer has is marked as expir
   expect(kept).toEqual({ sha256: 'kept', expired: false });
   expect(JSON.stringify(job).match(/"gone","expired":true/g)).toHaveLength(5);
 });
+
+it('an older client gets a job whose only references are in its journal, with a placeholder for each', () => {
+  const step = { valueRef: { sha256: 'step' }, value: '' };
+  const child = { resultRef: { sha256: 'child' }, result: Buffer.alloc(0) };
+  const job = { journal: { entries: [step, { children: [child] }] } };
+  const view = { values: { find: () => ({}) } };
+  showValuesOfJob(view as never, job, { metadata: new Metadata() } as never);
+  expect(JSON.parse(step.value)).toContain('upgrade this client');
+  expect(child.result.toString()).toBe(step.value);
+});

@@ -1,4 +1,4 @@
-import { outputRefs, payloadAndResultRefs, payloadRefs } from '@synod/contracts';
+import { addJournalPlaceholders, journalRefs, outputRefs, payloadAndResultRefs, payloadRefs } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
 import { knowsValueRefs, valueRefsUnknown } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -9,13 +9,18 @@ type View = Pick<JobsView, 'values'>;
 
 /**
  * Marks the values of a converted job that have expired. Throws `CLIENT_TOO_OLD` if the caller would take a stored
- * payload or result for an empty one. A caller that doesn't know outputs merely doesn't see them.
+ * payload or result for an empty one. A caller that doesn't know outputs merely doesn't see them. Its journal gets
+ * placeholders, because even small results of steps may be stored, and the caller may only be waiting for the job.
  */
 export function showValuesOfJob(view: View, job: WireJobInput, call: CallContext): void {
   const refs = payloadAndResultRefs(job);
+  const inJournal = journalRefs(job);
   // The coordinator that has relayed a call checks the real caller.
-  if (refs.length > 0 && !knowsValueRefs(call) && !isRelayed(call)) throw valueRefsUnknown(`Job ${job.jobId}`);
-  markExpired(view, refs.concat(outputRefs(job)));
+  if (refs.length + inJournal.length > 0 && !knowsValueRefs(call) && !isRelayed(call)) {
+    if (refs.length > 0) throw valueRefsUnknown(`Job ${job.jobId}`);
+    addJournalPlaceholders(job);
+  }
+  markExpired(view, refs.concat(inJournal, outputRefs(job)));
 }
 
 /** Like {@link showValuesOfJob}, for a schedule. */

@@ -1,5 +1,5 @@
 import type { Timers } from '@synod/base';
-import { estimateShownJob, jobToWire, payloadAndResultRefs } from '@synod/contracts';
+import { estimateShownJob, jobToWire, journalRefs, payloadAndResultRefs } from '@synod/contracts';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import type { WireJobEndInput } from '@synod/wire';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
@@ -98,7 +98,7 @@ export class StreamedEnds {
     if (!fits || this.modules.isStreamFull()) return { requestId };
     const converted = jobToWire(job);
     // GetJob checks whether the caller knows references.
-    if (payloadAndResultRefs(converted).length > 0) return { requestId };
+    if (payloadAndResultRefs(converted).length > 0 || journalRefs(converted).length > 0) return { requestId };
     this.readyBytes += bytes;
     return { requestId, job: converted };
   }
