@@ -162,6 +162,7 @@ export function createFeatures(
   const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, onThreadPool, settings: options.bundles });
   const values = kernel.createFeature('values', valuesFeature, {
     propose,
+    checkMember: (asker, call): void => peers.exports.checkMember(asker, call),
     findJob,
     transport,
     own: options.valueStore,

@@ -9986,6 +9986,10 @@ const schema: unknown = {
                   "requestType": "FetchWebhookRefusalsRequest",
                   "responseType": "FetchWebhookRefusalsResponse"
                 },
+                "FindStoreProbe": {
+                  "requestType": "FindStoreProbeRequest",
+                  "responseType": "FindStoreProbeResponse"
+                },
                 "Greet": {
                   "requestType": "GreetRequest",
                   "responseType": "GreetResponse"
@@ -11162,6 +11166,38 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "UnverifiedDeliveries",
                   "id": 2
+                }
+              }
+            },
+            "FindStoreProbeRequest": {
+              "fields": {
+                "clusterId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "groupId": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "nodeId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "storageId": {
+                  "type": "string",
+                  "id": 4
+                },
+                "probe": {
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "FindStoreProbeResponse": {
+              "fields": {
+                "found": {
+                  "type": "bool",
+                  "id": 1
                 }
               }
             },

@@ -76,6 +76,8 @@ import type { FetchSnapshotResponse as _synod_v1_FetchSnapshotResponse, FetchSna
 import type { FetchWebhookRefusalsRequest as _synod_v1_FetchWebhookRefusalsRequest, FetchWebhookRefusalsRequest__Output as _synod_v1_FetchWebhookRefusalsRequest__Output } from './synod/v1/FetchWebhookRefusalsRequest.js';
 import type { FetchWebhookRefusalsResponse as _synod_v1_FetchWebhookRefusalsResponse, FetchWebhookRefusalsResponse__Output as _synod_v1_FetchWebhookRefusalsResponse__Output } from './synod/v1/FetchWebhookRefusalsResponse.js';
 import type { Fetched as _synod_v1_Fetched, Fetched__Output as _synod_v1_Fetched__Output } from './synod/v1/Fetched.js';
+import type { FindStoreProbeRequest as _synod_v1_FindStoreProbeRequest, FindStoreProbeRequest__Output as _synod_v1_FindStoreProbeRequest__Output } from './synod/v1/FindStoreProbeRequest.js';
+import type { FindStoreProbeResponse as _synod_v1_FindStoreProbeResponse, FindStoreProbeResponse__Output as _synod_v1_FindStoreProbeResponse__Output } from './synod/v1/FindStoreProbeResponse.js';
 import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from './synod/v1/FiringDecision.js';
 import type { ForwardRequest as _synod_v1_ForwardRequest, ForwardRequest__Output as _synod_v1_ForwardRequest__Output } from './synod/v1/ForwardRequest.js';
 import type { ForwardResponse as _synod_v1_ForwardResponse, ForwardResponse__Output as _synod_v1_ForwardResponse__Output } from './synod/v1/ForwardResponse.js';
@@ -381,6 +383,8 @@ export interface ProtoGrpcType {
       FetchWebhookRefusalsRequest: MessageTypeDefinition<_synod_v1_FetchWebhookRefusalsRequest, _synod_v1_FetchWebhookRefusalsRequest__Output>
       FetchWebhookRefusalsResponse: MessageTypeDefinition<_synod_v1_FetchWebhookRefusalsResponse, _synod_v1_FetchWebhookRefusalsResponse__Output>
       Fetched: MessageTypeDefinition<_synod_v1_Fetched, _synod_v1_Fetched__Output>
+      FindStoreProbeRequest: MessageTypeDefinition<_synod_v1_FindStoreProbeRequest, _synod_v1_FindStoreProbeRequest__Output>
+      FindStoreProbeResponse: MessageTypeDefinition<_synod_v1_FindStoreProbeResponse, _synod_v1_FindStoreProbeResponse__Output>
       FiringDecision: MessageTypeDefinition<_synod_v1_FiringDecision, _synod_v1_FiringDecision__Output>
       FiringOrigin: EnumTypeDefinition
       FiringOutcome: EnumTypeDefinition

@@ -426,6 +426,8 @@ export type { FetchHistoryResponse as WireFetchHistoryResponseInput, FetchHistor
 export type { HistoryBlock as WireHistoryBlockInput, HistoryBlock__Output as WireHistoryBlock } from './synod/v1/HistoryBlock.js';
 export type { FetchWebhookRefusalsRequest as WireFetchWebhookRefusalsRequestInput, FetchWebhookRefusalsRequest__Output as WireFetchWebhookRefusalsRequest } from './synod/v1/FetchWebhookRefusalsRequest.js';
 export type { FetchWebhookRefusalsResponse as WireFetchWebhookRefusalsResponseInput, FetchWebhookRefusalsResponse__Output as WireFetchWebhookRefusalsResponse } from './synod/v1/FetchWebhookRefusalsResponse.js';
+export type { FindStoreProbeRequest as WireFindStoreProbeRequestInput, FindStoreProbeRequest__Output as WireFindStoreProbeRequest } from './synod/v1/FindStoreProbeRequest.js';
+export type { FindStoreProbeResponse as WireFindStoreProbeResponseInput, FindStoreProbeResponse__Output as WireFindStoreProbeResponse } from './synod/v1/FindStoreProbeResponse.js';
 export type { PlacementServiceClient, PlacementServiceDefinition } from './synod/v1/PlacementService.js';
 export type { ShowPlacementRequest as WireShowPlacementRequestInput, ShowPlacementRequest__Output as WireShowPlacementRequest } from './synod/v1/ShowPlacementRequest.js';
 export type { ShowPlacementResponse as WireShowPlacementResponseInput, ShowPlacementResponse__Output as WireShowPlacementResponse } from './synod/v1/ShowPlacementResponse.js';

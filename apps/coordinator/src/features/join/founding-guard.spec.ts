@@ -23,6 +23,7 @@ const INNER = [
   '/synod.v1.PaxosService/FetchHistory',
   '/synod.v1.PaxosService/FetchSnapshot',
   '/synod.v1.PaxosService/FetchWebhookRefusals',
+  '/synod.v1.PaxosService/FindStoreProbe',
   '/synod.v1.PaxosService/Forward',
   '/synod.v1.PaxosService/Greet',
   '/synod.v1.PaxosService/JoinGroup',

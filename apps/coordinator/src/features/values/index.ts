@@ -1,11 +1,15 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
+import type { Peers } from '../peers/index.js';
 import { adoptStore } from './adopt-store.js';
+import { askPeersForProbe, probeRpcs } from './probe-rpcs.js';
 import { StoreAccess } from './store-access.js';
 import { StoreMonitor } from './store-monitor.js';
+import { StoreProbe } from './store-probe.js';
 import { StorePublisher } from './store-publisher.js';
 import { surveyVoters } from './store-survey.js';
 import { StoreSweeper } from './store-sweeper.js';
@@ -22,15 +26,18 @@ export { valueStoreCondition } from './value-status.js';
 export interface ValuesOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
-  readonly transport: Pick<Transport, 'clusterClient'>;
+  readonly transport: Pick<Transport, 'clusterClient' | 'paxosClient'>;
+  readonly checkMember: Peers['checkMember'];
   /** Undefined without `--value-store`. */
   readonly own: OwnStore | undefined;
 }
 
 /** Streams large values to and from the value store, watches the store, and removes what the state no longer names. */
-export function valuesFeature(kernel: Kernel, { propose: proposeFor, findJob, transport, own }: ValuesOptions) {
+export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
+  const { propose: proposeFor, findJob, transport, checkMember, own } = options;
   const { view, reads, identity, members, propose, proposeAsLeader, clock, timers, logger, component } = kernel;
-  const monitor = new StoreMonitor(own, { view, reads, identity, clock, timers, logger, component });
+  const probe = new StoreProbe({ members, identity, clock, isSeenBy: askPeersForProbe(identity, transport) });
+  const monitor = new StoreMonitor(own, { view, reads, identity, clock, timers, logger, component, probe });
   const access = new StoreAccess(monitor, { view, reads, identity, clock, timers });
   const survey = () => surveyVoters({ members, identity, monitor, transport });
   const metrics = new ValueMetrics(view.values, monitor);
@@ -43,13 +50,17 @@ export function valuesFeature(kernel: Kernel, { propose: proposeFor, findJob, tr
     kernel.onReplaced(() => sweeper.sweepSoon());
   }
   return {
-    rpcs: valueRpcs({
-      clock,
-      timers,
-      permissions: new ValuePermissions({ view, reads, findJob }),
-      uploads: new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers }),
-      downloads,
-      adopt: (call) => adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey }, call),
+    rpcs: defineRpcs({
+      ...probeRpcs({ own, access, checkMember }),
+      ...valueRpcs({
+        clock,
+        timers,
+        permissions: new ValuePermissions({ view, reads, findJob }),
+        uploads: new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers }),
+        downloads,
+        adopt: (call) =>
+          adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey }, call),
+      }),
     }),
     leaderTasks: own === undefined ? [publisher] : [publisher, sweeper],
     metrics: (registry) => metrics.register(registry),

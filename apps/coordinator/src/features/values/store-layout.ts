@@ -6,6 +6,7 @@ import type { ValueStore } from '@synod/value-store';
 const MARKERS = 'markers';
 /** The most markers that a coordinator reports. Each coordinator of a new cluster may create one at the same time. */
 const MAX_MARKERS = 16;
+const RANDOM_NAME = /^[0-9a-f]{16}$/;
 const OBJECT_FOLDER = /^values-[0-9a-f]{16}$/;
 
 export function newFolderName(): string {
@@ -35,6 +36,25 @@ export async function listMarkers(store: ValueStore, clusterId: string): Promise
 
 export async function createMarker(store: ValueStore, clusterId: string): Promise<void> {
   await store.write(`${MARKERS}/${clusterId}-${randomName()}`, Readable.from([]), 0);
+}
+
+/** Writes an empty object for the other coordinators to look for, and returns its name. */
+export async function createProbe(store: ValueStore): Promise<string> {
+  const probe = randomName();
+  await store.write(probeKey(probe), Readable.from([]), 0);
+  return probe;
+}
+
+export async function hasProbe(store: ValueStore, probe: string): Promise<boolean> {
+  return RANDOM_NAME.test(probe) && store.has(probeKey(probe));
+}
+
+export function deleteProbe(store: ValueStore, probe: string): Promise<void> {
+  return store.delete({ key: probeKey(probe) });
+}
+
+function probeKey(probe: string): string {
+  return `${MARKERS}/probe.${probe}`;
 }
 
 function randomName(): string {

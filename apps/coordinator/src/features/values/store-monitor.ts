@@ -6,9 +6,15 @@ import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { ValueStoreReport } from '../../kernel/member-status.js';
 import { createMarker, hasMarker, listMarkers } from './store-layout.js';
+import type { StoreProbe } from './store-probe.js';
 import type { OwnStore } from './value-options.js';
 
-export type MonitorModules = Pick<Kernel, 'view' | 'reads' | 'identity' | 'clock' | 'timers' | 'logger' | 'component'>;
+export interface MonitorModules extends Pick<
+  Kernel,
+  'view' | 'reads' | 'identity' | 'clock' | 'timers' | 'logger' | 'component'
+> {
+  readonly probe: Pick<StoreProbe, 'isShared' | 'refresh'>;
+}
 
 const TICK_MS = 100;
 const CHECK_INTERVAL_MS = 2_000;
@@ -61,10 +67,11 @@ export class StoreMonitor {
     this.cancel?.();
   }
 
-  /** The cluster's store, if the last check has found its marker. */
+  /** The cluster's store, if the last check has found its marker and the other coordinators share it. */
   get usableStore(): ValueStore | undefined {
     const marker = this.stateMarker;
-    return marker !== undefined && this.markers.includes(marker) ? this.own?.store : undefined;
+    const isMarked = marker !== undefined && this.markers.includes(marker);
+    return isMarked && this.modules.probe.isShared === true ? this.own?.store : undefined;
   }
 
   /** Why this coordinator can't use the cluster's store. Undefined if it can, or if that is not known yet. */
@@ -77,7 +84,11 @@ export class StoreMonitor {
       if (!this.isOlderThan(this.unagreedSinceMs, AGREEMENT_MS)) return undefined;
       return `no majority of the coordinators sees the same store as ${own.location}: give all of them the same --value-store`;
     }
-    if (finding?.wanted !== stateMarker || finding.markers.includes(stateMarker)) return undefined;
+    if (finding?.wanted !== stateMarker) return undefined;
+    if (finding.markers.includes(stateMarker)) {
+      if (this.modules.probe.isShared !== false) return undefined;
+      return `${own.location} is a copy of the cluster's store, because the other coordinators don't see what is written to it: give all of them the same --value-store`;
+    }
     return `${own.location} is not the cluster's store, because it lacks the object markers/${stateMarker}: check --value-store, and that a directory is mounted`;
   }
 
@@ -151,6 +162,7 @@ export class StoreMonitor {
     const wanted = this.stateMarker;
     try {
       const markers = wanted !== undefined && (await hasMarker(store, wanted)) ? [wanted] : await this.search(store);
+      if (wanted !== undefined && markers.includes(wanted)) await this.modules.probe.refresh(store);
       // The outage that has just ended explains the transfers that failed during it.
       if (this.finding?.failure !== undefined) {
         this.failedWrite = undefined;

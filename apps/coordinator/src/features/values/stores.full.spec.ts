@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { connect, receiveValue } from '@synod/rpc';
@@ -64,6 +64,21 @@ test.each([
   expect(valueStore).toMatchObject({ available: true, warnings: [expect.stringContaining(cause)] });
   expect(verdict).toContain("c3 can't use the value store");
   expect(objectsIn(site.path('other'))).toEqual([]);
+});
+
+test('a coordinator that is restarted on a copy of the store says so, and transfers no values', async () => {
+  const [first, , third] = await site.startGroup(storeAt('shared'), storeAt('shared'), storeAt('shared'));
+  await first.submitWith(randomBytes(100));
+  await third.app.stop();
+  cpSync(site.path('shared'), site.path('copy'), { recursive: true, filter: (path) => !path.includes('probe') });
+  const bytes = randomBytes(100);
+  const jobId = await first.submitWith(bytes);
+
+  const moved = await site.start('c3', '--id', 'c3', '--listen', third.address, ...storeAt('copy'));
+  await eventually(async () => expect(await warningsOf(first)).toEqual([expect.stringContaining('is a copy')]));
+  expect(await moved.upload(bytes)).toMatchObject(UNAVAILABLE);
+  expect(await moved.download(jobId, bytes)).toMatchObject(UNAVAILABLE);
+  expect(refOf((await first.download(jobId, bytes)).bytes)).toEqual(refOf(bytes));
 });
 
 test('coordinators that each have their own directory say so, and accept no values', async () => {

@@ -14,6 +14,8 @@ import type { FetchSnapshotRequest as _synod_v1_FetchSnapshotRequest, FetchSnaps
 import type { FetchSnapshotResponse as _synod_v1_FetchSnapshotResponse, FetchSnapshotResponse__Output as _synod_v1_FetchSnapshotResponse__Output } from '../../synod/v1/FetchSnapshotResponse.js';
 import type { FetchWebhookRefusalsRequest as _synod_v1_FetchWebhookRefusalsRequest, FetchWebhookRefusalsRequest__Output as _synod_v1_FetchWebhookRefusalsRequest__Output } from '../../synod/v1/FetchWebhookRefusalsRequest.js';
 import type { FetchWebhookRefusalsResponse as _synod_v1_FetchWebhookRefusalsResponse, FetchWebhookRefusalsResponse__Output as _synod_v1_FetchWebhookRefusalsResponse__Output } from '../../synod/v1/FetchWebhookRefusalsResponse.js';
+import type { FindStoreProbeRequest as _synod_v1_FindStoreProbeRequest, FindStoreProbeRequest__Output as _synod_v1_FindStoreProbeRequest__Output } from '../../synod/v1/FindStoreProbeRequest.js';
+import type { FindStoreProbeResponse as _synod_v1_FindStoreProbeResponse, FindStoreProbeResponse__Output as _synod_v1_FindStoreProbeResponse__Output } from '../../synod/v1/FindStoreProbeResponse.js';
 import type { ForwardRequest as _synod_v1_ForwardRequest, ForwardRequest__Output as _synod_v1_ForwardRequest__Output } from '../../synod/v1/ForwardRequest.js';
 import type { ForwardResponse as _synod_v1_ForwardResponse, ForwardResponse__Output as _synod_v1_ForwardResponse__Output } from '../../synod/v1/ForwardResponse.js';
 import type { GreetRequest as _synod_v1_GreetRequest, GreetRequest__Output as _synod_v1_GreetRequest__Output } from '../../synod/v1/GreetRequest.js';
@@ -58,6 +60,15 @@ export interface PaxosServiceClient extends grpc.Client {
   fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
   fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
   
+  FindStoreProbe(argument: _synod_v1_FindStoreProbeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  FindStoreProbe(argument: _synod_v1_FindStoreProbeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  FindStoreProbe(argument: _synod_v1_FindStoreProbeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  FindStoreProbe(argument: _synod_v1_FindStoreProbeRequest, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  findStoreProbe(argument: _synod_v1_FindStoreProbeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  findStoreProbe(argument: _synod_v1_FindStoreProbeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  findStoreProbe(argument: _synod_v1_FindStoreProbeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  findStoreProbe(argument: _synod_v1_FindStoreProbeRequest, callback: grpc.requestCallback<_synod_v1_FindStoreProbeResponse__Output>): grpc.ClientUnaryCall;
+  
   Forward(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse__Output>;
   Forward(options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse__Output>;
   forward(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse__Output>;
@@ -101,6 +112,8 @@ export interface PaxosServiceHandlers extends grpc.UntypedServiceImplementation 
   
   FetchWebhookRefusals: grpc.handleUnaryCall<_synod_v1_FetchWebhookRefusalsRequest__Output, _synod_v1_FetchWebhookRefusalsResponse>;
   
+  FindStoreProbe: grpc.handleUnaryCall<_synod_v1_FindStoreProbeRequest__Output, _synod_v1_FindStoreProbeResponse>;
+  
   Forward: grpc.handleBidiStreamingCall<_synod_v1_ForwardRequest__Output, _synod_v1_ForwardResponse>;
   
   Greet: grpc.handleUnaryCall<_synod_v1_GreetRequest__Output, _synod_v1_GreetResponse>;
@@ -118,6 +131,7 @@ export interface PaxosServiceDefinition extends grpc.ServiceDefinition {
   FetchHistory: MethodDefinition<_synod_v1_FetchHistoryRequest, _synod_v1_FetchHistoryResponse, _synod_v1_FetchHistoryRequest__Output, _synod_v1_FetchHistoryResponse__Output>
   FetchSnapshot: MethodDefinition<_synod_v1_FetchSnapshotRequest, _synod_v1_FetchSnapshotResponse, _synod_v1_FetchSnapshotRequest__Output, _synod_v1_FetchSnapshotResponse__Output>
   FetchWebhookRefusals: MethodDefinition<_synod_v1_FetchWebhookRefusalsRequest, _synod_v1_FetchWebhookRefusalsResponse, _synod_v1_FetchWebhookRefusalsRequest__Output, _synod_v1_FetchWebhookRefusalsResponse__Output>
+  FindStoreProbe: MethodDefinition<_synod_v1_FindStoreProbeRequest, _synod_v1_FindStoreProbeResponse, _synod_v1_FindStoreProbeRequest__Output, _synod_v1_FindStoreProbeResponse__Output>
   Forward: MethodDefinition<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse, _synod_v1_ForwardRequest__Output, _synod_v1_ForwardResponse__Output>
   Greet: MethodDefinition<_synod_v1_GreetRequest, _synod_v1_GreetResponse, _synod_v1_GreetRequest__Output, _synod_v1_GreetResponse__Output>
   JoinGroup: MethodDefinition<_synod_v1_JoinGroupRequest, _synod_v1_JoinGroupResponse, _synod_v1_JoinGroupRequest__Output, _synod_v1_JoinGroupResponse__Output>
