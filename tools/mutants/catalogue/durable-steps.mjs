@@ -61,8 +61,8 @@ export const DURABLE_STEP_MUTANTS = [
     edits: [
       edit(
         worker('durable/step-runner.ts'),
-        'run.checkAccepted(await run.send({ name, step: { ...facts, value } }));',
-        'void run.send({ name, step: { ...facts, value } });',
+        'run.checkAccepted(await run.send({ name, step }));',
+        'void run.send({ name, step });',
       ),
     ],
     dies: [DURABLE_STEPS],
