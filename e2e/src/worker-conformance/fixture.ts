@@ -5,6 +5,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
 import { ProxyNetwork } from '../harness/proxy.js';
 import { until } from '../harness/until.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
 import { PROGRAMS } from './commands.js';
 import { Hold } from './hold.js';
 import { Relay } from './relay.js';
@@ -27,11 +28,14 @@ export interface Testbed {
   readonly network: ProxyNetwork;
 }
 
-export async function startTestbed(): Promise<Testbed> {
+export async function startTestbed({ hasValueStore = false } = {}): Promise<Testbed> {
   const network = await ProxyNetwork.open({ coordinators: 3, pids: () => cluster.pids(), random: Math.random });
-  const cluster: LocalCluster = await LocalCluster.create({ coordinators: 3, agents: 0, network });
+  const coordinatorArgs = hasValueStore ? ['--value-store', createWorkDirectory('synod-values-')] : [];
+  const cluster: LocalCluster = await LocalCluster.create({ coordinators: 3, agents: 0, network, coordinatorArgs });
   try {
     await cluster.startAll();
+    if (hasValueStore)
+      await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
   } catch (error) {
     await cluster.stop();
     throw error;

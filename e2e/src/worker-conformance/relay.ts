@@ -11,6 +11,7 @@ import type {
   WireSessionResponse,
 } from '@synod/wire';
 import { until } from '../harness/until.js';
+import { ValueRelay } from './value-relay.js';
 
 /** A message of the worker protocol on its way through the relay. Exactly one of the four bodies is set. */
 export interface Message {
@@ -41,6 +42,7 @@ export class Relay {
   readonly addresses: string[] = [];
   /** All messages so far in the order of their arrival, whether or not they were delivered. */
   readonly messages: Message[] = [];
+  readonly values = new ValueRelay();
   private route = deliverAtOnce;
   private readonly sessions = new Set<{ cancel(): void }>();
   private readonly servers: Server[] = [];
@@ -89,6 +91,7 @@ export class Relay {
   close(): void {
     for (const server of this.servers) server.forceShutdown();
     for (const client of this.clients) client.close();
+    this.values.close();
   }
 
   private async listen(coordinatorId: string, address: string): Promise<void> {
@@ -104,6 +107,7 @@ export class Relay {
       heartbeat: (call: HeartbeatCall) => this.relayHeartbeats(coordinatorId, call, client),
       pushLogs: (call: LogsCall, respond: sendUnaryData<WirePushLogsResponse>) => relayLogs(call, respond, client),
     });
+    this.values.serve(server, address);
     const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', ServerCredentials.createInsecure());
     this.addresses.push(`127.0.0.1:${port}`);
   }

@@ -6,6 +6,7 @@ import { LEASE_CASES } from './cases/leases.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
 import { SESSION_CASES } from './cases/sessions.spec-support.js';
 import { STOPPING_CASES } from './cases/stopping.spec-support.js';
+import { VALUE_CASES } from './cases/values.spec-support.js';
 import { runCase, startTestbed } from './fixture.js';
 import type { ConformanceCase, Testbed } from './fixture.js';
 
@@ -26,20 +27,29 @@ const GROUPS: Record<string, Record<string, ConformanceCase>> = {
  * one of the `disabledSafeguards` are left out.
  */
 export function workerConformance(prepare: () => string, disabledSafeguards: readonly string[] = []): void {
-  let testbed: Testbed;
   let command: string;
 
-  beforeAll(async () => {
-    testbed = await startTestbed();
+  beforeAll(() => {
     command = prepare();
   });
 
-  afterAll(() => testbed.cluster.stop());
+  describe.each([
+    { title: 'without a value store', hasValueStore: false, groups: GROUPS },
+    { title: 'with a value store', hasValueStore: true, groups: { values: VALUE_CASES } },
+  ])('$title', ({ hasValueStore, groups }) => {
+    let testbed: Testbed;
 
-  describe.each(Object.entries(GROUPS))('%s:', (_group, cases) => {
-    for (const testCase of Object.values(cases)) {
-      if (testCase.safeguard !== undefined && disabledSafeguards.includes(testCase.safeguard)) continue;
-      it(testCase.claim, () => runCase(testbed, command, testCase));
-    }
+    beforeAll(async () => {
+      testbed = await startTestbed({ hasValueStore });
+    });
+
+    afterAll(() => testbed.cluster.stop());
+
+    describe.each(Object.entries<Record<string, ConformanceCase>>(groups))('%s:', (_group, cases) => {
+      for (const testCase of Object.values(cases)) {
+        if (testCase.safeguard !== undefined && disabledSafeguards.includes(testCase.safeguard)) continue;
+        it(testCase.claim, () => runCase(testbed, command, testCase));
+      }
+    });
   });
 }

@@ -1,0 +1,8 @@
+import { createWorkDirectory } from '../harness/work-directory.js';
+import { largeValues } from './large-values.spec-support.js';
+
+describe('large values in a directory (3 coordinators)', () => {
+  largeValues(['TypeScript'], async () => ({
+    coordinatorArgs: ['--value-store', createWorkDirectory('synod-values-')],
+  }));
+});
