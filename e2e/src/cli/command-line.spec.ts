@@ -155,15 +155,15 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
     expect(result.status).toBe(status);
   });
 
-  it('5 MiB of input are refused, and the cluster stays healthy', async () => {
+  it('without a value store, 5 MiB of input are refused, and the cluster stays healthy', async () => {
     const file = join(cluster.directory, 'large');
     writeFileSync(file, Buffer.alloc(5 * 1024 * 1024, 'x'));
     const result = await cluster.cli(['submit', '--handler', 'any', '--payload-file', file]);
-    expect(result.status).toBe(2);
-    expect(result.stderr).toMatch(/at most 262144/);
+    expect(result.status).toBe(1);
+    expect(result.stderr).toMatch(/--value-store/);
     await expect(
       cluster.client.submit({ handler: { handler: 'any', payload: Buffer.alloc(5 * 1024 * 1024) } }),
-    ).rejects.toMatchObject({ code: 'invalidArgument' });
+    ).rejects.toMatchObject({ facts: { code: 'failedPrecondition', reason: 'NO_VALUE_STORE' } });
     expect((await cluster.cli(['run', '--', 'echo', 'still here'])).stdout).toBe('still here\n');
   });
 

@@ -25,11 +25,16 @@ export class ValueRelay {
   serve(server: Server, address: string): void {
     const client = new services.ValueService(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
     this.clients.push(client);
-    server.addService(services.ValueService.service, {
+    const handlers = {
       uploadAttemptValue: (call: Upload, respond: sendUnaryData<WireUploadAttemptValueResponse>) =>
         this.upload(call, respond, client),
       downloadAttemptValue: (call: Download) => this.download(call, client),
-    });
+    };
+    const { service } = services.ValueService;
+    server.addService(service, handlers);
+    // The TypeScript worker calls the method's strict path (ADR 0025).
+    const download = service.DownloadAttemptValue;
+    server.addService({ downloadAttemptValue: { ...download, path: `${download.path}Strict` } }, handlers);
   }
 
   close(): void {

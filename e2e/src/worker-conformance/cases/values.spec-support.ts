@@ -50,7 +50,10 @@ export const VALUE_CASES = {
       Object.assign(values, { downloadFault: STORE_DOWN, uploadFault: STORE_DOWN });
       const waiting = await fixture.submit(handlerJob('echo', LARGE));
       const stepping = await ScriptedJob.submit(fixture, [{ try: { step: 'x', copies: 100_000 } }]);
-      await until('a snooze', async () => (await fixture.client.get(waiting)).snoozedAttempts || undefined);
+      await until('an attempt that waits for the store', async () => {
+        const { attempts } = await fixture.client.get(waiting);
+        return attempts.find(({ state, message }) => state === 'snoozed' && message.includes(STORE_DOWN.message));
+      });
       values.downloadFault = undefined;
       const refusedBefore = values.refusedUploads;
       await until('repeated uploads', () => values.refusedUploads > refusedBefore + 12 || undefined);
