@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import { credentials, status } from '@grpc/grpc-js';
 import type { sendUnaryData, Server, ServerReadableStream, ServerWritableStream, ServiceError } from '@grpc/grpc-js';
 import { toGrpcStatus, type RpcError } from '@synod/rpc';
@@ -48,7 +49,7 @@ export class ValueRelay {
     }
     const coordinator = client.uploadAttemptValue(respond);
     worker.on('cancelled', () => coordinator.cancel());
-    worker.pipe(coordinator);
+    worker.pipe<Writable>(coordinator);
   }
 
   private download(worker: Download, client: ValueServiceClient): void {
@@ -58,6 +59,6 @@ export class ValueRelay {
     coordinator.on('error', (error: ServiceError) => {
       if (error.code !== status.CANCELLED) worker.emit('error', error);
     });
-    coordinator.pipe(worker);
+    coordinator.pipe<Writable>(worker);
   }
 }
