@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { clientStream, messagesOf, notFound, serverStream, unimplemented, type RpcServer } from '@synod/rpc';
+import { clientStream, messagesOf, notFound, serverStream, unary, unimplemented, type RpcServer } from '@synod/rpc';
 import { services } from '@synod/wire';
 
 /** A fake `ValueService` that keeps values in memory. A value that it lacks counts as expired. */
@@ -32,7 +32,7 @@ export class FakeValues {
       }),
       uploadAttemptValue: unimplemented,
       downloadAttemptValue: unimplemented,
-      adoptValueStore: unimplemented,
+      adoptValueStore: unary(async () => ({ location: 's3://jobs/synod' })),
     });
   }
 }
