@@ -159,11 +159,11 @@ describe('synod on a cluster (3 coordinators, 2 agents)', () => {
     const file = join(cluster.directory, 'large');
     writeFileSync(file, Buffer.alloc(5 * 1024 * 1024, 'x'));
     const result = await cluster.cli(['submit', '--handler', 'any', '--payload-file', file]);
-    expect(result.status).toBe(1);
-    expect(result.stderr).toMatch(/--value-store/);
+    expect(result.status).toBe(2);
+    expect(result.stderr).toMatch(/at most 262144.*--value-store/s);
     await expect(
       cluster.client.submit({ handler: { handler: 'any', payload: Buffer.alloc(5 * 1024 * 1024) } }),
-    ).rejects.toMatchObject({ facts: { code: 'failedPrecondition', reason: 'NO_VALUE_STORE' } });
+    ).rejects.toMatchObject({ code: 'invalidArgument' });
     expect((await cluster.cli(['run', '--', 'echo', 'still here'])).stdout).toBe('still here\n');
   });
 

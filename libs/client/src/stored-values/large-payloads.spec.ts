@@ -116,7 +116,7 @@ it.each([
 
 it('an older cluster refuses a large payload with the name of the option', async () => {
   const client = await store.start({ knowsValues: false });
-  const refusal = { code: 'failedPrecondition', message: expect.stringContaining('--value-store') as string };
+  const refusal = { code: 'invalidArgument', message: expect.stringContaining('--value-store') as string };
   await expect(client.submit(JOB)).rejects.toMatchObject(refusal);
 });
 

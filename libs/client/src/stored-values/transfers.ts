@@ -1,7 +1,7 @@
 // A client's uploads and downloads of values. The deadline of such a call limits the time without progress, and not the
 // time that the data takes.
 import { checkedValue, receiveValue, sendValue, sourceOfBytes, TRANSFER_STALL_MS } from '@synod/rpc';
-import { VALUE_MAX_BYTES } from '@synod/wire';
+import { PAYLOAD_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
 import type { CallOptions, Calls, Outage } from '../calls.js';
 import { checked, invalid } from '../convert/checks.js';
 import { abortedError, type SynodClientError } from '../errors.js';
@@ -27,7 +27,19 @@ export function checkValueSize({ length }: Uint8Array): void {
 
 /** Uploads the payloads that `detachLargePayloads` has returned. @throws SynodClientError */
 export function uploadPayloads(calls: Calls, payloads: readonly Uint8Array[], options: CallOptions): Promise<void> {
-  return inParallel(payloads, (payload) => uploadValue(calls, payload, options));
+  return inParallel(payloads, async (payload) => {
+    try {
+      await uploadValue(calls, payload, options);
+    } catch (error) {
+      const { facts, message } = toClientError(error);
+      if (facts.reason !== 'NO_VALUE_STORE' && facts.reason !== 'FEATURE_LEVEL_TOO_LOW') throw error;
+      // For such a cluster, the payload is simply too large. Programs know that refusal by its code.
+      throw invalid(
+        'handler.payload',
+        `has ${payload.length} bytes; at most ${PAYLOAD_MAX_BYTES} are allowed. ${message}`,
+      );
+    }
+  });
 }
 
 /** @throws SynodClientError */
