@@ -65,6 +65,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster backlog': ['--budget', '4Gi'],
   'cluster release': [],
   'cluster reset-time': [],
+  'cluster adopt-value-store': [],
   'cluster access report': [],
   'cluster access tokens': [],
   'cluster access open': [],

@@ -62,6 +62,7 @@ describe('an agent and its coordinator', () => {
       'files',
       'fetch',
       'snoozing',
+      'values',
     ]);
     const script = '#!/bin/bash\n[[ -n $SYNOD_JOB_ID ]] && cat';
     session.assign('plain', 1, '', { exec: { script: 'true' } });
