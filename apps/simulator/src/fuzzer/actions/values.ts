@@ -8,7 +8,7 @@ import type { ActionTypes } from './action-type.js';
 export const VALUE_ACTIONS: ActionTypes = {
   setValueStore: commandAction(({ view }) => (view.values.store()?.folder === undefined ? 6 : 0.3), someSettings),
 
-  // Some uploads break off, and some take so long that they are renewed.
+  // The fuzzer also abandons some uploads, and renews others before it commits them.
   uploadValue: action({
     weight: (situation) =>
       situation.view.values.store() === undefined ? 0.1 : 2 + 4 * missingUploads(situation).length,

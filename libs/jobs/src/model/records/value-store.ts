@@ -94,7 +94,7 @@ export const commitValueCommand = record({
  */
 export type CommitValue = ValueOf<typeof commitValueCommand>;
 
-/** Who has uploaded a value: an attempt of a queue, or a caller, who may have no token. */
+/** The uploader of a value: the queue of an attempt, or the token of a client, which is undefined without one. */
 export type Uploader = { readonly queue: string } | { readonly tokenId: string | undefined };
 
 /** Identifies an object in the store. Its name there is `FOLDER/ID`. */
