@@ -29,7 +29,6 @@ export async function bundleSimulation(world, files, folder) {
     platform: 'node',
     format: 'cjs',
     target: 'node20',
-    keepNames: true,
     logLevel: 'silent',
     external: NATIVE_PACKAGES,
     plugins: [replaceFiles(files, loaded)],
