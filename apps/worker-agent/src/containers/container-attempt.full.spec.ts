@@ -186,6 +186,8 @@ describe('an engine that stops containers', () => {
     ['docker', 143, '', 'lost'],
     ['docker', 137, 'kill die', 'lost'],
     ['docker', 137, 'start die', 'failed'],
+    ['docker', 255, '', 'lost'],
+    ['docker', 255, 'start die', 'failed'],
     ['docker', 3, '', 'failed'],
     ['docker', 0, '', 'succeeded'],
     ['podman', 137, 'died stop', 'lost'],
@@ -194,6 +196,13 @@ describe('an engine that stops containers', () => {
     engine.exitsWith(status);
     engine.write('events', events.replaceAll(' ', '\n'));
     expect((await start(of(kind)).ending).outcome).toBe(outcome);
+  });
+
+  it('a container that Docker has killed is lost, even if Docker then records status 0', async () => {
+    engine.before('start', 'echo exited > state; exit 137');
+    engine.write('finished', '2020-01-01T00:00:00Z');
+    engine.write('events', 'kill\ndie');
+    expect((await start(of('docker')).ending).outcome).toBe('lost');
   });
 
   it.each([

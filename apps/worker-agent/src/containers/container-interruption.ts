@@ -1,8 +1,11 @@
 import type { CallResult } from './engine-call.js';
 import type { ContainerEngine, ContainerState } from './engine.js';
 
-/** The statuses after SIGKILL and SIGTERM. The engine may have sent the signal, but so may the job or the kernel. */
-const SIGNAL_STATUSES: ReadonlySet<number> = new Set([137, 143]);
+/**
+ * The exit statuses that either the engine or the job can cause. 137 and 143 follow SIGKILL and SIGTERM. Docker records
+ * 255 if it has lost track of a container's process, which can happen while the daemon shuts down.
+ */
+const AMBIGUOUS_STATUSES: ReadonlySet<number | null> = new Set([137, 143, 255]);
 
 /** The events that an engine logs when somebody asks it to end a container. */
 const STOP_EVENTS: ReadonlySet<string> = new Set(['kill', 'stop', 'restart']);
@@ -36,7 +39,9 @@ export async function wasInterrupted(
   // The connection broke before the container ended. The next daemon has killed the container, or has found it gone
   // and recorded a default status, which can be 0.
   if (client.status !== state.exitCode && state.finishedAtMs > clientExitedAtMs) return true;
-  if (!SIGNAL_STATUSES.has(state.exitCode) || state.outOfMemory) return false;
+  // Docker can overwrite the status after it has reported it to the client, so both count.
+  const isAmbiguous = AMBIGUOUS_STATUSES.has(state.exitCode) || AMBIGUOUS_STATUSES.has(client.status);
+  if (!isAmbiguous || state.outOfMemory) return false;
   if (state.stoppedByUser) return true;
 
   const untilMs = Math.max(nowMs, state.finishedAtMs) + EVENTS_AFTER_MS;
