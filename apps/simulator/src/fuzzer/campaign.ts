@@ -6,8 +6,6 @@ import type { Failure } from './shrink.js';
 /** The first log that showed one kind of fault. */
 export interface Finding extends Failure {
   readonly seed: number;
-  /** How many commands the campaign had applied when it met the fault. */
-  readonly afterCommands: number;
   /** The number of logs with this kind of fault. */
   logs: number;
 }
@@ -27,8 +25,7 @@ export class Campaign {
   /** The faults, by their kind. */
   readonly findings = new Map<string, Finding>();
 
-  /** Returns a finding if the log shows a new kind of fault. */
-  add(report: LogReport): Finding | undefined {
+  add(report: LogReport): void {
     const { seed, commands, acceptedCommands, pairs, missingFields, situations, failure } = report;
     this.logs += 1;
     this.commands += commands;
@@ -36,11 +33,10 @@ export class Campaign {
     for (const pair of pairs) this.pairs.add(pair);
     for (const name of situations) this.situations.set(name, (this.situations.get(name) ?? 0) + 1);
     this.missingFields = this.missingFields.filter((path) => missingFields.includes(path));
-    if (failure === undefined) return undefined;
+    if (failure === undefined) return;
     const { kind } = failure.fault;
-    const finding = this.findings.get(kind) ?? { ...failure, seed, afterCommands: this.commands, logs: 0 };
+    const finding = this.findings.get(kind) ?? { ...failure, seed, logs: 0 };
     this.findings.set(kind, finding);
     finding.logs += 1;
-    return finding.logs === 1 ? finding : undefined;
   }
 }

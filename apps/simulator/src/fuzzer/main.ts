@@ -45,9 +45,9 @@ async function fuzz(options: FuzzerArguments): Promise<number> {
     return options.seed + startedLogs - 1;
   };
   const onReport = (report: LogReport): void => {
-    const finding = campaign.add(report);
-    if (finding !== undefined)
-      print(`seed ${finding.seed}, after ${finding.afterCommands} commands: ${finding.fault.kind}`);
+    campaign.add(report);
+    const { seed, failure } = report;
+    if (failure !== undefined) print(`seed ${seed}, after ${campaign.commands} commands: ${failure.fault.kind}`);
   };
   const thread = { file: __filename, kind: options.kind, nextSeed, onReport };
   await Promise.all(Array.from({ length: Math.min(options.jobs, options.logs) }, () => runLogsInThread(thread)));

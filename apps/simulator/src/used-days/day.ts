@@ -29,6 +29,8 @@ export class Day {
   hasDoubtfulTimes = false;
   /** True if the log doesn't tell whether one of the day's runs counts. Nothing is claimed about such a day. */
   isUncertain = false;
+  /** True if a run finished before the day got several times, so that nobody knows which of them it was for. */
+  private hasRunWithoutTime = false;
   private readonly byTime = new Map<number, Outcome>();
   private last: Outcome | undefined = undefined;
 
@@ -56,8 +58,14 @@ export class Day {
     return standing.every(({ succeeded }) => succeeded);
   }
 
+  /** Whether the only times that the day lacks are those that a run without a time may have covered. */
+  get mayHaveSucceeded(): boolean {
+    return this.hasRunWithoutTime && this.unfinished.size === 0 && this.standing.every(({ succeeded }) => succeeded);
+  }
+
   fixTimes(times: readonly number[]): void {
     this.times = times;
+    this.hasRunWithoutTime = this.hasSeveralTimes && this.last !== undefined;
     this.byTime.clear();
   }
 

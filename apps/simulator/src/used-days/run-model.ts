@@ -197,8 +197,12 @@ export class RunModel {
   }
 
   private read(run: Run, name: string, wait: Pick<EndedWait, 'scheduleId' | 'dates' | 'firstDates'>): Reading[] {
-    const wentWithout = (date: string) => run.isOverridden(name) || wait.firstDates.has(date);
-    return wait.dates.map((date) => this.days.get(wait.scheduleId, date).read(wentWithout(date)));
+    return wait.dates.map((date) => {
+      const day = this.days.get(wait.scheduleId, date);
+      // The steps behind a wait that went on as the first are told that the day has no run, whenever they are created.
+      if (wait.firstDates.has(date)) return { day, changes: 0, wentWithout: true };
+      return day.read(run.isOverridden(name));
+    });
   }
 
   /** Returns the day that a run counts for, if any. */

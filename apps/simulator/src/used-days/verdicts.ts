@@ -35,7 +35,8 @@ export class Verdicts {
   private isStale({ day, changes, wentWithout }: Reading): boolean {
     if (day.isForgotten || day.isUncertain) return false;
     if (wentWithout) return day.changes > changes && this.hasArrived(day);
-    if (day.changes > changes || !day.hasSucceeded) return true;
+    if (day.changes > changes) return true;
+    if (!day.hasSucceeded) return !day.mayHaveSucceeded;
     return day.standing.some((outcome) => this.staleInputOf(outcome) !== undefined);
   }
 

@@ -37,7 +37,8 @@ export const REPLICA_ACTIONS: ActionTypes = {
   restoreBackup: action({
     weight: ({ view }) => (view.featureLevel >= MEMBERS_CHANGE_LEVEL ? 0.04 : 0),
     draw: ({ dice }) => ({ isHeld: dice.chance(0.8) }),
-    run(cluster, { isHeld }) {
+    async run(cluster, { isHeld }) {
+      await cluster.endGroup();
       const base = cluster.machine.appliedSlot + SLOTS_BETWEEN_GROUPS;
       cluster.beginNewGroup(base, isHeld ? cluster.step.atMs - RESTORED_AGO_MS : undefined);
     },
@@ -47,7 +48,8 @@ export const REPLICA_ACTIONS: ActionTypes = {
   recoverBeforeSlot: action({
     weight: ({ view }) => (view.featureLevel >= RECOVERY_HOLD_LEVEL ? 0.04 : 0),
     draw: someOmission,
-    run(cluster, omission) {
+    async run(cluster, omission) {
+      await cluster.endGroup();
       const { appliedSlot } = cluster.machine;
       cluster.beginNewGroup(appliedSlot + SLOTS_BETWEEN_GROUPS, cluster.step.atMs - RESTORED_AGO_MS, {
         ...omission,

@@ -111,6 +111,15 @@ export class Cluster {
     this.usedDays.check(this.twin.machine);
   }
 
+  /**
+   * Applies the commands that are under way, and then forgets all commands. A new group starts without client sessions,
+   * because the processes that could repeat a command of the old group are gone.
+   */
+  async endGroup(): Promise<void> {
+    while (this.proposals.length > 0) await new Promise(setImmediate);
+    this.sent = [];
+  }
+
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
     this.machine.beginNewGroup(base, restoredAtMs, omission);
     this.twin.beginNewGroup(base, restoredAtMs, omission);
