@@ -102,7 +102,7 @@ export class RunModel {
     if (event.type === 'attemptAssigned') run.hasBegunWork = true;
     if (ofItem !== undefined) {
       const job = run.stepJobs.get(ofItem.name);
-      if (job !== undefined && event.type === 'jobSubmitted') job.createdItems += 1;
+      if (job !== undefined && event.type === 'jobSubmitted') job.itemCreators.set(index, job);
       return;
     }
     const step = run.steps[index];
@@ -130,13 +130,11 @@ export class RunModel {
       wait.isRead = true;
       readings.set(name, now);
     }
-    const earlier = run.stepJobs.get(step.name);
-    const hadItems = earlier !== undefined && (earlier.createdItems > 0 || earlier.earlier !== undefined);
     run.stepJobs.set(step.name, {
       jobId,
       readings,
-      earlier: hadItems ? earlier : undefined,
-      createdItems: 0,
+      itemCreators: new Map(run.stepJobs.get(step.name)?.itemCreators),
+      succeededItems: 0,
       isKept: true,
     });
     this.steps.set(jobId, { run, name: step.name });
@@ -144,8 +142,7 @@ export class RunModel {
 
   private finishStep(run: Run, step: Step, entry: ObservedEntry): void {
     const job = run.stepJobs.get(step.name);
-    if (job !== undefined && job.createdItems >= (recordOf(entry, job.jobId)?.parts?.size ?? 0))
-      job.earlier = undefined;
+    if (job !== undefined) job.succeededItems = recordOf(entry, job.jobId)?.parts?.size ?? 0;
     this.endWait(run, step);
   }
 

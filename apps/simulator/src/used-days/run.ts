@@ -20,9 +20,10 @@ export interface StepJob {
   readonly jobId: string;
   /** What stood when the job was created, by the name of each wait that the step is behind. */
   readonly readings: ReadonlyMap<string, readonly Reading[]>;
-  /** The step's job before a retry, of which this job may keep items. */
-  earlier: StepJob | undefined;
-  createdItems: number;
+  /** The job of the step that last created each item, by the item's index. A retry may keep items of earlier jobs. */
+  readonly itemCreators: Map<number, StepJob>;
+  /** The number of the job's items, once the job has succeeded. */
+  succeededItems: number;
   /** False once a retry has discarded the step's outcome. */
   isKept: boolean;
 }
@@ -75,9 +76,11 @@ export class Run {
 
   /** Returns each reading of this wait's days by a step's job that no retry has discarded. */
   keptReadings(wait: string): readonly Reading[] {
-    const readingsOf = (job: StepJob | undefined): readonly Reading[] =>
-      job === undefined ? [] : [...(job.readings.get(wait) ?? []), ...readingsOf(job.earlier)];
-    return [...this.stepJobs.values()].filter(({ isKept }) => isKept).flatMap(readingsOf);
+    const kept = [...this.stepJobs.values()].filter(({ isKept }) => isKept);
+    const creators = kept.flatMap(({ itemCreators, succeededItems }) =>
+      [...itemCreators].filter(([index]) => index < succeededItems).map(([, creator]) => creator),
+    );
+    return [...new Set([...kept, ...creators])].flatMap(({ readings }) => readings.get(wait) ?? []);
   }
 
   /** Follows a retry. The run's record says which steps have kept their jobs. */
@@ -104,8 +107,6 @@ export class Run {
   private mayKeepWork({ name, job: { task } }: Step): boolean {
     if (this.marked.has(name)) return true;
     const job = this.stepJobs.get(name);
-    return (
-      job !== undefined && (job.isKept || job.createdItems > 0 || job.earlier !== undefined || task.kind === 'handler')
-    );
+    return job !== undefined && (job.isKept || job.itemCreators.size > 0 || task.kind === 'handler');
   }
 }
