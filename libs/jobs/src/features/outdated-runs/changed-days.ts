@@ -68,13 +68,16 @@ export class ChangedDays {
     return start.hasOutdatedRun === true;
   }
 
-  /** Returns the days that were really used and still stand as succeeded, each once. */
+  /**
+   * Returns the days that were really used and may still stand as succeeded, each once. A day from before feature level
+   * 14 becomes unknown when its schedule gets several times a day, but its run still stands.
+   */
   private inputsOf(uses: readonly DayUse[]): Day[] {
     const inputs = new Set<Day>();
     for (const use of uses) {
       for (const [index, day] of this.daysOfUse(use).entries()) {
         const isUsed = (use.days?.[index] ?? DAY_LETTERS.used) === DAY_LETTERS.used;
-        if (isUsed && day.status === 'succeeded') inputs.add(day);
+        if (isUsed && (day.status === 'succeeded' || day.status === 'unknown')) inputs.add(day);
       }
     }
     return [...inputs];

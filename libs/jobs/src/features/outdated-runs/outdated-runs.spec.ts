@@ -221,6 +221,18 @@ describe('a run that has used a day', () => {
     driver.runDay('orders', day(1));
     expect([driver.job(report).state, driver.outdated(report)]).toEqual(['succeeded', undefined]);
   });
+
+  it('stays outdated through a day whose times become unknown', () => {
+    const { driver } = finishedReport();
+    driver.define('summary', { job: afterWaits(aRunWait('report')) });
+    const summary = driver.runDay('summary', day(1));
+    driver.runDay('orders', day(1));
+    const spec = aScheduleSpec({ timing: 'hourly', job: aSpec(aWorkflow(...ONE_STEP)) });
+    const judged = { upstreams: [], isUnfit: false, runSeveralTimes: ['report'] };
+    driver.command({ type: 'setSchedule', scheduleId: 'report', spec, paused: false, judged });
+    expect(driver.machine.scheduleDay('report', day(1)).status).toBe('unknown');
+    expect(driver.outdated(summary)).toBe(`report ${day(1)} outdated`);
+  });
 });
 
 describe('a run that went on without a day', () => {
