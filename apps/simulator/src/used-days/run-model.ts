@@ -127,6 +127,7 @@ export class RunModel {
         this.count('stepCreatedAfterRerun');
       }
       if (!wait.isRead) wait.firstReadings = now;
+      wait.lastReadings = now;
       wait.isRead = true;
       readings.set(name, now);
     }
@@ -161,7 +162,8 @@ export class RunModel {
       throw new Violation(RULES.waitEnds, `step ${step.name} of ${run.jobId} waited for ${early.toString()}`);
     }
     const wait = { ...awaited, firstDates: new Set(firstDays.map(({ date }) => date)), isCovered, isRead: false };
-    run.waits.set(step.name, { ...wait, firstReadings: this.read(run, step.name, wait) });
+    const readings = this.read(run, step.name, wait);
+    run.waits.set(step.name, { ...wait, firstReadings: readings, lastReadings: readings });
   }
 
   private finishRun(run: Run, state: JobState, entry: ObservedEntry): void {
@@ -175,8 +177,8 @@ export class RunModel {
     const { origin, nominalMs } = run.firing;
     // Such a run may be older than the mark that says that it doesn't count.
     const isOnRequest = origin === 'trigger' || origin === 'webhook';
-    const mayBeForNoTime =
-      isOnRequest && day.hasDoubtfulTimes && (day.times !== undefined || run.level < DAY_TIMES_LEVEL);
+    const mayHaveSeveralTimes = day.times !== undefined || run.level < DAY_TIMES_LEVEL || this.days.lacksTimes(day);
+    const mayBeForNoTime = isOnRequest && day.hasDoubtfulTimes && mayHaveSeveralTimes;
     day.isUncertain ||= mayBeForNoTime || run.level < RUN_WAITS_LEVEL;
     day.record(nominalMs, outcome);
   }
@@ -188,7 +190,7 @@ export class RunModel {
       if (!wait.isCovered) return [];
       const kept = run.keptReadings(name);
       // A run with no step behind a wait still vouches for the wait's days.
-      return kept.length > 0 ? kept : this.read(run, name, wait);
+      return kept.length > 0 ? kept : wait.lastReadings;
     });
     return { jobId: run.jobId, succeeded, readings, firstReadings: waits.flatMap(([, wait]) => wait.firstReadings) };
   }

@@ -12,6 +12,8 @@ export interface EndedWait {
   readonly isCovered: boolean;
   /** What stood when the first step behind the wait was created, or until then when the wait ended. */
   firstReadings: readonly Reading[];
+  /** The same for the latest step behind the wait. */
+  lastReadings: readonly Reading[];
   isRead: boolean;
 }
 

@@ -10,6 +10,12 @@ import { capableWorker, jobsInState, WORKERS } from '../world.js';
 
 /** No log leaves so much work. More rounds mean that jobs go round in circles. */
 const MAX_ROUNDS = 3_000;
+/**
+ * From this round on, time passes by whole days. A job may sleep for a year, while the short timeout of a wait for that
+ * job's day keeps starting again.
+ */
+const FIRST_ROUND_OF_DAYS = 1_000;
+const DAY_MS = 86_400_000;
 const PLENTY_BYTES = 2 ** 34;
 
 /**
@@ -19,7 +25,7 @@ const PLENTY_BYTES = 2 ** 34;
 export async function drain(cluster: Cluster): Promise<void> {
   cluster.step = { atMs: Math.max(cluster.step.atMs, cluster.machine.timeMs) };
   for (const command of commandsThatClearTheWay(cluster)) await proposeUntilAccepted(cluster, command);
-  for (let round = 0; await makeProgress(cluster); round += 1) {
+  for (let round = 0; await makeProgress(cluster, round < FIRST_ROUND_OF_DAYS ? 0 : DAY_MS); round += 1) {
     assert(round < MAX_ROUNDS, 'draining comes to an end', () => describeUnfinished(cluster));
   }
   const { waiting, ready, assigned, running } = cluster.machine.counts();
@@ -59,7 +65,7 @@ function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
 }
 
 /** Does the first thing that can move a job on. Returns false if there is none. */
-async function makeProgress(cluster: Cluster): Promise<boolean> {
+async function makeProgress(cluster: Cluster, leastPauseMs: number): Promise<boolean> {
   return (
     (await release(cluster)) ||
     (await advanceTime(cluster, cluster.step.atMs)) ||
@@ -67,7 +73,7 @@ async function makeProgress(cluster: Cluster): Promise<boolean> {
     (await assignReadyJobs(cluster)) ||
     (await cancelBroadcastWithoutWorker(cluster)) ||
     (await overrideEndlessWait(cluster)) ||
-    (await advanceTime(cluster, Infinity)) ||
+    (await advanceTime(cluster, Infinity, leastPauseMs)) ||
     (await sendSignal(cluster)) ||
     (await sendMessage(cluster))
   );
@@ -98,10 +104,10 @@ async function finishAttempts(cluster: Cluster): Promise<boolean> {
   return true;
 }
 
-async function advanceTime(cluster: Cluster, untilMs: number): Promise<boolean> {
+async function advanceTime(cluster: Cluster, untilMs: number, leastPauseMs = 0): Promise<boolean> {
   const dueMs = cluster.machine.nextDueMs;
   if (dueMs === undefined || dueMs > untilMs) return false;
-  cluster.step = { atMs: Math.max(cluster.step.atMs, dueMs) };
+  cluster.step = { atMs: Math.max(cluster.step.atMs + leastPauseMs, dueMs) };
   await cluster.propose({ type: 'advanceTime' });
   return true;
 }
