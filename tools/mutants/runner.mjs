@@ -15,13 +15,14 @@ const QUIET_SEEDS = 3;
 
 /**
  * One version of the source code, either mutated or original. Caches the simulators built from that version and the
- * results of the tests run against it.
+ * results of the simulations and tests run against it.
  */
 class SourceVariant {
   #files;
   #folder;
   #cache;
   #bundles = new Map();
+  #simulations = new Map();
   #results = new Map();
 
   constructor(files, folder, cache) {
@@ -30,7 +31,17 @@ class SourceVariant {
     this.#cache = cache;
   }
 
-  bundle(world) {
+  /** Runs these seeds of a world, or returns the cached result. */
+  simulate(world, seeds) {
+    const key = JSON.stringify([world, seeds]);
+    if (!this.#simulations.has(key)) {
+      const result = this.#bundle(world).then((bundle) => runSeeds(bundle, seeds));
+      this.#simulations.set(key, result);
+    }
+    return this.#simulations.get(key);
+  }
+
+  #bundle(world) {
     if (!this.#bundles.has(world)) this.#bundles.set(world, bundleSimulation(world, this.#files, this.#folder));
     return this.#bundles.get(world);
   }
@@ -120,7 +131,7 @@ async function run(place, { mutant, variant, first, last }) {
   if (place.kind !== 'tests') {
     const { world } = place;
     const faultFree = place.kind === 'faultFreeSimulator';
-    const { seeds, failure } = await runSeeds(await variant.bundle(world), { first, last, faultFree });
+    const { seeds, failure } = await variant.simulate(world, { first, last, faultFree });
     return { count: seeds, failures: failure === undefined ? [] : [failure] };
   }
   const sameProject = [...mutant.quiet, ...mutant.dies].filter(({ project }) => project === place.project);

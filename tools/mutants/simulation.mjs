@@ -8,10 +8,10 @@ import { NATIVE_PACKAGES } from '../lib/bundle-assets.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 
 /**
- * How long the simulation of one random seed may take. It normally takes a fraction of a second, so a run this slow is
- * assumed to loop forever.
+ * How long the simulation of one random seed may take before it is assumed to loop forever. The slowest world needs
+ * about a minute on an idle machine, and must also finish on a busy one.
  */
-const SEED_TIMEOUT_MS = 120_000;
+const SEED_TIMEOUT_MS = 600_000;
 
 /**
  * Bundles the entry point of the simulation named `world`, and returns the bundle's path. `files` maps absolute paths
