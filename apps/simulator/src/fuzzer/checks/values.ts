@@ -34,6 +34,7 @@ export class ValueObjects {
     }
     this.checkDropped(
       before.filter((sha256) => !this.stored.includes(sha256)),
+      applied,
       view,
     );
   }
@@ -46,9 +47,11 @@ export class ValueObjects {
     assert(view.values.usage().uploads === 0, 'no upload stays for ever');
   }
 
-  private checkDropped(dropped: readonly string[], view: JobsView): void {
+  private checkDropped(dropped: readonly string[], { events }: AppliedEntry, view: JobsView): void {
     if (dropped.length === 0) return;
-    const needed = neededValues(view, this.history);
+    // A job may have been retried after the drop. It still names its old results then, but doesn't read them.
+    const retried = new Set(events.flatMap((event) => (event.type === 'jobReopened' ? event.jobId : [])));
+    const needed = neededValues(view, this.history, retried);
     for (const sha256 of dropped) {
       assert(!needed.has(sha256), 'no value that is needed is dropped', () => `${sha256} of ${needed.get(sha256)}`);
     }
@@ -56,7 +59,11 @@ export class ValueObjects {
 }
 
 /** Maps the hash of each needed value to a job or schedule that needs it. It reads only the public records. */
-function neededValues(view: JobsView, history: History): ReadonlyMap<string, string> {
+function neededValues(
+  view: JobsView,
+  history: History,
+  ignoredJobIds?: ReadonlySet<string>,
+): ReadonlyMap<string, string> {
   const needed = new Map<string, string>();
   const need = (values: readonly ValueRef[], holder: string): void => {
     for (const { sha256 } of values) needed.set(sha256, holder);
@@ -64,6 +71,7 @@ function neededValues(view: JobsView, history: History): ReadonlyMap<string, str
   const isKeptRun = (job: JobRecord) =>
     job.firing !== undefined && view.keptRuns.includes(runRefOf(job)) && !view.deletions.covers(job);
   for (const job of jobsInState(view)) {
+    if (ignoredJobIds?.has(job.jobId)) continue;
     const isSettled = job.state === 'succeeded' || job.state === 'cancelled';
     if (!isSettled || isKeptRun(job)) need(valuesOfJob(job), job.jobId);
   }
