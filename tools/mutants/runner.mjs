@@ -31,7 +31,7 @@ class SourceVariant {
     this.#cache = cache;
   }
 
-  /** Runs these seeds of a world, or returns the cached result. */
+  /** Runs the simulation named `world` for a range of random seeds, or returns the cached result. */
   simulate(world, seeds) {
     const key = JSON.stringify([world, seeds]);
     if (!this.#simulations.has(key)) {

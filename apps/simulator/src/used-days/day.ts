@@ -29,7 +29,7 @@ export class Day {
   hasDoubtfulTimes = false;
   /** True if the log doesn't tell whether one of the day's runs counts. Nothing is claimed about such a day. */
   isUncertain = false;
-  /** True if a run finished before the day got several times, so that nobody knows which of them it was for. */
+  /** True if a run finished before the leader named several times for the day. That run's time is unknown. */
   private hasRunWithoutTime = false;
   private readonly byTime = new Map<number, Outcome>();
   private last: Outcome | undefined = undefined;
@@ -58,7 +58,7 @@ export class Day {
     return standing.every(({ succeeded }) => succeeded);
   }
 
-  /** Whether the only times that the day lacks are those that a run without a time may have covered. */
+  /** Whether the day has a run with an unknown time, and none of its later runs is unfinished or has failed. */
   get mayHaveSucceeded(): boolean {
     return this.hasRunWithoutTime && this.unfinished.size === 0 && this.standing.every(({ succeeded }) => succeeded);
   }

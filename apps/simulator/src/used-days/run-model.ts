@@ -198,7 +198,7 @@ export class RunModel {
   private read(run: Run, name: string, wait: Pick<EndedWait, 'scheduleId' | 'dates' | 'firstDates'>): Reading[] {
     return wait.dates.map((date) => {
       const day = this.days.get(wait.scheduleId, date);
-      // The steps behind a wait that went on as the first are told that the day has no run, whenever they are created.
+      // A schedule's first run doesn't wait for its own earlier days, so it uses none of their runs, even later ones.
       if (wait.firstDates.has(date)) return { day, changes: 0, wentWithout: true };
       return day.read(run.isOverridden(name));
     });

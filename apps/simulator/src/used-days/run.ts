@@ -12,7 +12,7 @@ export interface EndedWait {
   readonly isCovered: boolean;
   /** What stood when the first step behind the wait was created, or until then when the wait ended. */
   firstReadings: readonly Reading[];
-  /** The same for the latest step behind the wait. */
+  /** The awaited days as they were when the latest step behind the wait was created, or else when the wait ended. */
   lastReadings: readonly Reading[];
   isRead: boolean;
 }
@@ -22,9 +22,9 @@ export interface StepJob {
   readonly jobId: string;
   /** What stood when the job was created, by the name of each wait that the step is behind. */
   readonly readings: ReadonlyMap<string, readonly Reading[]>;
-  /** The job of the step that last created each item, by the item's index. A retry may keep items of earlier jobs. */
+  /** Maps an item's index to the step job that last created the item. After a retry, that can be an earlier job. */
   readonly itemCreators: Map<number, StepJob>;
-  /** The number of the job's items, once the job has succeeded. */
+  /** The number of the job's items if the job has succeeded, and otherwise 0. */
   succeededItems: number;
   /** False once a retry has discarded the step's outcome. */
   isKept: boolean;

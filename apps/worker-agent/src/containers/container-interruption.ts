@@ -39,7 +39,7 @@ export async function wasInterrupted(
   // The connection broke before the container ended. The next daemon has killed the container, or has found it gone
   // and recorded a default status, which can be 0.
   if (client.status !== state.exitCode && state.finishedAtMs > clientExitedAtMs) return true;
-  // Docker can overwrite the status after it has reported it to the client, so both count.
+  // Docker can overwrite the recorded exit status after its client has exited, so check the client's status too.
   const isAmbiguous = AMBIGUOUS_STATUSES.has(state.exitCode) || AMBIGUOUS_STATUSES.has(client.status);
   if (!isAmbiguous || state.outOfMemory) return false;
   if (state.stoppedByUser) return true;

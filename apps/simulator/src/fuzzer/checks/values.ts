@@ -49,7 +49,7 @@ export class ValueObjects {
 
   private checkDropped(dropped: readonly string[], { events }: AppliedEntry, view: JobsView): void {
     if (dropped.length === 0) return;
-    // A job may have been retried after the drop. It still names its old results then, but doesn't read them.
+    // One entry can drop a job's result and then retry the job. The job's record still names that unneeded result.
     const retried = new Set(events.flatMap((event) => (event.type === 'jobReopened' ? event.jobId : [])));
     const needed = neededValues(view, this.history, retried);
     for (const sha256 of dropped) {
