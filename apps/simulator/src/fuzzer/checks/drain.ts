@@ -164,6 +164,8 @@ async function overrideEndlessWait(cluster: Cluster): Promise<boolean> {
   const { machine, rpcs } = cluster;
   const isOpen = ({ scheduleId, date }: AwaitedRun) => machine.scheduleDay(scheduleId, date).status !== 'succeeded';
   for (const job of unfinishedJobs(cluster)) {
+    // A run that was cancelled or has failed takes no signal. It drops its held steps by itself, in a later entry.
+    if (job.cancelRequested || job.parts?.failure) continue;
     const held = machine.heldBackBy(job);
     const isHeld = held !== undefined && held.untilMs === undefined && isOpen(held);
     const awaited = job.waitReason === 'scheduleRun' && !job.waitsUntilMs ? job.part?.awaited : undefined;
