@@ -69,8 +69,9 @@ export class ChangedDays {
   }
 
   /**
-   * Returns the days that were really used and may still stand as succeeded, each once. A day from before feature level
-   * 14 becomes unknown when its schedule gets several times a day, but its run still stands.
+   * Returns the days that were really used and may still stand as succeeded, each once. A day's run still stands when
+   * the day becomes unknown: its month is forgotten, or it predates feature level 14 and its schedule now runs several
+   * times a day.
    */
   private inputsOf(uses: readonly DayUse[]): Day[] {
     const inputs = new Set<Day>();

@@ -233,6 +233,23 @@ describe('a run that has used a day', () => {
     expect(driver.machine.scheduleDay('report', day(1)).status).toBe('unknown');
     expect(driver.outdated(summary)).toBe(`report ${day(1)} outdated`);
   });
+
+  it('stays outdated through a day whose month is forgotten', () => {
+    const driver = new Reports(ONE_STEP);
+    driver.define('summary', { job: afterWaits(aRunWait('report')) });
+    driver.runDay('orders', '2019-12-01');
+    driver.runDay('report', '2019-12-01');
+    const summary = driver.runDay('summary', '2019-12-01');
+    driver.runDay('orders', '2019-12-01');
+    driver.define('report', { job: aSpec() });
+    for (const year of [2020, 2021, 2022]) {
+      for (let month = 1; month <= 12; month += 1) {
+        driver.runDay('report', `${year}-${String(month).padStart(2, '0')}-01`);
+      }
+    }
+    expect(driver.machine.scheduleDay('report', '2019-12-01').status).toBe('unknown');
+    expect(driver.outdated(summary)).toBe('report 2019-12-01 outdated');
+  });
 });
 
 describe('a run that went on without a day', () => {
