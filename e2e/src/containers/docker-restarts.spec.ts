@@ -75,4 +75,15 @@ const RAN_AGAIN = { state: 'succeeded', attempts: ['lost', 'succeeded'], complet
     expect(await jobs.endOf(stopped)).toEqual(RAN_AGAIN);
     expect(await jobs.endOf(own)).toEqual({ state: 'failed', attempts: ['failed'], completed: [1] });
   });
+
+  it('docker kill loses the attempt with SIGTERM, but not with a signal that the job outlives', async () => {
+    const [terminated, signalled] = await Promise.all([jobs.run(), jobs.run("trap '' HUP")]);
+    await docker.run('kill', '--signal=HUP', await containerOf(signalled));
+    signalled.finish(255);
+    await docker.run('kill', '--signal=TERM', await containerOf(terminated));
+    await untilLost(terminated);
+    terminated.finish();
+    expect(await jobs.endOf(terminated)).toEqual(RAN_AGAIN);
+    expect(await jobs.endOf(signalled)).toEqual({ state: 'failed', attempts: ['failed'], completed: [1] });
+  });
 });

@@ -184,17 +184,20 @@ describe('an engine that stops containers', () => {
   it.each([
     ['docker', 137, '', 'lost'],
     ['docker', 143, '', 'lost'],
-    ['docker', 137, 'kill die', 'lost'],
-    ['docker', 137, 'start die', 'failed'],
+    ['docker', 137, 'kill, die', 'lost'],
+    ['docker', 137, 'kill 9, die', 'lost'],
+    ['docker', 143, 'kill 15, die', 'lost'],
+    ['docker', 137, 'kill 1, die', 'failed'],
+    ['docker', 137, 'start, die', 'failed'],
     ['docker', 255, '', 'lost'],
-    ['docker', 255, 'start die', 'failed'],
+    ['docker', 255, 'start, die', 'failed'],
     ['docker', 3, '', 'failed'],
     ['docker', 0, '', 'succeeded'],
-    ['podman', 137, 'died stop', 'lost'],
+    ['podman', 137, 'died, stop', 'lost'],
     ['podman', 137, '', 'failed'],
   ] as const)('with %s, status %i and the events "%s", the outcome is: %s', async (kind, status, events, outcome) => {
     engine.exitsWith(status);
-    engine.write('events', events.replaceAll(' ', '\n'));
+    engine.write('events', events.replaceAll(', ', '\n'));
     expect((await start(of(kind)).ending).outcome).toBe(outcome);
   });
 

@@ -1,5 +1,6 @@
+import { constants } from 'node:os';
 import type { CallResult } from './engine-call.js';
-import type { ContainerEngine, ContainerState } from './engine.js';
+import type { ContainerEngine, ContainerEvent, ContainerState } from './engine.js';
 
 /**
  * The exit statuses that either the engine or the job can cause. 137 and 143 follow SIGKILL and SIGTERM. Docker records
@@ -8,7 +9,9 @@ import type { ContainerEngine, ContainerState } from './engine.js';
 const AMBIGUOUS_STATUSES: ReadonlySet<number | null> = new Set([137, 143, 255]);
 
 /** The events that an engine logs when somebody asks it to end a container. */
-const STOP_EVENTS: ReadonlySet<string> = new Set(['kill', 'stop', 'restart']);
+const STOP_ACTIONS: ReadonlySet<string> = new Set(['kill', 'stop', 'restart']);
+/** A `kill` with another signal, such as SIGHUP, doesn't ask for the container's end. */
+const STOP_SIGNALS: ReadonlySet<number> = new Set([constants.signals.SIGKILL, constants.signals.SIGTERM]);
 
 /** The engine's events are searched from this long before the container's end. */
 const EVENTS_BEFORE_MS = 30_000;
@@ -45,9 +48,13 @@ export async function wasInterrupted(
   if (state.stoppedByUser) return true;
 
   const untilMs = Math.max(nowMs, state.finishedAtMs) + EVENTS_AFTER_MS;
-  const events = await engine.events(name, state.finishedAtMs - EVENTS_BEFORE_MS, untilMs).catch((): string[] => []);
-  if (events.some((event) => STOP_EVENTS.has(event))) return true;
+  const events = await engine.events(name, state.finishedAtMs - EVENTS_BEFORE_MS, untilMs).catch(() => []);
+  if (events.some(isStopRequest)) return true;
   // Docker keeps its events in memory, so a daemon that doesn't know of the end has been restarted since. Podman has no
   // daemon, and may be configured to keep no events.
-  return engine.program.kind === 'docker' && !events.includes('die');
+  return engine.program.kind === 'docker' && !events.some(({ action }) => action === 'die');
+}
+
+function isStopRequest({ action, signal }: ContainerEvent): boolean {
+  return STOP_ACTIONS.has(action) && (signal === undefined || STOP_SIGNALS.has(signal));
 }

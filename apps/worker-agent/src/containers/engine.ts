@@ -35,6 +35,13 @@ export interface ContainerState {
   readonly stoppedByUser: boolean;
 }
 
+export interface ContainerEvent {
+  /** What happened, such as `kill` or `die`. */
+  readonly action: string;
+  /** The number of the signal that a `kill` sent. Podman doesn't report it. */
+  readonly signal: number | undefined;
+}
+
 export interface ListedContainer {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -215,14 +222,18 @@ export class ContainerEngine {
     };
   }
 
-  /** Returns the names of a container's events, such as `kill`, between two Unix times. Docker waits for `untilMs`. */
-  async events(name: string, sinceMs: number, untilMs: number): Promise<string[]> {
+  /** Returns a container's events between two Unix times. Docker waits for `untilMs`. */
+  async events(name: string, sinceMs: number, untilMs: number): Promise<ContainerEvent[]> {
     const flags =
       this.program.kind === 'podman'
         ? ['--stream=false', '--format={{.Status}}']
-        : [`--until=${new Date(untilMs).toISOString()}`, '--format={{.Action}}'];
+        : [`--until=${new Date(untilMs).toISOString()}`, '--format={{.Action}} {{index .Actor.Attributes "signal"}}'];
     const since = `--since=${new Date(sinceMs).toISOString()}`;
-    return (await this.#run(['events', `--filter=container=${name}`, since, ...flags])).split('\n');
+    const output = await this.#run(['events', `--filter=container=${name}`, since, ...flags]);
+    return output.split('\n').map((line) => {
+      const [action = '', signal] = line.split(' ');
+      return { action, signal: signal ? Number(signal) : undefined };
+    });
   }
 
   async terminate(name: string): Promise<void> {
