@@ -27,7 +27,7 @@ export class Day {
   isForgotten = false;
   /** True if the day may need other runs than `times` says, such as after a run without times or an edit of the timing. */
   hasDoubtfulTimes = false;
-  /** True if the log doesn't tell whether one of the day's runs counts. Nothing is claimed about such a day. */
+  /** True if the log doesn't tell whether a run of the day counts, or what it used. Nothing is claimed about the day. */
   isUncertain = false;
   /** True if a run finished before the leader named several times for the day. That run's time is unknown. */
   private hasRunWithoutTime = false;

@@ -89,6 +89,10 @@ export class RunModel {
     if (cause === 'jobChanged') return;
     run.reopen(record);
     this.noteSignals(entry);
+    // The record shows only the entry's last retry, so nothing tells which steps an earlier retry kept.
+    const retries = entry.events.filter((event) => event.type === 'jobReopened' && event.jobId === run.jobId);
+    const day = this.dayOf(run);
+    if (day !== undefined && retries.length > 1) day.isUncertain = true;
   }
 
   private followChild(
@@ -173,7 +177,12 @@ export class RunModel {
     const day = this.dayOf(run);
     day?.unfinished.delete(run.jobId);
     const isUntouched = state === 'cancelled' && !run.hasBegunWork && !seemsToHaveWorked(record);
-    if (day === undefined || run.firing === undefined || isUntouched) return;
+    if (day === undefined || run.firing === undefined) return;
+    if (isUntouched) {
+      // Such a run leaves only a known success in place, and a day with doubtful times may have become unknown.
+      day.isUncertain ||= day.hasDoubtfulTimes && day.standing.some(({ succeeded }) => succeeded);
+      return;
+    }
     const { origin, nominalMs } = run.firing;
     // Such a run may be older than the mark that says that it doesn't count.
     const isOnRequest = origin === 'trigger' || origin === 'webhook';
