@@ -1,4 +1,4 @@
-import { DAY_TIMES_LEVEL, OUTDATED_RUNS_LEVEL, RUN_WAITS_LEVEL, stepsOf } from '@synod/jobs';
+import { OUTDATED_RUNS_LEVEL, RUN_WAITS_LEVEL, stepsOf } from '@synod/jobs';
 import type { JobEvent, JobRecord, JobState, Step } from '@synod/jobs';
 import { Violation } from '../common/violation.js';
 import type { Day, Outcome, Reading } from './day.js';
@@ -186,8 +186,7 @@ export class RunModel {
     const { origin, nominalMs } = run.firing;
     // Such a run may be older than the mark that says that it doesn't count.
     const isOnRequest = origin === 'trigger' || origin === 'webhook';
-    const mayHaveSeveralTimes = day.times !== undefined || run.level < DAY_TIMES_LEVEL || this.days.lacksTimes(day);
-    const mayBeForNoTime = isOnRequest && day.hasDoubtfulTimes && mayHaveSeveralTimes;
+    const mayBeForNoTime = isOnRequest && day.hasDoubtfulTimes;
     day.isUncertain ||= mayBeForNoTime || run.level < RUN_WAITS_LEVEL;
     day.record(nominalMs, outcome);
   }
