@@ -179,7 +179,8 @@ export class RunModel {
     const isUntouched = state === 'cancelled' && !run.hasBegunWork && !seemsToHaveWorked(record);
     if (day === undefined || run.firing === undefined) return;
     if (isUntouched) {
-      // Such a run leaves only a known success in place, and a day with doubtful times may have become unknown.
+      // A rerun that is cancelled before any work keeps the day's success, unless the day's status has become `unknown`.
+      // The model can't tell whether that has happened to a day with doubtful times.
       day.isUncertain ||= day.hasDoubtfulTimes && day.standing.some(({ succeeded }) => succeeded);
       return;
     }

@@ -10,7 +10,7 @@ const AMBIGUOUS_STATUSES: ReadonlySet<number | null> = new Set([137, 143, 255]);
 
 /** The events that an engine logs when somebody asks it to end a container. */
 const STOP_ACTIONS: ReadonlySet<string> = new Set(['kill', 'stop', 'restart']);
-/** A `kill` with another signal, such as SIGHUP, doesn't ask for the container's end. */
+/** The signals that make a `kill` event a request to stop the container. Other signals, such as SIGHUP, don't. */
 const STOP_SIGNALS: ReadonlySet<number> = new Set([constants.signals.SIGKILL, constants.signals.SIGTERM]);
 
 /** The engine's events are searched from this long before the container's end. */

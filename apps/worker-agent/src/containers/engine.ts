@@ -36,7 +36,7 @@ export interface ContainerState {
 }
 
 export interface ContainerEvent {
-  /** What happened, such as `kill` or `die`. */
+  /** The engine's name for the event, such as `kill` or `die`. */
   readonly action: string;
   /** The number of the signal that a `kill` sent. Podman doesn't report it. */
   readonly signal: number | undefined;
@@ -222,7 +222,7 @@ export class ContainerEngine {
     };
   }
 
-  /** Returns a container's events between two Unix times. Docker waits for `untilMs`. */
+  /** Returns a container's events between two Unix times. With Docker, the call blocks until `untilMs`. */
   async events(name: string, sinceMs: number, untilMs: number): Promise<ContainerEvent[]> {
     const flags =
       this.program.kind === 'podman'

@@ -164,7 +164,7 @@ async function overrideEndlessWait(cluster: Cluster): Promise<boolean> {
   const { machine, rpcs } = cluster;
   const isOpen = ({ scheduleId, date }: AwaitedRun) => machine.scheduleDay(scheduleId, date).status !== 'succeeded';
   for (const job of unfinishedJobs(cluster)) {
-    // A run that was cancelled or has failed takes no signal. It drops its held steps by itself, in a later entry.
+    // A workflow that was cancelled or has failed refuses signals. A later log entry ends its held-back steps.
     if (job.cancelRequested || job.parts?.failure) continue;
     const held = machine.heldBackBy(job);
     const isHeld = held !== undefined && held.untilMs === undefined && isOpen(held);
