@@ -13,8 +13,8 @@ export interface FeatureLevel {
  * here and check for it in the handler. A new command or field only declares its level, with `since`. Keep the old
  * behaviour for logs that were written at lower levels.
  *
- * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, and version 0.4 at level 14.
- * "The first 0.2 release" is the one at level 9.
+ * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14, and
+ * version 0.5 at level 15. "The first 0.2 release" is the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: ['jobs, workers, queues, schedules and the embedded node store'] },
@@ -147,6 +147,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a coordinator converts its log to segments at its next start',
     ],
   },
+  { level: 15, starts: [] },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -306,4 +307,4 @@ export const OUTDATED_RUNS_LEVEL = 14;
 export const RETRY_REPAIRS_LEVEL = 14;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 14;
+export const MAX_FEATURE_LEVEL = 15;

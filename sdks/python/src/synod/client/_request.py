@@ -18,7 +18,7 @@ from synod.errors import InvalidArgumentError
 from synod.models import ValueRef
 from synod.worker.durable.limits import topic_problem
 
-_USER_AGENT = "synod-python/0.4"
+_USER_AGENT = "synod-python/0.5"
 """Tells coordinators which fields of schedules and queues this library knows, so that an edit drops no others."""
 
 PATIENT_TRY_SECONDS = 5.0
