@@ -2,6 +2,7 @@
  * The bytes of one commit: `summary · entries · padding · summary again · last sector`. segment-scan.ts explains why,
  * and FORMAT.md has the details.
  */
+import { assert } from '@synod/base';
 import type { Ballot, NodeId, Slot } from '@synod/consensus';
 import { seal, unseal } from '../../bytes.js';
 import type { EncodedEntry } from '../entry-record.js';
@@ -87,12 +88,18 @@ export function encodeCommit(summary: Summary, entries: Iterable<EncodedEntry>):
   bytes.write(json, SUMMARY_HEAD_BYTES);
   seal(bytes.subarray(0, summaryBytes));
   let contentOffset = summaryBytes;
+  let count = 0;
   for (const entry of entries) {
+    const [slot, length] = summary.entries[count] ?? [];
+    assert(entry.slot === slot && entry.bytes.length === length, 'a summary lists its entries in order');
+    count += 1;
     bytes.set(entry.bytes, contentOffset);
     contentOffset += entry.bytes.length;
   }
+  assert(count === summary.entries.length, 'a commit has every entry that its summary lists');
   const lastOffset = bytes.length - SECTOR_BYTES;
   const copyOffset = lastOffset - sectorBytesFor(summaryBytes);
+  assert(contentOffset <= contentOffsetOf(copyOffset), 'the copy of the summary lies after the entries');
   bytes.copyWithin(contentOffsetOf(copyOffset), 0, summaryBytes);
 
   spreadContent(bytes);

@@ -2,6 +2,7 @@ import { constants, readSync } from 'node:fs';
 import { open, readdir, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import { assert } from '@synod/base';
 import { flushDirectory, readAt, writeAll } from '../../durable-file.js';
 import { BLOCK_BYTES, CONTENT_BYTES, contentOf, contentOffsetOf, SECTOR_BYTES, sectorBytesFor } from './sectors.js';
 
@@ -60,17 +61,21 @@ export class SegmentFile {
    * journal, that each block has been written.
    */
   async growTo(sizeBytes: number): Promise<void> {
+    assert(sizeBytes >= this.sizeBytes, 'a segment never shrinks');
+    assert(sizeBytes % BLOCK_BYTES === 0, 'a segment consists of whole blocks');
     await this.erase(this.sizeBytes, sizeBytes);
     this.sizeBytes = sizeBytes;
   }
 
   async erase(startOffset: number, endOffset: number): Promise<void> {
+    assert(startOffset % SECTOR_BYTES === 0 && endOffset % SECTOR_BYTES === 0, 'only whole sectors are erased');
     for (let offset = startOffset; offset < endOffset; offset += ZEROS.length) {
-      await this.write(ZEROS.subarray(0, endOffset - offset), offset);
+      await writeAll(this.handle, ZEROS.subarray(0, endOffset - offset), offset);
     }
   }
 
   write(bytes: Buffer, offset: number): Promise<unknown> {
+    assert(offset + bytes.length <= this.sizeBytes, 'a commit is written into allocated space');
     return writeAll(this.handle, bytes, offset);
   }
 

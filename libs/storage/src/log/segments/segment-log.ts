@@ -11,6 +11,7 @@ import type { SlotState } from '../recovery.js';
 import type { LogState, StoredLog } from '../stored-log.js';
 import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format.js';
 import type { Commit, Identities, Summary } from './commit-format.js';
+import { assertValidCommit } from './commit-invariants.js';
 import { listSegments, SegmentFile } from './segment-file.js';
 import { scanSegments } from './segment-scan.js';
 import type { ScannedLog } from './segment-scan.js';
@@ -35,6 +36,8 @@ export class SegmentLog implements StoredLog {
   /** The last complete commit; undefined while a new log has none. */
   #last: Commit | undefined;
   #identitiesCopiesDue = IDENTITIES_COPIES;
+  /** A failed commit leaves this at `writing`, because what it has put on the disk is not known. */
+  #status: 'ready' | 'writing' | 'closed' = 'ready';
 
   private constructor(
     public state: LogState,
@@ -102,10 +105,14 @@ export class SegmentLog implements StoredLog {
   }
 
   async commit(state: LogState, entries: ReadonlyMap<Slot, EncodedEntry>): Promise<void> {
+    assert(this.#status === 'ready', 'a commit needs an open log whose previous commit has succeeded');
+    this.#status = 'writing';
     const space = this.#space;
     const { current, spare } = space;
     const summary = this.#summarize(state, entries);
     const { commit, bytes } = encodeCommit(summary, entries.values());
+    assertValidCommit(commit, this.#last);
+    assert(summary.at.segment === current.number, 'a commit is written to the segment that it names');
     // A commit that doesn't fit is also written over zeros. If it extended the file itself, a torn write would look
     // like a truncated segment.
     if (commit.endOffset > current.sizeBytes) await current.growTo(commit.endOffset);
@@ -115,9 +122,17 @@ export class SegmentLog implements StoredLog {
     if (state.trimmedThroughSlot > this.state.trimmedThroughSlot) this.#index.trim(state.trimmedThroughSlot);
     this.state = state;
     this.#last = commit;
-    if (summary.firstSegment > space.firstNumber) space.deleteBefore(summary.firstSegment);
+    if (summary.firstSegment > space.firstNumber) this.#deleteSegmentsBefore(summary.firstSegment);
     if (spare !== undefined && summary.nextSegmentBytes !== undefined) space.advanceTo(spare);
     else space.prepareIfDue(commit.endOffset);
+    this.#status = 'ready';
+  }
+
+  #deleteSegmentsBefore(firstNeeded: number): void {
+    for (let segment = this.#space.firstNumber; segment < firstNeeded; segment++) {
+      assert(this.#index.highestSlotIn(segment) <= this.state.trimmedThroughSlot, 'only trimmed slots are deleted');
+    }
+    this.#space.deleteBefore(firstNeeded);
   }
 
   #summarize(state: LogState, entries: ReadonlyMap<Slot, EncodedEntry>): Summary {
@@ -172,6 +187,7 @@ export class SegmentLog implements StoredLog {
   }
 
   close(): Promise<void> {
+    this.#status = 'closed';
     return this.#space.close();
   }
 }
@@ -188,6 +204,7 @@ async function prepareForWriting(
   const filled = files.filter(isNeeded);
   const current = filled.pop();
   assert(current?.number === end.segment, 'the scan has found the segment in which the log ends');
+  assert(end.offset <= dirtyEndOffset && dirtyEndOffset <= current.sizeBytes, 'a torn commit lies after the last one');
 
   // After a kill, the last commit and the name of the directory may be only in the page cache.
   await filled.at(-1)?.flush();

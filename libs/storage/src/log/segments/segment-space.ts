@@ -1,3 +1,4 @@
+import { assert } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { diskHealth } from '../../disk-health.js';
 import { BLOCK_BYTES } from './sectors.js';
@@ -26,7 +27,11 @@ export class SegmentSpace {
     /** The segment that receives the next commit. */
     public current: SegmentFile,
     private readonly logger: Logger | undefined,
-  ) {}
+  ) {
+    for (const [index, file] of [...filled, current].entries()) {
+      assert(file.number === this.firstNumber + index, 'segments are numbered without gaps');
+    }
+  }
 
   get firstNumber(): number {
     return (this.filled[0] ?? this.current).number;
@@ -39,6 +44,8 @@ export class SegmentSpace {
 
   /** Makes `spare` the current segment. */
   advanceTo(spare: SegmentFile): void {
+    assert(spare === this.spare, 'the log continues only in a prepared segment');
+    assert(spare.number === this.current.number + 1, 'segments are numbered without gaps');
     this.filled.push(this.current);
     this.current = spare;
     this.spare = undefined;
@@ -76,6 +83,7 @@ export class SegmentSpace {
    * is needed, and a start deletes older ones again.
    */
   deleteBefore(number: number): void {
+    assert(number <= this.current.number, 'the current segment is never deleted');
     for (const file of this.filled.splice(0, number - this.firstNumber)) {
       this.#inBackground('could not delete a trimmed segment of the log: the next start tries again', () =>
         file.delete(),
