@@ -52,6 +52,13 @@ describe('queries of the console over many jobs and long outputs (1 coordinator,
       (await cluster.cli(['bulk', 'cancel', '--queue', 'bulk', '--ids-from', '-'], { stdin: '\n' })).stderr,
     ).toContain('0 jobs cancelled');
     expect(await post('/v1/jobs:cancel', {})).toMatchObject({ status: 400 });
+    for (const empty of [{ queue: '' }, { queue: null }, { states: [] }, { schedule: '', childJobs: true }]) {
+      expect(await post('/v1/jobs:cancel', { filter: empty, dryRun: true })).toMatchObject({ status: 400 });
+    }
+    const withDefaults = { schedule: '', states: [], ...filter };
+    expect(await post('/v1/jobs:cancel', { filter: withDefaults, dryRun: true })).toHaveProperty('jobIds');
+    await expect(bulk.cancel({ filter: { ...filter, states: [] } })).rejects.toThrow('filter.states is empty');
+    await expect(bulk.delete({ filter: { ...filter, queue: '' } })).rejects.toThrow('filter.queue is empty');
     expect(await get('/v1/jobs:count?groupBy=state&text=render-BULK&since=1h')).toEqual({
       total: '2503',
       partial: false,

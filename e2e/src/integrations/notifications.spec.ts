@@ -121,7 +121,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     const listed = await fetch(`${cluster.httpOf('c1')}/v1/jobs?date=2025-03-04`);
     expect(await listed.json()).toMatchObject({ jobs: [{ jobId: tuesday, state: 'succeeded' }] });
     expect(await client.bulk.count({ date: '2025-03-04', childJobs: true })).toMatchObject({ total: 1 });
-    await expect(client.bulk.retry({ filter: { date: '' } })).rejects.toThrow('must be a day of the calendar');
+    await expect(client.bulk.retry({ filter: { date: 'today' } })).rejects.toThrow('must be a day of the calendar');
 
     expect(await stdoutOf('bulk retry --date 2025-03-03')).toBe(`${monday}\n`);
     await client.signal(`${monday}.approve`);

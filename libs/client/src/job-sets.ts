@@ -3,6 +3,7 @@ import { readCountJobsResponse, readGetStatsResponse, writeCountJobsRequest, wri
 import type { GivenJobFilter, WireBulkResult } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
+import { checkedSelection } from './convert/selection.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from './generated/api-types.js';
 
 /** Selects the jobs that match all of the given conditions. */
@@ -15,6 +16,7 @@ export interface JobSelection {
    * be in this list and match the filter.
    */
   readonly jobIds?: readonly string[] | undefined;
+  /** A condition that is present but undefined or empty is refused, except for `labels`. Leave it out instead. */
   readonly filter?: JobSetFilter;
   /**
    * If true, returns the jobs that would be changed, without changing them. To then change exactly those jobs, and none
@@ -58,7 +60,7 @@ export class JobSets {
     selection: JobSelection & { readonly reason?: string | undefined; readonly force?: boolean | undefined },
     options: CallOptions = {},
   ): Promise<BulkResult> {
-    return this.act('cancelJobs', checked('CancelJobsRequest', selection), options);
+    return this.act('cancelJobs', checkedSelection('CancelJobsRequest', selection), options);
   }
 
   /**
@@ -66,14 +68,14 @@ export class JobSets {
    * in the filter.
    */
   async retry(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
-    return this.act('retryJobs', checked('RetryJobsRequest', selection), options);
+    return this.act('retryJobs', checkedSelection('RetryJobsRequest', selection), options);
   }
 
   async change(
     selection: JobSelection & { readonly priority?: number | undefined; readonly queue?: string | undefined },
     options: CallOptions = {},
   ): Promise<BulkResult> {
-    return this.act('changeJobs', checked('ChangeJobsRequest', selection), options);
+    return this.act('changeJobs', checkedSelection('ChangeJobsRequest', selection), options);
   }
 
   /**
@@ -81,7 +83,7 @@ export class JobSets {
    * are never deleted.
    */
   async delete(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
-    return this.act('deleteJobs', checked('DeleteJobsRequest', selection), options);
+    return this.act('deleteJobs', checkedSelection('DeleteJobsRequest', selection), options);
   }
 
   private async act(

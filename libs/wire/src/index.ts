@@ -18,3 +18,4 @@ export type * from './generated/types.js';
 export * from './limits.js';
 export * from './generated/words.js';
 export * from './generated/convert.js';
+export { emptyConditionsOf, hasCondition } from './filter-conditions.js';

@@ -1,5 +1,5 @@
 import type { BulkResult, JobSelection } from '@synod/client';
-import { option, UsageError, type UsageCommand } from '@synod/config';
+import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
 import { PRIORITY_MAX } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { readText } from '../io/text-file.js';
@@ -99,12 +99,11 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
 function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): JobSelection {
   // Refuse empty flag values: an unset shell variable must not silently widen the filter.
   const [empty] = Object.entries(flags).find(([name, value]) => name !== 'reason' && String(value) === '') ?? [];
-  if (empty !== undefined)
-    throw new UsageError(
-      { code: 'invalidValue', option: `--${empty}` },
-      `--${empty} is empty: give a value, or leave it out`,
-    );
-  return { jobIds, filter: filterOf(flags), dryRun: flags.dryRun, cursor: flags.cursor };
+  if (empty !== undefined) {
+    const flag = `--${kebabCase(empty)}`;
+    throw new UsageError({ code: 'invalidValue', option: flag }, `${flag} is empty: give a value, or leave it out`);
+  }
+  return { ...(jobIds && { jobIds }), filter: filterOf(flags), dryRun: flags.dryRun, cursor: flags.cursor };
 }
 
 async function show(session: CliSession, result: BulkResult, done: string): Promise<void> {

@@ -37,22 +37,13 @@ function parseTime(text: string): number {
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. That form has no `outdated`. */
-export function filterBody({
-  labels,
-  since,
-  until,
-  childJobs,
-  date,
-  uniqueKey,
-  outdated: _outdated,
-  ...others
-}: JobFilter): object {
+export function filterBody({ labels, since, until, childJobs, outdated: _outdated, ...others }: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);
+  // A bulk action refuses empty conditions.
+  const conditions = Object.entries(others).filter(([, value]) => value.length > 0);
   return {
-    ...others,
-    date: date || undefined,
-    uniqueKey: uniqueKey || undefined,
+    ...Object.fromEntries(conditions),
     childJobs: childJobs !== '',
     labels: Object.fromEntries(pairs),
     sinceMs: timeMs(since),

@@ -35,7 +35,12 @@ describe('texts of the console', () => {
 
   it('a bulk action gets the filter of the address, and a wrong time does not widen it', () => {
     const filter = filterOf(new URLSearchParams('labels=a=b=c&since=1798189200&until=never'));
-    expect(filterBody(filter)).toMatchObject({ labels: { a: 'b=c' }, sinceMs: '1798189200000', untilMs: 'NaN' });
+    expect(filterBody(filter)).toEqual({
+      childJobs: false,
+      labels: { a: 'b=c' },
+      sinceMs: '1798189200000',
+      untilMs: 'NaN',
+    });
   });
 
   it.each([

@@ -1,4 +1,6 @@
+import { hasCondition } from '@synod/wire';
 import { checkKeyFilter, invalid } from '../convert/checks.js';
+import { checkedSelection } from '../convert/selection.js';
 import { clientError } from '../errors.js';
 import type { BulkResult, Job, JobCounts, JobGrouping } from '../generated/api-types.js';
 import type { JobSelection, JobSetFilter } from '../job-sets.js';
@@ -18,7 +20,7 @@ export class TestBulk {
 
   cancel(selection: JobSelection, reason: string, force = false): BulkResult {
     const result = this.select(
-      selection,
+      checkedSelection('CancelJobsRequest', selection),
       'an unfinished',
       (job) => !isFinal(job.state) && (force || !job.cancelRequested),
     );
@@ -27,7 +29,9 @@ export class TestBulk {
   }
 
   delete(selection: JobSelection): BulkResult {
-    const result = this.select(selection, 'a finished', (job) => isFinal(job.state));
+    const result = this.select(checkedSelection('DeleteJobsRequest', selection), 'a finished', (job) =>
+      isFinal(job.state),
+    );
     if (!selection.dryRun) for (const jobId of result.jobIds) this.jobs.delete(jobId);
     return result;
   }
@@ -39,9 +43,7 @@ export class TestBulk {
     suits: (job: Job) => boolean,
   ): BulkResult {
     const matching = this.matching(filter);
-    const { states = [], queue = '', labels = {}, uniqueKey } = filter;
-    const hasCondition = states.length > 0 || queue !== '' || Object.keys(labels).length > 0 || uniqueKey !== undefined;
-    if (jobIds === undefined && !hasCondition && !dryRun) {
+    if (jobIds === undefined && !hasCondition(filter) && !dryRun) {
       throw invalid('filter', 'is missing: say which jobs, by their ids or by a filter');
     }
     const suitedIds = matching.filter(suits).map(({ jobId }) => jobId);

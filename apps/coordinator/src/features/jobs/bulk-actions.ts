@@ -15,7 +15,6 @@ import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput } from '@synod/wire';
 import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
-import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
@@ -26,6 +25,7 @@ import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { BulkRetry } from './bulk-retry.js';
 import { deleteJob, refusalOfDeletion } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
+import { withEmptySelectors } from './empty-selectors.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { journalRetryModules } from './journal-retry.js';
@@ -85,7 +85,7 @@ export function bulkRpcs(modules: BulkModules) {
     cancelJobs: {
       permission: SUBMIT_MANY,
       http: (tools) =>
-        withEmptyLists(
+        withEmptySelectors(
           tools.unaryRoute({
             method: 'POST',
             path: '/v1/jobs:cancel',
@@ -124,7 +124,7 @@ export function bulkRpcs(modules: BulkModules) {
     retryJobs: {
       permission: SUBMIT_MANY,
       http: (tools) =>
-        withEmptyLists(
+        withEmptySelectors(
           tools.unaryRoute({
             method: 'POST',
             path: '/v1/jobs:retry',
@@ -164,7 +164,7 @@ export function bulkRpcs(modules: BulkModules) {
     changeJobs: {
       permission: SUBMIT_MANY,
       http: (tools) =>
-        withEmptyLists(
+        withEmptySelectors(
           tools.unaryRoute({
             method: 'POST',
             path: '/v1/jobs:change',
@@ -206,7 +206,7 @@ export function bulkRpcs(modules: BulkModules) {
     deleteJobs: {
       permission: SUBMIT_MANY,
       http: (tools) =>
-        withEmptyLists(
+        withEmptySelectors(
           tools.unaryRoute({
             method: 'POST',
             path: '/v1/jobs:delete',
@@ -406,15 +406,4 @@ function reasonOf({ describe }: BulkModules, error: unknown): string {
   const refusal = error instanceof RpcError ? error.facts : describe(error);
   if (refusal === undefined || !REFUSALS.has(refusal.status)) throw error;
   return refusal.status === 'ABORTED' ? 'it has changed meanwhile' : refusal.message;
-}
-
-/**
- * Wraps the HTTP route of a bulk action so that a request with `jobIds: []` acts on no jobs. Protobuf can't tell an
- * empty list from a missing one, so the RPC itself would act on every job that matches the filter. Clients do send an
- * empty list, when they pass on the result of a dry run that matched nothing.
- */
-function withEmptyLists(route: Route): Route {
-  const nothing = { status: 200, json: { jobIds: [], skipped: [], more: false } };
-  const isEmpty = (jobIds: unknown): boolean => Array.isArray(jobIds) && jobIds.length === 0;
-  return { ...route, handle: (input) => (isEmpty(input.body['jobIds']) ? nothing : route.handle(input)) };
 }

@@ -3,7 +3,7 @@
 import json
 import math
 import uuid
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
@@ -90,19 +90,6 @@ class Request:
         if receive_seconds > _LONGEST_SOCKET_TIMEOUT_SECONDS:
             return HttpRequest(data, send_seconds=None, receive_seconds=None)
         return HttpRequest(data, try_seconds, receive_seconds)
-
-
-def id_list(job_ids: Iterable[str] | None) -> list[str] | None:
-    """Return the ids that a bulk action is limited to. An empty list selects no job, and None sets no limit."""
-    if isinstance(job_ids, str):
-        raise InvalidArgumentError("job_ids must be a list of ids, not one str")
-    return None if job_ids is None else list(job_ids)
-
-
-def bulk_action(action: str, job_ids: Iterable[str] | None, conditions: object, **fields: object) -> Request:
-    """Create the request that applies an action, such as `cancel`, to many jobs."""
-    body = {"jobIds": id_list(job_ids), "filter": encode("JobFilter", conditions), **fields}
-    return Request("POST", f"/v1/jobs:{action}", body)
 
 
 def upload(archive: bytes) -> Request:

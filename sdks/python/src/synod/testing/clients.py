@@ -17,8 +17,9 @@ from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.secrets import AsyncSecrets
+from synod.client._bulk import OMITTED, selected_ids
 from synod.client._job_id import TypedJob
-from synod.client._request import Request, id_list
+from synod.client._request import Request
 from synod.client._settings import Settings
 from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
@@ -128,17 +129,17 @@ class TestClient(Client):
 
     def delete_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+        return self._jobs.delete_many(selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
 
     def cancel_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         reason: str = "",
         force: bool = False,
@@ -146,7 +147,8 @@ class TestClient(Client):
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, force=force, dry_run=dry_run)
+        ids = selected_ids(job_ids, conditions)
+        return cancel_jobs(self._jobs, ids, conditions, reason, force=force, dry_run=dry_run)
 
     def count(
         self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
@@ -258,13 +260,13 @@ class AsyncTestClient(AsyncClient):
 
     async def delete_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+        return self._jobs.delete_many(selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
 
     async def upload_value(self, data: bytes) -> models.ValueRef:
         return self._jobs.values.add(data)
@@ -288,7 +290,7 @@ class AsyncTestClient(AsyncClient):
 
     async def cancel_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         reason: str = "",
         force: bool = False,
@@ -296,7 +298,8 @@ class AsyncTestClient(AsyncClient):
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, force=force, dry_run=dry_run)
+        ids = selected_ids(job_ids, conditions)
+        return cancel_jobs(self._jobs, ids, conditions, reason, force=force, dry_run=dry_run)
 
     async def count(
         self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]

@@ -21,6 +21,7 @@ from synod.client._async.stream import AsyncStream
 from synod.client._async.values import download, load_result
 from synod.client._async.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._async_io import run_blocking
+from synod.client._bulk import OMITTED, bulk_action
 from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._files.notices import warn_of_files
@@ -32,7 +33,6 @@ from synod.client._progress import Progress, ProgressReader
 from synod.client._request import (
     PATIENT_TRY_SECONDS,
     Request,
-    bulk_action,
     key_or_random,
     message,
     path_of,
@@ -314,7 +314,7 @@ class AsyncClient:
 
     async def delete_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
@@ -326,13 +326,17 @@ class AsyncClient:
             job_ids: If given, only these jobs are deleted, and only if they meet the conditions.
             dry_run: Only return the ids of the jobs that would be deleted.
             cursor: The previous result's `next_cursor`, which is set if more jobs meet the conditions.
+
+        Raises:
+            InvalidArgumentError: A condition other than `labels` is None or empty, or `job_ids` is None and there
+                is no condition.
         """
         request = bulk_action("delete", job_ids, conditions, dryRun=dry_run, cursor=cursor)
         return decode(models.BulkResult, await self._calls.send_once(request))
 
     async def cancel_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         reason: str = "",
         force: bool = False,
@@ -349,7 +353,7 @@ class AsyncClient:
 
     async def retry_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
@@ -361,7 +365,7 @@ class AsyncClient:
 
     async def change_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         new_priority: int | None = None,
         new_queue: str | None = None,

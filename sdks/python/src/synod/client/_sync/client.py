@@ -24,6 +24,7 @@ from synod.client._sync.stream import Stream
 from synod.client._sync.values import download, load_result
 from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._sync_io import run_blocking
+from synod.client._bulk import OMITTED, bulk_action
 from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._files.notices import warn_of_files
@@ -35,7 +36,6 @@ from synod.client._progress import Progress, ProgressReader
 from synod.client._request import (
     PATIENT_TRY_SECONDS,
     Request,
-    bulk_action,
     key_or_random,
     message,
     path_of,
@@ -317,7 +317,7 @@ class Client:
 
     def delete_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
@@ -329,13 +329,17 @@ class Client:
             job_ids: If given, only these jobs are deleted, and only if they meet the conditions.
             dry_run: Only return the ids of the jobs that would be deleted.
             cursor: The previous result's `next_cursor`, which is set if more jobs meet the conditions.
+
+        Raises:
+            InvalidArgumentError: A condition other than `labels` is None or empty, or `job_ids` is None and there
+                is no condition.
         """
         request = bulk_action("delete", job_ids, conditions, dryRun=dry_run, cursor=cursor)
         return decode(models.BulkResult, self._calls.send_once(request))
 
     def cancel_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         reason: str = "",
         force: bool = False,
@@ -352,7 +356,7 @@ class Client:
 
     def retry_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         dry_run: bool = False,
         cursor: str | None = None,
@@ -364,7 +368,7 @@ class Client:
 
     def change_many(
         self,
-        job_ids: Iterable[str] | None = None,
+        job_ids: Iterable[str] | None = OMITTED,
         *,
         new_priority: int | None = None,
         new_queue: str | None = None,
