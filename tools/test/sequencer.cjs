@@ -14,7 +14,8 @@ const LONGEST = [
   'e2e/src/worker-conformance/any-worker.spec.ts',
   'e2e/src/containers/docker-restarts.spec.ts',
   'e2e/src/workers/worker-loss.spec.ts',
-  'e2e/src/upgrades/from-level-13.spec.ts',
+  'e2e/src/upgrades/from-level-13.release.spec.ts',
+  'e2e/src/upgrades/from-level-14.spec.ts',
 ].map((name) => join(__dirname, '../..', name));
 
 const missing = LONGEST.find((path) => !existsSync(path));

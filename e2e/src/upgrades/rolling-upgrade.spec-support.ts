@@ -1,0 +1,55 @@
+import { script } from '@synod/client';
+import type { JobSpec } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { featureLevels, restartAgent, restartCoordinator } from '../harness/earlier.js';
+import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
+import { Gate, until, untilPasses } from '../index.js';
+import type { LocalCluster } from '../index.js';
+
+/** A job that survives any pause of its agent or of the cluster, so that it runs only once. */
+export const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: HANG_LIMIT_MS });
+
+/**
+ * Upgrades the three coordinators and the agent `w1` of a released cluster, one at a time. It checks that no job is lost
+ * or repeated, and that the members agree whichever version leads.
+ */
+export async function upgradeUnderLoad(cluster: LocalCluster, releasedLevel: number): Promise<void> {
+  const released = cluster.apps;
+  const gate = new Gate(cluster.directory);
+  const { jobId } = await cluster.client.submit(patient(gate.waitCommand));
+  await until('the job to run', async () => (await cluster.client.get(jobId)).state === 'running' || undefined);
+  const load = await LoadUnderTest.start(cluster, { intervalMs: 200 });
+
+  const last = await cluster.leader();
+  const [first = '', second = ''] = cluster.coordinatorIds().filter((id) => id !== last);
+  await restartCoordinator(cluster, first, undefined);
+  // The upgrade can still be rolled back, because the log keeps its format.
+  await restartCoordinator(cluster, first, released);
+  await restartCoordinator(cluster, first, undefined);
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
+  await until('the new version to lead', async () => {
+    await cluster.client.transferLeadership(first);
+    return (await cluster.leader()) === first || undefined;
+  });
+  await expectEqualStatesAfterAWorkflow(cluster, releasedLevel);
+
+  for (const id of [second, last]) await restartCoordinator(cluster, id, undefined);
+  await untilPasses('a higher feature level', async () => {
+    expect(Math.min(...(await featureLevels(cluster)))).toBeGreaterThan(releasedLevel);
+  });
+  await restartAgent(cluster, 'w1', undefined);
+  gate.open();
+  expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
+  expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
+}
+
+async function expectEqualStatesAfterAWorkflow(cluster: LocalCluster, releasedLevel: number): Promise<void> {
+  const steps = [
+    { name: 'first', job: { ...patient('true'), array: 3, delayMs: 10 } },
+    { name: 'second', job: patient('true'), needs: { first: 'succeeded' } as const },
+  ];
+  const { jobId } = await cluster.client.submit({ workflow: { steps } });
+  expect((await cluster.client.wait(jobId)).state).toBe('succeeded');
+  expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+  expect(await featureLevels(cluster)).toEqual([releasedLevel]);
+}
