@@ -7,7 +7,7 @@ import type { AppliedDefinition, Definition, DefinitionChange, DefinitionKind } 
 import { detachLargePayloads } from './stored-values/large-payloads.js';
 import { uploadPayloads } from './stored-values/transfers.js';
 
-/** A try of `plan` gets this much more time for each definition, all of which the coordinator has to validate. */
+/** Each try of `plan`, and its default deadline, get this much time for each definition that must be validated. */
 const PLAN_TRY_MS_PER_DEFINITION = 5;
 
 export interface PlanDefinitionsOptions extends CallOptions {
@@ -49,13 +49,14 @@ export class Definitions {
       allowEmpty,
     };
     detachLargePayloads(request.definitions.map(({ schedule }) => schedule?.job));
+    const enoughMs = definitions.length * PLAN_TRY_MS_PER_DEFINITION;
     const response = await this.calls.withFailover(
       ({ definitions: service }, once) =>
         callUnary(service, 'planDefinitions', request, {
           ...once,
           metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
         }),
-      { ...options, enoughMs: definitions.length * PLAN_TRY_MS_PER_DEFINITION },
+      { ...options, enoughMs, deadlineMs: options.deadlineMs ?? this.calls.deadlineMs + enoughMs },
     );
     return readPlanDefinitionsResponse(response).changes.map(changeFromWire);
   }

@@ -18,7 +18,6 @@ const ADVICE: Readonly<Partial<Record<ErrorCode, string>>> = {
   BAD_DQ_ESCAPE: 'there is no such escape: double the backslash, or use single quotes',
   BAD_SCALAR_START: `a text can't begin with this character: ${QUOTES}`,
   BLOCK_AS_IMPLICIT_KEY: `a colon with a blank behind it stands within a text: ${QUOTES}`,
-  DUPLICATE_KEY: 'this key is there twice: leave one of the two out',
   MISSING_CHAR: 'a quote, a bracket or a comma is missing',
   MULTILINE_IMPLICIT_KEY: 'this is neither a key nor an item: write "key: value" or "- item"',
   NON_STRING_KEY: 'a key has to be a text',

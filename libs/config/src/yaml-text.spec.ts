@@ -1,3 +1,4 @@
+import { Scalar } from 'yaml';
 import { Literal, readYaml } from './yaml-text.js';
 
 const valueOf = (text: string): unknown => readYaml(text, 'x.yaml')[0]?.value;
@@ -23,6 +24,30 @@ describe('readYaml', () => {
       1, 2, 4, 1,
     ]);
     expect(second?.lineAt(['y'])).toBe(7);
+  });
+
+  it('looks at each key of a large mapping only a few times, to read it and to find its line', () => {
+    const keys = Array.from({ length: 300 }, (_, index) => `key${index}`);
+    const values = new WeakMap<object, unknown>();
+    let reads = 0;
+    Object.defineProperty(Scalar.prototype, 'value', {
+      configurable: true,
+      get(this: object) {
+        reads += 1;
+        return values.get(this);
+      },
+      set(this: object, value: unknown) {
+        values.set(this, value);
+      },
+    });
+    try {
+      const [document] = readYaml(keys.map((key) => `${key}: x\n`).join(''), 'x.yaml');
+      expect(keys.map((key) => document?.lineAt([key]))).toEqual(keys.map((_, index) => index + 1));
+    } finally {
+      Reflect.deleteProperty(Scalar.prototype, 'value');
+    }
+    expect(reads).toBeGreaterThan(keys.length);
+    expect(reads).toBeLessThan(20 * keys.length);
   });
 
   it('takes as many aliases as a file of jobs needs, and merges more than once', () => {

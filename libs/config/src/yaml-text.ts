@@ -1,5 +1,5 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
-import type { Alias, Document, YAMLMap, YAMLSeq } from 'yaml';
+import type { Alias, Document, Pair, YAMLMap, YAMLSeq } from 'yaml';
 import { UsageError } from './usage-error.js';
 import { faultOf } from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
@@ -52,7 +52,8 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
     );
   const parsed = parseAllDocuments(text, {
     stringKeys: true,
-    uniqueKeys: isSameKey,
+    // The library would compare each key with all earlier ones, so ValueReader finds the duplicates.
+    uniqueKeys: false,
     customTags: tags,
     resolveKnownTags: false,
     prettyErrors: false,
@@ -115,14 +116,18 @@ class ValueReader {
   }
 
   private mapping({ items }: YAMLMap): Sized {
-    const own: [string, unknown][] = [];
+    const own = new Map<string, unknown>();
     const merged: [string, unknown][] = [];
     let total = 1;
     for (const { key, value: node } of items) {
+      const name = isScalar(key) ? String(key.value) : '';
+      if (own.has(name)) {
+        throw this.refuse({ offset: offsetOf(key), advice: 'this key is there twice: leave one of the two out' });
+      }
       const { value, size } = this.read(node);
       total += size;
       if (isMerge(key)) merged.push(...this.entriesOf(value, node));
-      else own.push([isScalar(key) ? String(key.value) : '', value]);
+      else own.set(name, value);
     }
     // A mapping's own keys override merged keys. Among merged mappings, the first one wins.
     return { value: Object.fromEntries([...merged.reverse(), ...own]), size: total };
@@ -152,9 +157,18 @@ function isMerge(key: unknown): boolean {
   return isScalar(key) && key.value === '<<' && key.type === 'PLAIN';
 }
 
-/** Detects duplicate keys. The merge key `<<` is exempt, because a mapping may merge several others. */
-function isSameKey(left: unknown, right: unknown): boolean {
-  return isScalar(left) && isScalar(right) && left.value === right.value && !isMerge(left);
+const pairsOfMappings = new WeakMap<YAMLMap, ReadonlyMap<unknown, Pair>>();
+
+/** Finds the first pair with a key. A mapping is indexed once, because the lines of all its keys may be asked for. */
+function pairAt(mapping: YAMLMap, key: string | number): Pair | undefined {
+  let pairs = pairsOfMappings.get(mapping);
+  if (pairs === undefined) {
+    pairs = new Map(
+      mapping.items.map((pair) => [isScalar(pair.key) ? pair.key.value : undefined, pair] as const).reverse(),
+    );
+    pairsOfMappings.set(mapping, pairs);
+  }
+  return pairs.get(key);
 }
 
 function offsetOf(node: unknown): number {
@@ -169,7 +183,7 @@ function offsetAt(document: Document.Parsed, path: YamlPath): number {
   let node: unknown = document.contents;
   let offset = offsetOf(node);
   for (const part of path) {
-    const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.value === part) : undefined;
+    const pair = isMap(node) ? pairAt(node, part) : undefined;
     const next: unknown = pair?.key ?? (isSeq(node) && typeof part === 'number' ? node.items[part] : undefined);
     if (!isNode(next)) return offset;
     offset = offsetOf(next);

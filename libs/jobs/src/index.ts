@@ -353,7 +353,12 @@ export { MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from './model/records/day-time
 export type { Frequency } from './model/records/run-days.js';
 export type { DayStatus, OpenTime, ScheduleDay } from './features/run-days/schedule-day.js';
 export type { OpenWait } from './features/run-waits/open-waits.js';
-export { brokenUpstream, MAX_NAMED_SCHEDULES, upstreamInUse } from './features/run-waits/check-upstreams.js';
+export {
+  addsUpstream,
+  brokenUpstream,
+  MAX_NAMED_SCHEDULES,
+  upstreamInUse,
+} from './features/run-waits/check-upstreams.js';
 export { isSameSignal, signalText } from './model/records/signal.js';
 export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records/signal.js';
 export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';

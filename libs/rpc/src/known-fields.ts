@@ -31,8 +31,17 @@ export function knownFieldsMetadata(...messages: readonly string[]): Metadata {
 
 /** Returns the fields that a message of this type can hold, and that the caller doesn't say it knows. */
 export function fieldsUnknownTo(call: Pick<CallContext, 'metadata'>, message: string): string[] {
-  const known = fieldsInHeader(call, KNOWN_FIELDS_HEADER);
-  return known.includes(ALL_FIELDS) ? [] : addedFieldsOf(message).filter((name) => !known.includes(name));
+  const known = knownFieldsOf(call);
+  return known.has(ALL_FIELDS) ? [] : addedFieldsOf(message).filter((name) => !known.has(name));
+}
+
+const knownFieldsOfCalls = new WeakMap<object, ReadonlySet<string>>();
+
+/** Parses the header once for a call, which may have thousands of definitions. */
+function knownFieldsOf(call: Pick<CallContext, 'metadata'>): ReadonlySet<string> {
+  const known = knownFieldsOfCalls.get(call) ?? new Set(fieldsInHeader(call, KNOWN_FIELDS_HEADER));
+  knownFieldsOfCalls.set(call, known);
+  return known;
 }
 
 /** Returns those of `fields` that are set somewhere in `stored`, and nowhere in its replacement. */

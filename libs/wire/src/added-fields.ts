@@ -15,8 +15,16 @@ export function addedFieldsIn(message: string, value: object): string[] {
   return [...found];
 }
 
+const addedFieldsByMessage = new Map<string, readonly string[]>();
+
 /** Returns all fields added after the first 0.2 release that a message of this type can hold, at any depth. */
-export function addedFieldsOf(message: string): string[] {
+export function addedFieldsOf(message: string): readonly string[] {
+  const fields = addedFieldsByMessage.get(message) ?? findAddedFields(message);
+  addedFieldsByMessage.set(message, fields);
+  return fields;
+}
+
+function findAddedFields(message: string): string[] {
   const types = new Set([message]);
   const enums = new Set<string>();
   for (const type of types) {

@@ -9,12 +9,14 @@ type Schedules = ReadonlyMap<string, ScheduleDefinition>;
 export function misspeltWaits(files: readonly JobFile[]): string[] {
   const schedules = files.flatMap((file) => file.schedules);
   const names = new Set(schedules.map(({ scheduleId }) => scheduleId));
+  const nearestNames = new Map<string, string | undefined>();
   return schedules
     .flatMap(({ spec }) => spec.job.workflow?.steps ?? [])
     .flatMap((step) => {
       const name = step.job.wait?.schedule;
       if (!name || names.has(name)) return [];
-      const nearest = nearestName(name, names);
+      if (!nearestNames.has(name)) nearestNames.set(name, nearestName(name, names));
+      const nearest = nearestNames.get(name);
       const place = placeOfStep(step)?.inner(['wait', 'schedule']);
       if (nearest === undefined || place === undefined || place.ignoresNotices()) return [];
       return [`${String(place)} waits for ${name}, but there is no schedule ${name} in these files: write ${nearest}`];
@@ -63,13 +65,14 @@ async function waitNotices(
   includesWaitsAmongGiven = false,
 ): Promise<string[]> {
   const schedules = new Map([...(await neighboursOf(client, given, updatedIds)), ...given]);
+  const updated = new Set(updatedIds);
   const waits = [...schedules].flatMap(([scheduleId, spec]) =>
     (spec.job.workflow?.steps ?? []).flatMap((step) => {
       const upstreamId = step.job.wait?.schedule;
       if (!upstreamId) return [];
       const isWanted = given.has(scheduleId)
         ? includesWaitsAmongGiven || !given.has(upstreamId)
-        : updatedIds.includes(upstreamId);
+        : updated.has(upstreamId);
       return isWanted ? [{ scheduleId, spec, step }] : [];
     }),
   );

@@ -1,5 +1,6 @@
 import type { ScheduleDefinition, ScheduleTiming, StepSpec, WorkdaysSpec } from '@synod/client';
 import { offsetMsAt, readPeriod } from '@synod/cron';
+import type { Period } from '@synod/cron';
 import type { Finding } from './finding.js';
 import { timesOf, workingDaysOf } from './schedule-findings.js';
 
@@ -19,9 +20,11 @@ export interface KnownDefinitions {
 
 /** Finds the steps that wait for a schedule whose days differ from those of their own schedule. */
 export class WaitFindings {
-  /** Many steps may wait for one schedule, so its days are worked out once. */
-  private readonly daysWithoutRun = new Map<ScheduleDefinition, readonly string[]>();
+  /** By {@link timingKey}. Many awaited schedules may share their timing, so its days are worked out once. */
+  private readonly daysWithoutRun = new Map<string, readonly string[]>();
   private readonly runTests = new Map<ScheduleDefinition, (date: string) => boolean>();
+  /** By time zone and date. */
+  private readonly periods = new Map<string, Period>();
 
   constructor(
     private readonly known: KnownDefinitions,
@@ -67,7 +70,7 @@ export class WaitFindings {
       return `waits for ${name}, which has no run on the days off of ${upstream.workdays}: ${advice}`;
     }
     for (const missing of this.daysWithoutRunOf(upstream)) {
-      const bound = boundThatLeavesOut(upstream, missing);
+      const bound = boundThatLeavesOut(upstream, this.periodOf(upstream, missing));
       // A step doesn't wait for the days before its own schedule's first run.
       if (bound === 'from' && own === upstream) continue;
       if (bound === undefined && this.hasUnknownWorkdays(own)) continue;
@@ -89,7 +92,8 @@ export class WaitFindings {
   }
 
   private daysWithoutRunOf(schedule: TimedSchedule): readonly string[] {
-    const known = this.daysWithoutRun.get(schedule);
+    const key = timingKey(schedule);
+    const known = this.daysWithoutRun.get(key);
     if (known !== undefined) return known;
     const today = new Date(this.nowMs).toISOString().slice(0, 10);
     const coming = Array.from({ length: COMPARED_DAYS }, (_, days) => addDays(today, days));
@@ -97,8 +101,15 @@ export class WaitFindings {
     const dates = [...coming, ...holidays.filter((date) => date >= today)].filter(
       (date) => !this.runsOn(schedule, date),
     );
-    this.daysWithoutRun.set(schedule, dates);
+    this.daysWithoutRun.set(key, dates);
     return dates;
+  }
+
+  private periodOf(schedule: ScheduleDefinition, date: string): Period {
+    const key = `${zoneOf(schedule)} ${date}`;
+    const period = this.periods.get(key) ?? readPeriod(date, () => zoneOf(schedule));
+    this.periods.set(key, period);
+    return period;
   }
 
   private runsOn(schedule: TimedSchedule, date: string): boolean {
@@ -117,7 +128,7 @@ export class WaitFindings {
     return (date) => {
       const known = answers.get(date);
       if (known !== undefined) return known;
-      const { firstMs, lastMs } = readPeriod(date, () => zoneOf(schedule));
+      const { firstMs, lastMs } = this.periodOf(schedule, date);
       const hasRun = (times?.next(Math.max(firstMs, startAtMs) - 1) ?? Infinity) <= Math.min(lastMs, endAtMs);
       answers.set(date, hasRun);
       return hasRun;
@@ -126,9 +137,8 @@ export class WaitFindings {
 }
 
 /** Names the key that puts a part of the day, or all of it, outside the time in which the schedule runs. */
-function boundThatLeavesOut(schedule: ScheduleDefinition, date: string): 'from' | 'until' | undefined {
+function boundThatLeavesOut(schedule: ScheduleDefinition, { firstMs, lastMs }: Period): 'from' | 'until' | undefined {
   const { startAtMs = 0, endAtMs = Infinity } = schedule;
-  const { firstMs, lastMs } = readPeriod(date, () => zoneOf(schedule));
   if (endAtMs < lastMs) return 'until';
   return startAtMs > firstMs ? 'from' : undefined;
 }
@@ -136,6 +146,11 @@ function boundThatLeavesOut(schedule: ScheduleDefinition, date: string): 'from' 
 /** Returns the names of the schedules that a schedule's steps wait for, without duplicates. */
 export function awaitedSchedules({ job }: Pick<ScheduleDefinition, 'job'>): string[] {
   return [...new Set(job.workflow?.steps.flatMap((step) => step.job.wait?.schedule || []))];
+}
+
+/** Schedules with the same key run on the same days. */
+function timingKey(schedule: TimedSchedule): string {
+  return JSON.stringify({ ...schedule, job: undefined, params: undefined, description: undefined });
 }
 
 function hasTiming(schedule: ScheduleDefinition): schedule is TimedSchedule {

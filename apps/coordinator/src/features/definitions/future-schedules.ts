@@ -9,9 +9,11 @@ import type { ScheduleGraph } from '../schedules/index.js';
 export class FutureSchedules {
   /** The definition of each schedule that the plan sets, and undefined for each that it deletes. */
   private readonly planned = new Map<string, ScheduleSpec | undefined>();
+  private hasCycle: boolean | undefined;
   private readonly graph: ScheduleGraph = {
     featureLevel: () => this.view.featureLevel,
     specOf: (id) => (this.planned.has(id) ? this.planned.get(id) : this.view.schedule(id)?.spec),
+    mayCloseCycle: () => (this.hasCycle ??= this.searchForCycle()),
     // A dependent that the plan creates, or makes wait, reports a problem of that wait itself.
     dependentsOf: (id) => this.view.dependentsOf(id).filter((dependent) => this.upstreamsOf(dependent).includes(id)),
     mayName: (id) => this.planned.has(id) || mayReadSchedule(this.view, this.call, id),
@@ -55,6 +57,19 @@ export class FutureSchedules {
       ...upstreamsFirst([...leaving], (id) => this.view.dependentsOf(id)),
     ].values();
     return steps.map((step) => ('scheduleId' in step.command ? (byId.get(order.next().value ?? '') ?? step) : step));
+  }
+
+  /** Whether the plan leaves a cycle anywhere. One search for the whole plan saves a search for each of its schedules. */
+  private searchForCycle(): boolean {
+    const reached = new Set([...this.planned.keys()].filter((id) => this.upstreamsOf(id).length > 0));
+    // The loop also visits the ids that it adds.
+    for (const id of reached) for (const upstreamId of this.upstreamsOf(id)) reached.add(upstreamId);
+    const earlier = new Set<string>();
+    for (const id of upstreamsFirst([...reached], (other) => this.upstreamsOf(other))) {
+      earlier.add(id);
+      if (this.upstreamsOf(id).some((upstreamId) => !earlier.has(upstreamId))) return true;
+    }
+    return false;
   }
 
   private stopsBeingUpstream(scheduleId: string): boolean {

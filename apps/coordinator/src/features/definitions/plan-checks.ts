@@ -35,6 +35,7 @@ export class PlanChecks {
   readonly schedules: FutureSchedules;
   private readonly targets: FutureTargets;
   private readonly maySeeNotifications: boolean;
+  private usersOfWorkdays: Map<string, string[]> | undefined;
   private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
 
   constructor(
@@ -96,7 +97,7 @@ export class PlanChecks {
   private brokenReference(command: DefinitionCommand): CommandRefusal | undefined {
     if (command.type === 'deleteWorkdays') {
       const { name } = command;
-      const scheduleIds = [...this.view.scheduleIds()].filter((id) => this.futureWorkdaysOf(id) === name).sort();
+      const scheduleIds = this.futureUsersOf(name);
       return scheduleIds.length === 0
         ? undefined
         : { code: 'workdaysInUse', name, scheduleIds, count: scheduleIds.length };
@@ -113,6 +114,21 @@ export class PlanChecks {
 
   private unavailableSecret(command: DefinitionCommand): CommandRefusal | undefined {
     return command.type === 'setSchedule' ? this.view.secrets.refusalOf(command.spec.job) : undefined;
+  }
+
+  /** Returns the sorted ids of the existing schedules that use a set of working days once the plan is carried out. */
+  private futureUsersOf(workdays: string): string[] {
+    if (this.usersOfWorkdays === undefined) {
+      this.usersOfWorkdays = new Map();
+      for (const scheduleId of this.view.scheduleIds()) {
+        const name = this.futureWorkdaysOf(scheduleId);
+        if (name === undefined) continue;
+        const users = this.usersOfWorkdays.get(name) ?? [];
+        users.push(scheduleId);
+        this.usersOfWorkdays.set(name, users);
+      }
+    }
+    return this.usersOfWorkdays.get(workdays)?.toSorted() ?? [];
   }
 
   /** Returns the working days that an existing schedule uses once the plan is carried out. */

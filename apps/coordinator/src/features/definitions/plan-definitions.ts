@@ -1,4 +1,13 @@
-import { boundOf, CommandRefusedError, conflictText, deletionOf, specBytes, specBytesBound } from '@synod/contracts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import {
+  boundOf,
+  CommandRefusedError,
+  conflictText,
+  deletionOf,
+  RequestRefusedError,
+  specBytes,
+  specBytesBound,
+} from '@synod/contracts';
 import type { GivenDefinition } from '@synod/contracts';
 import {
   bundlesOf,
@@ -55,7 +64,7 @@ export async function planDefinitions(
   }
   const planned: PlannedCommand[] = [];
   let workflowBytes = 0;
-  for await (const definition of inTurns(inCreationOrder(definitions))) {
+  for await (const definition of inTurns(inCreationOrder(definitions), call)) {
     const { set, paused } = definition.wire;
     const { command } = await prepareDefinition(view, definition, '', call);
     planned.push({ command, set, paused });
@@ -65,17 +74,19 @@ export async function planDefinitions(
       throw invalidArgument([{ field: 'request', description: tooLargeToDecode(maxWorkflowBytes) }]);
     }
   }
-  for (const id of inCreationOrder(leftOver(view, definitions, pruneSet)).reverse()) {
+  for await (const id of inTurns(inCreationOrder(leftOver(view, definitions, pruneSet)).reverse(), call)) {
     planned.push({ command: deletionOf(id), set: pruneSet, paused: false });
   }
 
   const commands = planned.map(({ command }) => command);
   const stranding = await strandingWarningsOfPlan(view, commands, call, wallMs());
+  await giveTurn(call);
   const checks = new PlanChecks(view, planned, notificationWarnings, stranding, call);
+  await giveTurn(call);
   const show = shownWithin(MAX_SHOWN_BYTES);
   const replacedFiles = new ReplacedFiles(view, onThreadPool);
   const changes: WireDefinitionChangeInput[] = [];
-  for await (const step of inTurns(checks.schedules.inSafeOrder(planned))) {
+  for await (const step of inTurns(checks.schedules.inSafeOrder(planned), call)) {
     checkMaySee(view, call, step.command);
     const change = changeOf({ view, checks, show }, step, call);
     const replaced = change.action === 'update' ? replacedBundles(view, step.command) : [];
@@ -164,9 +175,15 @@ function sizeBound(command: DefinitionCommand): number {
   return specBytesBound(command.spec.job) + boundOf(command.spec.params ?? []);
 }
 
-async function* inTurns<Item>(items: readonly Item[]): AsyncGenerator<Item> {
+async function* inTurns<Item>(items: readonly Item[], call: CallContext): AsyncGenerator<Item> {
   for (const [index, item] of items.entries()) {
-    if (index > 0 && index % DEFINITIONS_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+    if (index % DEFINITIONS_PER_TURN === 0) await giveTurn(call);
     yield item;
   }
+}
+
+/** Lets other work run. Rejects if the call has ended, so that an abandoned plan doesn't slow down its own retry. */
+async function giveTurn(call: CallContext): Promise<void> {
+  await nextTurn();
+  if (call.signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
 }

@@ -1,7 +1,14 @@
 // Checks the waits between schedules before a command is proposed. The state machine checks unknown schedules, cycles
 // and deletions again. It can't read a timing, so only the coordinator knows how often a schedule runs.
 import { CommandRefusedError } from '@synod/contracts';
-import { brokenUpstream, DAY_TIMES_LEVEL, MAX_TIMES_A_DAY, RUN_WAITS_LEVEL, upstreamsOf } from '@synod/jobs';
+import {
+  addsUpstream,
+  brokenUpstream,
+  DAY_TIMES_LEVEL,
+  MAX_TIMES_A_DAY,
+  RUN_WAITS_LEVEL,
+  upstreamsOf,
+} from '@synod/jobs';
 import type { JobSpec, JobsView, ScheduleSpec, SetSchedule } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -14,6 +21,8 @@ import type { VisibleDependents } from './hidden-schedules.js';
 export interface ScheduleGraph extends VisibleDependents {
   readonly featureLevel: () => number;
   readonly specOf: (scheduleId: string) => ScheduleSpec | undefined;
+  /** False if it is known without a search that this job leaves the schedule outside any cycle. */
+  readonly mayCloseCycle: (scheduleId: string, job: JobSpec) => boolean;
 }
 
 interface Modules {
@@ -129,7 +138,8 @@ export function unfitnessOf(spec: ScheduleSpec, featureLevel: number): string | 
 
 function problemOfJob(graph: ScheduleGraph, scheduleId: string, job: JobSpec): Error | undefined {
   const { featureLevel, specOf } = graph;
-  const refusal = brokenUpstream(scheduleId, job, (id) => specOf(id)?.job);
+  const mayCloseCycle = graph.mayCloseCycle(scheduleId, job);
+  const refusal = brokenUpstream(scheduleId, job, (id) => specOf(id)?.job, { mayCloseCycle });
   if (refusal !== undefined) return new CommandRefusedError(withoutHiddenSchedules(refusal, graph));
   for (const upstreamId of upstreamsOf(job)) {
     const upstream = specOf(upstreamId);
@@ -155,6 +165,7 @@ function storedGraph(view: JobsView, call: CallContext): ScheduleGraph {
   return {
     featureLevel: () => view.featureLevel,
     specOf: (id) => view.schedule(id)?.spec,
+    mayCloseCycle: (id, job) => addsUpstream(view.schedule(id)?.spec.job, job),
     dependentsOf: (id) => view.dependentsOf(id),
     mayName: (id) => mayReadSchedule(view, call, id),
   };

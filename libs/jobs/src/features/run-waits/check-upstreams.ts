@@ -14,14 +14,31 @@ export const MAX_NAMED_SCHEDULES = 20;
 /**
  * Returns why `job` can't be the job of the schedule `scheduleId`: it waits for a schedule that doesn't exist, or for
  * itself. Only its own earlier days are allowed, because only for those is there a first run that needn't wait.
+ * The search for a cycle visits all indirect upstreams, so a caller that can rule one out passes `mayCloseCycle: false`.
  */
-export function brokenUpstream(scheduleId: string, job: JobSpec, jobOf: JobOfSchedule): CommandRefusal | undefined {
+export function brokenUpstream(
+  scheduleId: string,
+  job: JobSpec,
+  jobOf: JobOfSchedule,
+  { mayCloseCycle = true } = {},
+): CommandRefusal | undefined {
   if (upstreamsOf(job).length === 0) return undefined;
   const others = upstreamsOf(job).filter((id) => id !== scheduleId);
   const upstreamId = others.find((id) => jobOf(id) === undefined);
   if (upstreamId !== undefined) return { code: 'upstreamUnknown', scheduleId, upstreamId };
-  const cycle = waitsForOwnDay(scheduleId, job) ? [scheduleId] : cycleThrough(scheduleId, others, jobOf);
+  if (waitsForOwnDay(scheduleId, job)) return { code: 'upstreamCycle', scheduleIds: [scheduleId], count: 1 };
+  const cycle = mayCloseCycle ? cycleThrough(scheduleId, others, jobOf) : undefined;
   return cycle && { code: 'upstreamCycle', scheduleIds: cycle.slice(0, MAX_NAMED_SCHEDULES), count: cycle.length };
+}
+
+/**
+ * Whether `job` gives a stored schedule a further upstream. No other change can close a cycle, because the stored
+ * schedules have none, and none of them waits for a schedule that doesn't exist.
+ */
+export function addsUpstream(stored: JobSpec | undefined, job: JobSpec): boolean {
+  if (stored === undefined) return false;
+  const known = new Set(upstreamsOf(stored));
+  return upstreamsOf(job).some((id) => !known.has(id));
 }
 
 /** Returns why a schedule with these dependents can't be deleted, or undefined if it can. */

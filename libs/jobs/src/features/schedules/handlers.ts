@@ -32,7 +32,7 @@ import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { noteFrequencies } from '../run-days/fix-times.js';
 import { wakeSteps } from '../run-days/record-days.js';
 import { forgetUsesAndRevisions } from '../run-days/remember-uses.js';
-import { brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
+import { addsUpstream, brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
 import { valuesOf } from '../../model/records/named-values.js';
 import { refuseForeignValues } from '../values/check-specs.js';
 
@@ -50,7 +50,10 @@ export function setSchedule(
   if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
-  const broken = brokenUpstream(scheduleId, spec.job, (id) => schedules.get(id)?.job) ?? changedWaits(state, command);
+  const mayCloseCycle = addsUpstream(schedules.get(scheduleId)?.job, spec.job);
+  const broken =
+    brokenUpstream(scheduleId, spec.job, (id) => schedules.get(id)?.job, { mayCloseCycle }) ??
+    changedWaits(state, command);
   if (broken !== undefined) return { type: 'refused', refusal: broken };
   const growth = scheduleGrowth(state, command);
   const refused =
