@@ -12,8 +12,8 @@ import { addOverlapFlag, zoneOf } from '../schedule-options/schedule-options.js'
 import type { CliSession } from '../session/session.js';
 import { noteWarnings } from '../session/warnings.js';
 
-/** A repair plans and creates up to 10,000 runs, which takes a busy cluster longer than an ordinary call may. */
-const REPAIR_DEADLINE_MS = 5 * 60_000;
+/** A backfill may create thousands of runs, which takes a busy cluster longer than an ordinary call may. */
+const BACKFILL_DEADLINE_MS = 5 * 60_000;
 
 interface BackfillFlags extends ParameterFlags {
   readonly from: string;
@@ -98,7 +98,7 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
     ...(dryRun && { dryRun }),
     ...(idempotencyKey !== undefined && { idempotencyKey }),
   };
-  const result = await schedules.backfill(id, span, downstream ? { deadlineMs: REPAIR_DEADLINE_MS } : {});
+  const result = await schedules.backfill(id, span, { deadlineMs: BACKFILL_DEADLINE_MS });
   const planText = await backfillPlanText(session, result.plan ?? []);
   const summary = dryRun ? dryRunText(result) : resultText(id, result, zone);
   await session.show({ scheduleId: id, ...result }, () => planText + summary);

@@ -58,7 +58,11 @@ export class TestPipelines {
     return {
       view: this.view,
       reads: { pass: () => Promise.resolve() } as never,
-      history: { list: this.history.list.bind(this.history), horizon: () => this.horizon },
+      history: {
+        list: this.history.list.bind(this.history),
+        horizon: () => this.horizon,
+        timeSlices: this.history.timeSlices,
+      },
       findJob: (jobId: JobId) => Promise.resolve(this.view.job(jobId) ?? this.history.find(jobId)),
       lastLossMs: () => undefined,
       wallMs: () => this.state.nowMs,

@@ -36,7 +36,7 @@ import type { JobFilter } from '../model/records/job-filter.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
 import type { ScheduleDay } from '../features/run-days/schedule-day.js';
-import type { DayUser, HeldStep, Outdated, OutdatedRun } from '../features/outdated-runs/outdated.js';
+import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../features/outdated-runs/outdated.js';
 import type { OpenWaits } from '../features/run-waits/open-waits.js';
 import type { AwaitedRun } from '../model/records/awaited-run.js';
 import type { ValuesView } from '../features/values/values-view.js';
@@ -224,11 +224,15 @@ export interface JobsView {
   outdatedRun(run: JobRecord): Outdated | undefined;
   /** Returns those of a schedule's remembered latest runs that are outdated, earliest first. Both dates are inclusive. */
   outdatedRuns(scheduleId: string, fromDate?: string, throughDate?: string): readonly OutdatedRun[];
+  /** Returns the sorted ids of the schedules that wait for this one, or whose remembered runs have done so. */
+  possibleUsersOf(scheduleId: string): readonly string[];
+  /** Returns the sorted dates, from `fromDate` on, for which a schedule has remembered or unfinished runs. */
+  datesWithRuns(scheduleId: string, fromDate?: string): readonly string[];
   /**
-   * Returns the runs that have used a day or gone on without it, sorted by schedule and time. They are the remembered
-   * latest runs that have succeeded, and the unfinished runs. Runs that don't count for their own day are left out.
+   * Returns a schedule's runs for `date` that have used the day `used` or gone on without it, sorted by time. They are the
+   * remembered latest runs that have succeeded, and the unfinished runs. Runs that don't count for their day are left out.
    */
-  usersOf(scheduleId: string, date: string): readonly DayUser[];
+  usersOn(scheduleId: string, date: string, used: UsedDay): readonly DayUser[];
   /** Says which day keeps the step at `index` from getting its job. By default, that is the run's first such step. */
   heldBackBy(run: JobRecord, index?: number): HeldStep | undefined;
   /** Returns the days that hold up a wait of the run `runId`, earliest first. */

@@ -73,7 +73,7 @@ import type { BackfilledTime } from '../features/schedules/backfill-keys.js';
 import { isChangingChildren } from '../features/workflows/change-parent.js';
 import { heldBackBy } from '../features/outdated-runs/held-back-by.js';
 import { OutdatedReads } from '../features/outdated-runs/outdated-reads.js';
-import type { DayUser, HeldStep, Outdated, OutdatedRun } from '../features/outdated-runs/outdated.js';
+import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../features/outdated-runs/outdated.js';
 import { valuesView } from '../features/values/values-view.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
@@ -524,8 +524,16 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.outdatedReads().outdatedRuns(scheduleId, fromDate, throughDate);
   }
 
-  usersOf(scheduleId: string, date: string): readonly DayUser[] {
-    return this.outdatedReads().usersOf(scheduleId, date);
+  possibleUsersOf(scheduleId: string): readonly string[] {
+    return this.outdatedReads().possibleUsersOf(scheduleId);
+  }
+
+  datesWithRuns(scheduleId: string, fromDate?: string): readonly string[] {
+    return this.outdatedReads().datesWithRuns(scheduleId, fromDate);
+  }
+
+  usersOn(scheduleId: string, date: string, used: UsedDay): readonly DayUser[] {
+    return this.outdatedReads().usersOn(scheduleId, date, used);
   }
 
   heldBackBy(run: JobRecord, index?: number): HeldStep | undefined {

@@ -83,3 +83,11 @@ it('a list of summaries marks the outdated runs, although a summary has no steps
   const marked = jobs.map(jobToWire).flatMap(({ jobId, outdated }) => (outdated ? [jobId] : []));
   expect(marked).toEqual([weekly, revenue[2], revenue[1]]);
 });
+
+it('the list judges one day of one schedule in each step of the time slices', async () => {
+  const steps = jest.spyOn(cluster.history.timeSlices, 'run');
+  const judged = jest.spyOn(cluster.view, 'outdatedRuns');
+  await list({ schedule: 'revenue' });
+  expect(judged.mock.calls).toEqual(['2026-03-01', '2026-03-02', '2026-03-03'].map((date) => ['revenue', date, date]));
+  for (const order of judged.mock.invocationCallOrder) expect(steps.mock.invocationCallOrder).toContain(order - 1);
+});

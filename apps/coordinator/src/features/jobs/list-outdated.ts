@@ -1,5 +1,4 @@
 // Lists the outdated runs. The state names them, so the history is never searched, however full it is.
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { estimateShownJob, PAGE_MAX_BYTES, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { estimateBytes, matchesFilter, upstreamsOf } from '@synod/jobs';
@@ -12,18 +11,18 @@ import { withOutdated } from '../../api/shown-outdated.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
+import type { TimeSlices } from '../../kernel/time-slices.js';
 
 export interface OutdatedListModules {
   readonly view: JobsView;
   readonly findJob: FindJob;
-  readonly history: Horizons;
+  readonly history: Horizons & { readonly timeSlices: Pick<TimeSlices, 'run'> };
   readonly wallMs: () => number;
 }
 
 /** The most records that are read for one page. */
 const MAX_READ_RUNS = 2_000;
-const READ_PER_TURN = 20;
-const SCHEDULES_PER_TURN = 100;
+const SCHEDULES_PER_PAGE = 100;
 const MAX_NAMED_SCHEDULES = 3;
 
 interface NamedRun {
@@ -39,7 +38,7 @@ export async function listOutdated(
   call: CallContext,
   countLoaded: CountLoaded,
 ): Promise<JobsPage & { readonly notKept: NotKept | undefined }> {
-  const named = (await namedRuns(modules.view, filter, call))
+  const named = (await namedRuns(modules, filter, call))
     .filter(({ jobId }) => beforeJobId === undefined || jobId < beforeJobId)
     .sort((left, right) => (left.jobId < right.jobId ? 1 : -1));
   const jobs: JobRecord[] = [];
@@ -51,7 +50,7 @@ export async function listOutdated(
     const job = await modules.findJob(run.jobId);
     if (job === undefined) gone.push(run);
     if (job !== undefined && matchesFilter(job, filter) && maySeeSpec(call, job.spec)) {
-      const whole = withOutdated(modules.view, call, job);
+      const whole = await modules.history.timeSlices.run(() => withOutdated(modules.view, call, job));
       const shown = summary ? summaryOf(whole) : whole;
       bytes += estimateShownJob(shown);
       if (bytes > PAGE_MAX_BYTES && jobs.length > 0) break;
@@ -60,46 +59,64 @@ export async function listOutdated(
     }
     readCount += 1;
     if (!hasRoom || jobs.length === limit) break;
-    if (readCount % READ_PER_TURN === 0) await nextTurn();
   }
   const lastRead = readCount < named.length ? named[readCount - 1]?.jobId : undefined;
   return { jobs, nextPageToken: pageTokenToWire(lastRead), notKept: describeGone(modules, gone, call) };
 }
 
-async function namedRuns(view: JobsView, filter: JobFilter, call: CallContext): Promise<NamedRun[]> {
+async function namedRuns(modules: OutdatedListModules, filter: JobFilter, call: CallContext): Promise<NamedRun[]> {
   const runs = new Map<JobId, NamedRun>();
-  for await (const schedule of selectedSchedules(view, filter)) {
+  for await (const schedule of selectedSchedules(modules, filter)) {
     if (!maySeeSpec(call, schedule.spec.job)) continue;
-    for (const run of outdatedRunsOf(view, schedule, filter.date)) runs.set(run.jobId, run);
-    if (upstreamsOf(schedule.spec.job).length > 0) await nextTurn();
+    // The unfinished runs come first, so that a run which succeeds meanwhile is found at least once.
+    for (const run of await unfinishedRuns(modules, schedule)) runs.set(run.jobId, run);
+    for (const run of await succeededRuns(modules, schedule, filter.date)) runs.set(run.jobId, run);
   }
   return [...runs.values()];
 }
 
-async function* selectedSchedules(view: JobsView, { schedule }: JobFilter): AsyncGenerator<ScheduleRecord> {
+async function* selectedSchedules(
+  { view, history }: OutdatedListModules,
+  { schedule }: JobFilter,
+): AsyncGenerator<ScheduleRecord> {
   if (schedule) {
     const record = view.schedule(schedule);
     if (record !== undefined) yield record;
     return;
   }
-  let page = view.listSchedules('', SCHEDULES_PER_TURN);
-  while (page.length > 0) {
-    yield* page;
-    await nextTurn();
-    page = view.listSchedules(page.at(-1)?.scheduleId ?? '', SCHEDULES_PER_TURN);
-  }
+  const pageAfter = (scheduleId = '') =>
+    history.timeSlices.run(() => view.listSchedules(scheduleId, SCHEDULES_PER_PAGE));
+  for (let page = await pageAfter(); page.length > 0; page = await pageAfter(page.at(-1)?.scheduleId)) yield* page;
 }
 
-function* outdatedRunsOf(view: JobsView, { scheduleId, spec }: ScheduleRecord, onDate?: string): Generator<NamedRun> {
-  for (const { jobId, date, outdated } of view.outdatedRuns(scheduleId, onDate, onDate)) {
-    if (!outdated.replaced) yield { jobId, scheduleId, date };
-  }
-  if (upstreamsOf(spec.job).length === 0) return;
+async function unfinishedRuns(
+  { view, history }: OutdatedListModules,
+  { scheduleId, spec }: ScheduleRecord,
+): Promise<NamedRun[]> {
+  if (upstreamsOf(spec.job).length === 0) return [];
+  const runs: NamedRun[] = [];
   const { active, waiting, withoutTurn = [] } = view.scheduleJobs(scheduleId);
   for (const jobId of [...active, ...waiting, ...withoutTurn]) {
-    const job = view.job(jobId);
-    if (job && view.outdatedRun(job)?.replaced === false) yield { jobId, scheduleId, date: job.firing?.date ?? '' };
+    await history.timeSlices.run(() => {
+      const job = view.job(jobId);
+      if (job && view.outdatedRun(job)?.replaced === false)
+        runs.push({ jobId, scheduleId, date: job.firing?.date ?? '' });
+    });
   }
+  return runs;
+}
+
+async function succeededRuns(
+  { view, history }: OutdatedListModules,
+  { scheduleId }: ScheduleRecord,
+  onDate: string | undefined,
+): Promise<NamedRun[]> {
+  const runs: NamedRun[] = [];
+  for (const date of onDate === undefined ? view.datesWithRuns(scheduleId) : [onDate]) {
+    const found = await history.timeSlices.run(() => view.outdatedRuns(scheduleId, date, date));
+    for (const { jobId, outdated } of found) if (!outdated.replaced) runs.push({ jobId, scheduleId, date });
+  }
+  return runs;
 }
 
 /** Names the days of the outdated runs whose records are gone, because they still need a repair. */

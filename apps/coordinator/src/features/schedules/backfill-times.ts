@@ -18,6 +18,17 @@ export interface BackfillTime {
   readonly isDayOff?: boolean;
 }
 
+interface FormerTime extends BackfillTime {
+  readonly isUnfinished: boolean;
+}
+
+interface Modules {
+  readonly view: Pick<JobsView, 'openDates' | 'scheduleDay'>;
+  readonly times: ScheduleTimes;
+  /** Lets other work run if this call has used up its time. */
+  readonly pace: () => Promise<void>;
+}
+
 /** Resolves the ends of the query in the schedule's time zone. If the last day is today, the period ends now. */
 export function periodOf({ from, through }: BackfillQuery, record: ScheduleRecord, nowMs: number): Period {
   const timeZone = timeZoneOf(record);
@@ -62,24 +73,27 @@ export function* timesInPeriod(
  * Returns the past times that a day still lacks, although the schedule no longer has them. A day's times are fixed by
  * its first run, so after an edit, nothing else could complete that day.
  */
-export function formerTimes(
-  view: Pick<JobsView, 'openDates' | 'scheduleDay'>,
-  times: ScheduleTimes,
+export async function formerTimes(
+  { view, times, pace }: Modules,
   record: ScheduleRecord,
   period: Period,
   nowMs: number,
-): (BackfillTime & { readonly isUnfinished: boolean })[] {
+): Promise<FormerTime[]> {
   const { scheduleId } = record;
   const present = times.of(record);
   const [firstDate = '', lastDate = ''] = datesOf(record, [period.firstMs, period.lastMs]);
   const isPresent = ({ nominalMs, date }: BackfillTime) =>
     present.next(nominalMs - 1) === nominalMs && datesOf(record, [nominalMs])[0] === date;
   const dates = view.openDates(scheduleId).filter((date) => date >= firstDate && date <= lastDate);
-  return dates.flatMap((date) =>
-    (view.scheduleDay(scheduleId, date).openTimes ?? [])
-      .map(({ nominalMs, status }) => ({ nominalMs, date, isUnfinished: status === 'unfinished' }))
-      .filter((time) => time.nominalMs <= nowMs && isInPeriod(record, time, period) && !isPresent(time)),
-  );
+  const former: FormerTime[] = [];
+  for (const date of dates) {
+    await pace();
+    for (const { nominalMs, status } of view.scheduleDay(scheduleId, date).openTimes ?? []) {
+      const time = { nominalMs, date, isUnfinished: status === 'unfinished' };
+      if (nominalMs <= nowMs && !isPresent(time) && isInPeriod(record, time, period)) former.push(time);
+    }
+  }
+  return former;
 }
 
 /** Whether the period has this time. A time that lies outside its own day is in every period that touches that day. */

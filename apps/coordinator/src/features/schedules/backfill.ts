@@ -149,13 +149,13 @@ function outdatedWarning({ scheduleId, dryRun }: BackfillQuery, count: number, d
 async function* askedTimes(modules: BackfillModules, call: Backfill): AsyncGenerator<PlannedRun[]> {
   const { view, times, archive, nowMs, pace } = modules;
   const { record, query, period, counts, earlierRun, report } = call;
-  const search = { view, schedule: record, times: times.of(record), period, params: query.params ?? {}, nowMs };
+  const search = { view, schedule: record, times: times.of(record), period, params: query.params ?? {}, nowMs, pace };
   const coverage = query.missing && (await coveredTimes(archive, search));
   if (coverage && coverage.unknownDates.length > 0) {
     const days = daysText(record.scheduleId, coverage.unknownDates);
     report.warnings.push(`Steps can't see the earlier runs of ${days}. To let them go on, backfill without --missing.`);
   }
-  const former = (counts ? formerTimes(view, times, record, period, nowMs) : []).filter(
+  const former = (counts ? await formerTimes(modules, record, period, nowMs) : []).filter(
     (time) => !time.isUnfinished || earlierRun(record.scheduleId, time) !== undefined,
   );
   const isFormer = new Set<PlannedRun>(former);

@@ -22,6 +22,7 @@ async function listedOf(...runs: readonly JobRecord[]): Promise<string[]> {
     from: '2026-03-02',
     through: '2026-03-03',
     nowMs: 0,
+    pace: () => Promise.resolve(),
     isVisible: () => true,
     hasSeveralTimes: (_: string, date: string) => date === HOURLY_DATE,
   };

@@ -21,6 +21,8 @@ export interface UsedDaysQuery {
   readonly nowMs: number;
   readonly isVisible: (spec: JobSpec) => boolean;
   readonly hasSeveralTimes: (scheduleId: string, date: string) => boolean;
+  /** Lets other work run if this call has used up its time. */
+  readonly pace: () => Promise<void>;
 }
 
 /** Returns the runs of the schedules `dependentIds` that have used one of the query's days, sorted by that day. */
@@ -41,6 +43,7 @@ export async function dependentRuns(
         const time = query.hasSeveralTimes(scheduleId, date) ? nominalMs : date;
         const work = JSON.stringify([time, run.spec.inputs?.params?.map(({ value }) => value)]);
         if (redone.has(work)) continue;
+        await query.pace();
         for (const use of usesOf(run, query)) runs.push(use);
         if (runs.length > MAX_FOUND_USES) return listed(runs, true);
         if (run.state === 'succeeded' || !FINAL_JOB_STATES.has(run.state)) redone.add(work);
@@ -55,8 +58,12 @@ export async function dependentRuns(
 function listed(runs: WireDependentRun[], isSearchCut: boolean) {
   const keyOf = ({ usedDate, scheduleId, date, jobId }: WireDependentRun) =>
     `${usedDate} ${scheduleId} ${date} ${jobId}`;
-  runs.sort((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
-  return { runs: runs.slice(0, MAX_LISTED_RUNS), incomplete: isSearchCut || runs.length > MAX_LISTED_RUNS };
+  const keyed = runs.map((run) => ({ run, key: keyOf(run) }));
+  keyed.sort((left, right) => (left.key < right.key ? -1 : 1));
+  return {
+    runs: keyed.slice(0, MAX_LISTED_RUNS).map(({ run }) => run),
+    incomplete: isSearchCut || runs.length > MAX_LISTED_RUNS,
+  };
 }
 
 /** Returns an entry for each of the query's days whose success a step of the run has seen. */

@@ -61,9 +61,10 @@ export function dependentsRpcs(modules: Modules) {
           const runsSeveralTimes = dependent !== undefined && frequencyOf(dependent.spec) !== 'daily';
           return runsSeveralTimes || view.scheduleDay(id, date).openTimes !== undefined;
         };
-        const query = { scheduleId, from, through, nowMs: wallMs(), isVisible, hasSeveralTimes };
+        const search = downstreamModules(sources, call);
+        const query = { scheduleId, from, through, nowMs: wallMs(), isVisible, hasSeveralTimes, pace: search.pace };
         const dates = scheduleIds.length === 0 ? [] : countedDates(query);
-        const outdated = await countOutdated(downstreamModules(sources, call), scheduleId, dates);
+        const outdated = await countOutdated(search, scheduleId, dates);
         const used = await dependentRuns(new RunReader(modules), scheduleIds, query);
         return { ...schedules, ...used, downstreamRuns: outdated === 0 ? undefined : outdated };
       }),

@@ -1,6 +1,6 @@
 // Finds the runs that have to be repeated after days of a schedule have run again (ADR 0092). The search goes from day to
 // day: from a day to the runs that have used it, and from each of those runs to its own day.
-import { addDays } from '@synod/jobs';
+import { addDays, datesFrom } from '@synod/jobs';
 import type { DayUser, JobId, JobSpec, JobsView, ScheduleRecord } from '@synod/jobs';
 import { awaitedRangesOf } from './awaited-ranges.js';
 import type { BackfillTime } from './backfill-times.js';
@@ -45,6 +45,8 @@ export class DownstreamSearch {
   private readonly pending: ChangingDay[] = [];
   /** For each day that the search has reached, whether it was taken to change. */
   private readonly reached = new Map<string, boolean>();
+  /** For each user that was considered, whether the used day was taken to change. */
+  private readonly considered = new Map<JobId, boolean>();
   private readonly checkedForOpenRuns = new Set<string>();
   /** By schedule and date, the succeeded runs that are outdated. A run with a range is a user of hundreds of days. */
   private readonly outdatedIds = new Map<string, ReadonlySet<JobId>>();
@@ -66,10 +68,10 @@ export class DownstreamSearch {
       await pace();
       if (this.plan.size > maxSize) return;
       const changes = day.getsRun || view.scheduleDay(day.scheduleId, day.date).status === 'unfinished';
-      for (const user of view.usersOf(day.scheduleId, day.date)) this.considerUser(user, day, changes);
+      await this.considerUsers(day, changes);
       for (const dependentId of view.dependentsOf(day.scheduleId)) {
         await pace();
-        this.considerWaitingDays(dependentId, day);
+        await this.considerWaitingDays(dependentId, day);
       }
     }
   }
@@ -82,7 +84,21 @@ export class DownstreamSearch {
     this.pending.push(day);
   }
 
+  private async considerUsers(used: ChangingDay, changes: boolean): Promise<void> {
+    const { view, pace } = this.modules;
+    for (const scheduleId of view.possibleUsersOf(used.scheduleId)) {
+      await pace();
+      for (const date of view.datesWithRuns(scheduleId, used.date)) {
+        await pace();
+        for (const user of view.usersOn(scheduleId, date, used)) this.considerUser(user, used, changes);
+      }
+    }
+  }
+
   private considerUser(user: DayUser, used: ChangingDay, changes: boolean): void {
+    const known = this.considered.get(user.jobId);
+    if (known === true || known === changes) return;
+    this.considered.set(user.jobId, changes);
     const record = this.recordOf(user.scheduleId);
     if (record === undefined) return;
     // The run that has replaced this one is a user itself, or has yet to read the day.
@@ -94,16 +110,17 @@ export class DownstreamSearch {
   }
 
   /** A run that has failed, or has yet to read a day, is no user of that day. Its schedule's definition leads to it. */
-  private considerWaitingDays(dependentId: string, awaited: ChangingDay): void {
+  private async considerWaitingDays(dependentId: string, awaited: ChangingDay): Promise<void> {
     const record = this.recordOf(dependentId);
     if (record === undefined) return;
     for (const { scheduleId, nearest, farthest } of awaitedRangesOf(record.spec.job)) {
       if (scheduleId !== awaited.scheduleId) continue;
-      for (let daysLater = nearest; daysLater <= farthest; daysLater += 1) {
-        const date = addDays(awaited.date, daysLater);
+      for (const date of datesFrom(addDays(awaited.date, nearest), addDays(awaited.date, farthest))) {
         const key = `${dependentId} ${date}`;
-        if (!this.checkedForOpenRuns.has(key)) this.considerOpenRuns(record, date, awaited);
+        if (this.checkedForOpenRuns.has(key)) continue;
         this.checkedForOpenRuns.add(key);
+        await this.modules.pace();
+        this.considerOpenRuns(record, date, awaited);
       }
     }
   }

@@ -29,6 +29,8 @@ export interface MissingQuery {
   /** The values that the caller gave for the schedule's parameters. */
   readonly params: Readonly<Record<string, string>>;
   readonly nowMs: number;
+  /** Lets other work run if this call has used up its time. */
+  readonly pace: () => Promise<void>;
 }
 
 export interface CoveredTimes {
@@ -51,6 +53,7 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
   const failedAtMs = new Map<number, number>();
   for await (const runs of archive.since(Math.max(0, firstMs - EARLY_RUN_MS))) {
     for (const run of runs) {
+      await query.pace();
       const timeMs = run.firing && hasSameInputs(run, query) ? timeOf(run.firing, query) : undefined;
       if (timeMs === undefined || timeMs < firstMs || timeMs > lastMs) continue;
       const coverage = coverageOf(run);
@@ -61,6 +64,7 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
   const awaited = new Set<number>();
   const unknownDates = new Set<string>();
   for (const { timeMs, date, status } of awaitedTimes(query)) {
+    await query.pace();
     if (status === 'unknown') {
       if (covered.get(timeMs) === 'succeeded') unknownDates.add(date);
       continue;
@@ -79,6 +83,7 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
     covered.has(timeMs) || awaited.has(timeMs) || (failedAtMs.get(timeMs) ?? 0) >= notKept.beforeMs;
   let timeMs = query.times.next(firstMs - 1);
   while (timeMs !== undefined && timeMs <= lastMs && timeMs < notKept.beforeMs) {
+    await query.pace();
     if (!isKnown(timeMs)) throw runsNotKept(query.schedule, timeMs, notKept);
     timeMs = query.times.next(timeMs);
   }

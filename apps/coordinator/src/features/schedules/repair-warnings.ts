@@ -1,5 +1,5 @@
 // Says what a repair leaves undone, so that none is silently incomplete.
-import { addDays } from '@synod/jobs';
+import { addDays, datesFrom } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import { awaitedRangesOf } from './awaited-ranges.js';
 import { timesOnDate } from './day-times.js';
@@ -77,7 +77,7 @@ async function awaitedDays(
       awaited.set(scheduleId, dates);
       for (const date of ownDates) {
         await pace();
-        for (let daysBefore = nearest; daysBefore <= farthest; daysBefore += 1) dates.add(addDays(date, -daysBefore));
+        for (const day of datesFrom(addDays(date, -farthest), addDays(date, -nearest))) dates.add(day);
       }
     }
   }

@@ -9,7 +9,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { isSameTime, timeOfRun } from '../run-days/remember-uses.js';
 import { ChangedDays } from './changed-days.js';
-import type { DayUser, Outdated, OutdatedRun } from './outdated.js';
+import type { DayUser, Outdated, OutdatedRun, UsedDay } from './outdated.js';
 
 interface UnfinishedRun extends Pick<JobEntry, 'jobId' | 'state'> {
   readonly firing: Firing;
@@ -40,7 +40,8 @@ export class OutdatedReads {
 
   outdatedRuns(scheduleId: string, fromDate = '', throughDate?: string): OutdatedRun[] {
     const { runUses } = this.state;
-    const dates = runUses.datesOf(scheduleId).filter((date) => date >= fromDate && date <= (throughDate ?? date));
+    const candidates = fromDate === throughDate ? [fromDate] : runUses.datesOf(scheduleId);
+    const dates = candidates.filter((date) => date >= fromDate && date <= (throughDate ?? date));
     return dates.sort(compareText).flatMap((date) =>
       runUses.runsOn(scheduleId, date).flatMap(({ jobId, nominalMs, timeMs, uses }) => {
         const changed = this.changedDays.find(uses);
@@ -51,20 +52,20 @@ export class OutdatedReads {
     );
   }
 
-  usersOf(upstreamId: string, usedDate: string): DayUser[] {
+  possibleUsersOf(upstreamId: string): string[] {
     const { runUses, schedules } = this.state;
-    const covers = ({ scheduleId, firstDate, lastDate }: DayUse): boolean =>
-      scheduleId === upstreamId && firstDate <= usedDate && usedDate <= lastDate;
-    const earlierDependents = [...runUses.scheduleIds()].filter((id) => runUses.hasUsed(id, upstreamId));
-    const scheduleIds = [...new Set([...schedules.dependentsOf(upstreamId), ...earlierDependents])];
-    return scheduleIds.sort(compareText).flatMap((scheduleId) => {
-      const dates = new Set([...runUses.datesOf(scheduleId), ...schedules.unfinishedDates(scheduleId, usedDate)]);
-      const laterDates = [...dates].filter((date) => date >= usedDate);
-      return laterDates.sort(compareText).flatMap((date) => this.usersOn(scheduleId, date, covers));
-    });
+    return [...new Set([...schedules.dependentsOf(upstreamId), ...runUses.usersOf(upstreamId)])].sort(compareText);
   }
 
-  private usersOn(scheduleId: string, date: string, covers: (use: DayUse) => boolean): DayUser[] {
+  datesWithRuns(scheduleId: string, fromDate = ''): string[] {
+    const { runUses, schedules } = this.state;
+    const remembered = runUses.datesOf(scheduleId).filter((date) => date >= fromDate);
+    return [...new Set([...remembered, ...schedules.unfinishedDates(scheduleId, fromDate)])].sort(compareText);
+  }
+
+  usersOn(scheduleId: string, date: string, used: UsedDay): DayUser[] {
+    const covers = (use: DayUse): boolean =>
+      use.scheduleId === used.scheduleId && use.firstDate <= used.date && used.date <= use.lastDate;
     const unfinished = this.unfinishedRunsOn(scheduleId, date).filter(({ uses }) => uses.some(covers));
     const isListed = ({ jobId, uses }: RememberedRun): boolean =>
       uses.some(covers) && unfinished.every((run) => run.jobId !== jobId);

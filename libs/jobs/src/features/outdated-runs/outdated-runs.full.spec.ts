@@ -35,7 +35,7 @@ describe('a schedule that waits for its own yesterday', () => {
     runOrders(dates.at(-1_000) ?? '');
     expect(machine.outdatedRuns('total', dates.at(-1))).toMatchObject([{ outdated: { cause: 'outdated' } }]);
     expect(machine.outdatedRuns('total')).toHaveLength(1_000);
-    expect([9, 10].map((index) => machine.usersOf('orders', dates[index] ?? '').length)).toEqual([0, 1]);
+    expect(machine.datesWithRuns('total')).toEqual(dates.slice(10));
     machine.checkInvariants();
   });
 });

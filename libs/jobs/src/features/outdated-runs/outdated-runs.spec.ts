@@ -179,7 +179,10 @@ describe('a run that has used a day', () => {
     driver.define('report', { job: afterWaits() });
     driver.runDay('orders', day(1));
     expect(driver.outdated(report)).toBe(RAN_AGAIN);
-    expect(driver.machine.usersOf('orders', day(1))).toMatchObject([{ jobId: report }]);
+    expect(driver.machine.possibleUsersOf('orders')).toEqual(['report']);
+    expect(driver.machine.usersOn('report', day(1), { scheduleId: 'orders', date: day(1) })).toMatchObject([
+      { jobId: report },
+    ]);
   });
 
   it('is outdated once a schedule that was deleted and created again has run that day', () => {
@@ -202,7 +205,7 @@ describe('a run that has used a day', () => {
     for (const run of [early, late]) driver.work(run);
     driver.runDay('orders', day(1));
     const [repeated = ''] = driver.backfill('report', [day(1)]);
-    expect(driver.machine.usersOf('orders', day(1))).toMatchObject([
+    expect(driver.machine.usersOn('report', day(1), { scheduleId: 'orders', date: day(1) })).toMatchObject([
       { jobId: early, nominalMs: 1, state: 'succeeded', replaced: true },
       { jobId: repeated, nominalMs: 1, state: 'running', replaced: false },
       { jobId: late, nominalMs: 2, state: 'succeeded', replaced: false },

@@ -12,10 +12,14 @@ export type OutdatedCause =
   /** That day is unchanged, but one of its runs is outdated itself. */
   | 'outdated';
 
-/** The day of a schedule that makes a run outdated. */
-export interface ChangedDay {
+/** A day of a schedule that runs have waited for. */
+export interface UsedDay {
   readonly scheduleId: string;
   readonly date: string;
+}
+
+/** The day of a schedule that makes a run outdated. */
+export interface ChangedDay extends UsedDay {
   readonly cause: OutdatedCause;
 }
 

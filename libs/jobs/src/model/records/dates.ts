@@ -7,8 +7,10 @@ const DAYS_IN_MONTHS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /** Returns the date that is `days` later, or earlier if `days` is negative. Takes one step for each month between. */
 export function addDays(date: string, days: number): string {
-  let [year = 0, month = 0, day = 0] = date.split('-').map(Number);
-  day += days;
+  let year = Number(date.slice(0, -6));
+  let month = Number(date.slice(-5, -3));
+  let day = Number(date.slice(-2)) + days;
+  if (day >= 1 && day <= daysInMonth(year, month)) return date.slice(0, -2) + padded(day, 2);
   while (day < 1) {
     [year, month] = month === 1 ? [year - 1, 12] : [year, month - 1];
     day += daysInMonth(year, month);
@@ -20,7 +22,7 @@ export function addDays(date: string, days: number): string {
   return `${padded(year, 4)}-${padded(month, 2)}-${padded(day, 2)}`;
 }
 
-/** Like `addDays(date, 1)`, but several times as fast on most days. */
+/** Like `addDays(date, 1)`, but faster on most days. */
 export function nextDate(date: string): string {
   const day = Number(date.slice(8));
   return day < 28 ? date.slice(0, 8) + padded(day + 1, 2) : addDays(date, 1);
@@ -35,6 +37,11 @@ export function datesFrom(firstDate: string, lastDate: string): string[] {
     dates.push(date);
   }
   return dates;
+}
+
+/** Returns the last day of the date's month. */
+export function endOfMonth(date: string): string {
+  return date.slice(0, 8) + daysInMonth(Number(date.slice(0, 4)), Number(date.slice(5, 7)));
 }
 
 export function utcDateAt(timeMs: number): string {

@@ -38,6 +38,6 @@ describe('the uses that a schedule remembers', () => {
 
   it('lose a day that exceeds a limit by itself, and then take no memory', () => {
     table.set(aDay('busy', 0, 1, MAX_REMEMBERED_USES + 1));
-    expect([table.datesOf('busy'), table.hasUsed('busy', 'orders'), table.bytes]).toEqual([[], false, 0]);
+    expect([table.datesOf('busy'), table.usersOf('orders'), table.bytes]).toEqual([[], [], 0]);
   });
 });

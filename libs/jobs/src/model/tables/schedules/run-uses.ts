@@ -19,8 +19,6 @@ const USE_BYTES = 150;
 
 interface OfSchedule {
   readonly days: Map<string, KeyedRow<RememberedDay>>;
-  /** Counts the uses by the schedule that was used. */
-  readonly upstreams: Map<string, number>;
   runCount: number;
   useCount: number;
 }
@@ -30,6 +28,8 @@ export class RunUses {
   /** An estimate of the table's memory. */
   bytes = 0;
   private readonly bySchedule = new Map<string, OfSchedule>();
+  /** Counts the uses by the schedule that was used, and then by the schedule whose runs have used it. */
+  private readonly useCounts = new Map<string, Map<string, number>>();
 
   constructor(private readonly rows: RowTable<KeyedRow<RememberedDay>>) {}
 
@@ -46,9 +46,9 @@ export class RunUses {
     return this.bySchedule.keys();
   }
 
-  /** Whether a remembered run of `scheduleId` has used a day of `upstreamId`. */
-  hasUsed(scheduleId: string, upstreamId: string): boolean {
-    return this.bySchedule.get(scheduleId)?.upstreams.has(upstreamId) ?? false;
+  /** Returns the schedules whose remembered runs have used `upstreamId`, in an order that may differ between replicas. */
+  usersOf(upstreamId: string): string[] {
+    return [...(this.useCounts.get(upstreamId)?.keys() ?? [])];
   }
 
   /** Replaces the runs of a day. While the schedule is over a limit, the earliest of its other days is dropped. */
@@ -58,9 +58,9 @@ export class RunUses {
     if (known === undefined) {
       this.rows.add(this.file(day));
     } else {
-      this.count(schedule, known.value, -1);
+      this.count(schedule, withoutRunsOf(known.value, day), -1);
+      this.count(schedule, withoutRunsOf(day, known.value), 1);
       known.value = day;
-      this.count(schedule, day, 1);
       this.rows.change(known);
     }
     if (!isOverLimit(schedule)) return;
@@ -83,7 +83,7 @@ export class RunUses {
   private ensure(scheduleId: string): OfSchedule {
     let schedule = this.bySchedule.get(scheduleId);
     if (schedule === undefined) {
-      schedule = { days: new Map(), upstreams: new Map(), runCount: 0, useCount: 0 };
+      schedule = { days: new Map(), runCount: 0, useCount: 0 };
       this.bySchedule.set(scheduleId, schedule);
     }
     return schedule;
@@ -104,17 +104,26 @@ export class RunUses {
     this.rows.remove(row);
   }
 
-  private count(schedule: OfSchedule, { runs }: RememberedDay, sign: 1 | -1): void {
+  private count(schedule: OfSchedule, { scheduleId: userId, runs }: RememberedDay, sign: 1 | -1): void {
     schedule.runCount += sign * runs.length;
     this.bytes += sign * (DAY_BYTES + runs.length * RUN_BYTES);
     for (const { scheduleId, days = '' } of runs.flatMap(({ uses }) => uses)) {
       schedule.useCount += sign;
       this.bytes += sign * (USE_BYTES + days.length);
-      const count = (schedule.upstreams.get(scheduleId) ?? 0) + sign;
-      if (count === 0) schedule.upstreams.delete(scheduleId);
-      else schedule.upstreams.set(scheduleId, count);
+      const users = this.useCounts.get(scheduleId) ?? new Map<string, number>();
+      const count = (users.get(userId) ?? 0) + sign;
+      if (count === 0) users.delete(userId);
+      else users.set(userId, count);
+      if (users.size === 0) this.useCounts.delete(scheduleId);
+      else this.useCounts.set(scheduleId, users);
     }
   }
+}
+
+/** A day changes by one run at a time, so its other runs need not be counted again. */
+function withoutRunsOf(day: RememberedDay, other: RememberedDay): RememberedDay {
+  const shared = new Set(other.runs);
+  return { scheduleId: day.scheduleId, date: day.date, runs: day.runs.filter((run) => !shared.has(run)) };
 }
 
 function isOverLimit({ days, runCount, useCount }: OfSchedule): boolean {

@@ -1,0 +1,9 @@
+import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedule.js';
+import { aSpec } from '../../testing/machine.spec-support.js';
+import { afterWaits, aRunWait } from '../run-waits/run-waits.spec-support.js';
+import { firingWeight } from './firing-weight.js';
+
+it('a command fires 1,000 plain runs, but only 250 that wait for a schedule', () => {
+  const jobs = [aSpec(), afterWaits(aRunWait('orders'))];
+  expect(jobs.map((job) => MAX_FIRINGS_PER_COMMAND / firingWeight(job))).toEqual([1_000, 250]);
+});
