@@ -301,10 +301,10 @@ export class Acceptor {
    * would leave the log as the only local copy of the data.
    */
   trim(throughSlot: Slot): void {
-    const { counters, mayWrite } = this.env;
+    const { counters } = this.env;
     const through = Math.min(throughSlot, this.checkpoint);
     if (through < throughSlot) counters.trimsClamped += 1;
-    if (through <= this.trimmed || this.installing !== undefined || !mayWrite) return;
+    if (through <= this.trimmed || this.installing !== undefined) return;
     this.markTrimmed(through);
     this.log.trimThrough(through);
   }

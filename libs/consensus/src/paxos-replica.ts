@@ -1,6 +1,7 @@
 import { assert, unreachable } from '@synod/base';
 import type { Acceptor } from './acceptor.js';
 import { ballotOwner, compareBallots, equalBallots, ZERO_BALLOT } from './ballot.js';
+import { CandidacyPatience } from './candidacy-patience.js';
 import type { Catchup } from './catchup.js';
 import type { ClientRequests } from './client-requests.js';
 import type { Election, Standing, Decision } from './election.js';
@@ -56,6 +57,7 @@ export class PaxosReplica implements Replica {
   private standsNotBeforeMs = 0;
   private lastEmittedRole: { role: Role; ballot: Ballot; leader: NodeId | undefined; serving: boolean };
   private fatalEffect: Effect | undefined;
+  private readonly patience = new CandidacyPatience();
   private stopped = false;
 
   constructor(
@@ -218,12 +220,16 @@ export class PaxosReplica implements Replica {
 
   /**
    * Runs on each timer tick while this node is a candidate, and resends unanswered `prepare` messages. If the candidacy
-   * has made no progress for too long, the node steps down and starts a new election round.
+   * has made no progress for too long, the node asks all voters again, or steps down and starts a new election round.
    */
   private tickCandidate(phase1: Phase1): void {
     const patienceMs = CANDIDACY_STALLS_AFTER_RESENDS * this.env.options.resendAfterMs;
     if (this.env.nowMs - phase1.lastProgressMs < patienceMs) return phase1.onTick();
     this.env.counters.candidaciesStalled += 1;
+    const lacksPromises = mayLead(this.components) && phase1.evaluate().kind === 'waiting';
+    if (lacksPromises && this.patience.onStall(this.acceptor.chosenThroughSlot) === 'askAgain') {
+      return this.askForPromises(phase1.ballot);
+    }
     this.stepDown();
     this.election.startRound(this.standing());
   }
@@ -425,6 +431,11 @@ export class PaxosReplica implements Replica {
     this.election.noteBallot(ballot);
     this.election.followSelf();
     this.acceptor.promise(ballot);
+    this.askForPromises(ballot);
+  }
+
+  /** Starts phase 1. A candidate may repeat it with the same ballot, because it has proposed nothing with that ballot. */
+  private askForPromises(ballot: Ballot): void {
     const phase1 = new Phase1(this.env, this.acceptor, ballot);
     this.role = { kind: 'candidate', phase1 };
     phase1.start();

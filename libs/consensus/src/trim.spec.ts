@@ -66,12 +66,13 @@ describe('trim', () => {
     expect(solo.status).toMatchObject({ damagedSlots: 0, counters: { loadsPassedByTrim: 2 } });
   });
 
-  it('is not done on a full disk', () => {
+  it('a trim on a full disk takes effect at once, and the replica writes it when there is room', () => {
     const solo = follower(5);
     solo.input({ type: 'checkpointFlushed', slot: 5 });
     solo.tick(0, { ...HEALTHY, mayWrite: false });
-    solo.input({ type: 'trim', throughSlot: 5 });
-    expect(solo.status.trimmedThroughSlot).toBe(0);
+    expect(solo.input({ type: 'trim', throughSlot: 5 })).toEqual([]);
+    expect(solo.status.trimmedThroughSlot).toBe(5);
+    expect(solo.tick()).toContainEqual(expect.objectContaining({ writes: [{ kind: 'trimmed', throughSlot: 5 }] }));
   });
 
   it('a checkpoint above what is applied is a broken host (I7)', () => {

@@ -85,8 +85,8 @@ export const FLUSH_MUTANTS = [
       ),
       edit(
         consensus('paxos-replica.ts'),
-        'this.acceptor.promise(ballot);\n    const phase1',
-        'if (compareBallots(ballot, this.acceptor.promised) !== 0) this.acceptor.promise(ballot);\n    const phase1',
+        'this.acceptor.promise(ballot);\n    this.askForPromises',
+        'if (compareBallots(ballot, this.acceptor.promised) !== 0) this.acceptor.promise(ballot);\n    this.askForPromises',
       ),
     ],
   }),

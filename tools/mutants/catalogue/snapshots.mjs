@@ -174,8 +174,8 @@ export const SNAPSHOT_MUTANTS = [
     edits: [
       edit(
         ACCEPTOR,
-        'if (through <= this.trimmed || this.installing !== undefined || !mayWrite) return;',
-        'if (through <= this.trimmed || !mayWrite) return;',
+        'if (through <= this.trimmed || this.installing !== undefined) return;',
+        'if (through <= this.trimmed) return;',
       ),
     ],
     dies: CORE_TESTS_FIRST,

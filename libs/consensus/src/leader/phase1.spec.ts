@@ -317,6 +317,26 @@ describe('recovery from damaged records (P14)', () => {
     expect(proposed(solo)).toEqual(['1:x']);
   });
 
+  it.each([
+    ['has a damaged record', (solo: Solo) => solo.promised('c2', { unknownSlots: [1] })],
+    ['has no room for a promise', () => undefined],
+  ])('a candidate whose only peer %s uses few ballots, and leads as soon as that ends', (_obstacle, answer) => {
+    const solo = new Solo();
+    const first = solo.stand();
+    const run = (durationMs: number, onPrepare: (solo: Solo) => unknown): void => {
+      for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += 100) {
+        solo.tick(100);
+        solo.reply('c2');
+        solo.flush();
+        if (solo.sent('prepare').some(({ to }) => to === 'c2')) onPrepare(solo);
+      }
+    };
+    run(15_000, answer);
+    expect(solo.status).toMatchObject({ role: 'candidate', ballot: { round: first.round + 2 } });
+    run(1_500, () => solo.promised('c2'));
+    expect(solo.status).toMatchObject({ role: 'leader', ballot: { round: first.round + 2 } });
+  });
+
   it('fills the slot with a no-op when enough others are known to hold nothing', () => {
     const solo = new Solo();
     solo.stand();
