@@ -23,12 +23,14 @@ import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
 import type { ProcessStatus } from './kernel/coordinator-kernel.js';
 import { processMemory } from './kernel/memory/process-memory.js';
-import { DiskWatch } from './kernel/replica/disk-watch.js';
+import { DataVolumes } from './kernel/replica/data-volumes.js';
 import type { Die } from './kernel/replica/replica-host.js';
 import { StartupProgress } from './kernel/replica/startup-progress.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
 import { checkLogOfLoneMember } from './kernel/state/damaged-log.js';
 import type { Durable } from './kernel/storage/data-directory.js';
+import { logOf } from './kernel/storage/data-directory.js';
+import { ownVolume } from './kernel/storage/own-volume.js';
 import { convertLogAfterUpgrade } from './kernel/storage/released/log-conversion.js';
 import { runDirectly } from './kernel/thread-pool.js';
 import { buildTransport } from './kernel/transport/transport.js';
@@ -64,7 +66,7 @@ export class Coordinator {
   /** The declarations of all RPCs that this coordinator serves. */
   readonly rpcs: Rpcs;
   private readonly transport: Transport;
-  private readonly disk: DiskWatch;
+  private readonly disk: DataVolumes;
   private readonly descriptors: DescriptorWatch;
   private readonly kernel: CoordinatorKernel;
   private readonly accessCheck: AccessCheck;
@@ -84,7 +86,12 @@ export class Coordinator {
     const { durable, address, httpAddress, directory, security, version, featureLevel, trim, die } = options;
     const { clock, timers, logger } = options;
     const transport = buildTransport(durable.roster, address, { security, clock, timers, logger });
-    const disk = new DiskWatch(directory, { timers, logger, diskHealth, createBallast: createBallastIfRoom });
+    const disk = new DataVolumes(directory, ownVolume(logOf(directory)), {
+      timers,
+      logger,
+      diskHealth,
+      createBallast: createBallastIfRoom,
+    });
     const kernel = new CoordinatorKernel({
       storage: durable,
       transport,
@@ -97,6 +104,7 @@ export class Coordinator {
       logger,
       memory: processMemory(),
       diskLevel: () => disk.level,
+      roomToTrim: disk,
       processStatus: () => this.processStatus(),
     });
 
@@ -176,7 +184,7 @@ export class Coordinator {
   async start(listen: string): Promise<string> {
     const { kernel, http } = this;
     const { durable, address, directory, die, logger } = this.options;
-    await this.disk.start();
+    await this.disk.start(this.kernel.replication.trimLog);
     // Start the HTTP server first, so that it answers health checks while the replicated state loads. Loading may take
     // a while.
     this.boundHttp = await http?.listen();

@@ -194,7 +194,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
 });
 
 /**
- * Builds the options for deleting old entries of the replicated log. Entries are deleted only once at least `stepSlots`
+ * Builds the options for deleting old entries of the replicated log. Small entries are deleted once at least `stepSlots`
  * of them can go. `stepSlots` is at most 5 % of `keptSlots`, the number of entries to keep.
  */
 export function trimOptions(options: { readonly logKeptSlots: number; readonly logKeptMib: number }): TrimOptions {

@@ -4,6 +4,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { constants } from 'node:fs';
 import { assert } from '@synod/base';
 import { checksum } from './bytes.js';
+import { requireRoom } from './disk-reserve.js';
 import { readAt, renameDurably, writeAll } from './durable-file.js';
 import {
   decodeChunk,
@@ -84,6 +85,9 @@ export class IncomingSnapshot {
     assert(!this.#isBusy, 'one chunk at a time is written');
     this.#isBusy = true;
     try {
+      // Installing the snapshot copies all of its chunks to the checkpoint, and that write must not fail.
+      const installedBytes = this.#bytes + data.length;
+      await requireRoom(this.partPath, data.length + installedBytes, 'working');
       const head = encodeFrameHead(index, data);
       const position = await writeAll(this.file, head, this.#position);
       await writeAll(this.file, data, position);

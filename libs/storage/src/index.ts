@@ -4,6 +4,8 @@ export { lockDirectory, lockToRead } from './directory-lock.js';
 export type { DirectoryLock, LockDirectoryOptions } from './directory-lock.js';
 export { diskHealth, levelOf, watermarksOf } from './disk-health.js';
 export type { DiskHealth, DiskHealthOptions, DiskLevel, Watermarks } from './disk-health.js';
+export { diskSpace, requireRoom, spareRoom, toDiskSpace, whileRoomLasts } from './disk-reserve.js';
+export type { DiskSpace } from './disk-reserve.js';
 export type { JobPlace } from './history-index.js';
 export type {
   BatchChange,
@@ -45,7 +47,7 @@ export { openCheckpointStore } from './lmdb-checkpoint-store.js';
 export type { OpenCheckpointStoreOptions } from './lmdb-checkpoint-store.js';
 export { openLogStore } from './log/open-log-store.js';
 export type { OpenLogStoreOptions } from './log/open-log-store.js';
-export type { LogIdentity, LogStore, LogStoreStats, RecoveredLog } from './log/log-store.js';
+export type { LogIdentity, LogStore, LogStoreStats, LogSegment, RecoveredLog } from './log/log-store.js';
 export { MemoryHistoryStore } from './memory-history-store.js';
 export {
   MemoryCheckpointStore,

@@ -159,7 +159,13 @@ export class SnapshotDirectory {
   }
 
   async #create(): Promise<void> {
-    const info = await writeSnapshot(this.options.image, join(this.path, OUTGOING), this.options);
+    const write = () => writeSnapshot(this.options.image, join(this.path, OUTGOING), this.options);
+    const info = await write().catch(async (error: unknown) => {
+      if (this.#outgoing === undefined || !lacksRoom(error)) throw error;
+      // The outdated snapshot makes room for the new one.
+      await this.forgetOutgoing(this.#outgoing.info.snapshotId);
+      return write();
+    });
     if (info !== undefined) this.#outgoing = { info, createdMs: this.#wallMs() };
   }
 
@@ -211,6 +217,10 @@ export class SnapshotDirectory {
   #wallMs(): number {
     return (this.options.wallMs ?? Date.now)();
   }
+}
+
+function lacksRoom(error: unknown): boolean {
+  return error instanceof StorageError && error.facts.code === 'snapshotFailed' && error.facts.reason === 'ENOSPC';
 }
 
 /** True for the file name of a partial download: the snapshot id plus `.part`. */

@@ -1,6 +1,7 @@
 import { open, rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FileHandle } from 'node:fs/promises';
+import { requireRoom } from './disk-reserve.js';
 import { renameDurably, writeAll } from './durable-file.js';
 import { DEFAULT_READING_MS } from './checkpoint-store.js';
 import type { CheckpointReading, CheckpointStore } from './checkpoint-store.js';
@@ -58,7 +59,7 @@ export async function writeSnapshot(
   let file: FileHandle | undefined;
   try {
     file = await open(part, 'w', 0o644);
-    const info = await writeFile(file, reading, options);
+    const info = await writeFile(file, part, reading, options);
     reading.close();
     await file.sync();
     await file.close();
@@ -76,6 +77,7 @@ export async function writeSnapshot(
 
 async function writeFile(
   file: FileHandle,
+  path: string,
   reading: CheckpointReading,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo> {
@@ -88,6 +90,7 @@ async function writeFile(
   let chunks = 0;
   let bytes = 0;
   const put = async (chunk: Buffer): Promise<void> => {
+    await requireRoom(path, chunk.length, 'working');
     const head = encodeFrameHead(chunks, chunk);
     hash.update(head).update(chunk);
     position = await writeAll(file, head, position);

@@ -24,6 +24,7 @@ import { VoterLimits } from './memory/voter-limits.js';
 import { WorkingMemory } from './memory/working-memory.js';
 import type { Pacing } from './pacing.js';
 import type { Die } from './replica/replica-host.js';
+import type { RoomToTrim } from './replica/data-volumes.js';
 import { buildReplication } from './replica/replication.js';
 import type { Replication } from './replica/replication.js';
 import type { TrimOptions } from './replica/trim-policy.js';
@@ -50,6 +51,8 @@ export interface KernelOptions {
   /** How much of the log to keep after a checkpoint, so that lagging members can still catch up from it. */
   readonly trim?: TrimOptions | undefined;
   readonly diskLevel: () => DiskLevel;
+  /** Without this, nothing at all is written while the disk is full. */
+  readonly roomToTrim?: RoomToTrim | undefined;
   readonly memory: ProcessMemory;
   /** Status fields that exist only in a real process, not in the simulator. */
   readonly processStatus?: () => ProcessStatus;
@@ -133,6 +136,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       featureLevel,
       trim: options.trim,
       diskLevel,
+      roomToTrim: options.roomToTrim,
       die,
       clock,
       timers,

@@ -8,7 +8,7 @@ import { slotUnknown, StorageError, storeClosed } from '../storage-error.js';
 import { encodeEntry } from './entry-record.js';
 import type { EncodedEntry } from './entry-record.js';
 import { isLowerBallot } from './log-store.js';
-import type { LogIdentity, LogStore, LogStoreStats, RecoveredLog } from './log-store.js';
+import type { LogIdentity, LogSegment, LogStore, LogStoreStats, RecoveredLog } from './log-store.js';
 import { notePeer, recoverLog } from './recovery.js';
 import type { LogState, StoredLog } from './stored-log.js';
 
@@ -152,6 +152,10 @@ export class DurableLogStore implements LogStore {
       found.push(accepted);
     }
     return found;
+  }
+
+  filledSegments(): readonly LogSegment[] {
+    return this.#stored.filledSegments?.() ?? [];
   }
 
   stats(): LogStoreStats {

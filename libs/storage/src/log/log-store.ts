@@ -90,6 +90,13 @@ export interface LogStoreStats {
   readonly bytesOnDisk: number;
 }
 
+/** A file of the log that receives no more entries. */
+export interface LogSegment {
+  /** The file is deleted when the log is trimmed through this slot. */
+  readonly throughSlot: Slot;
+  readonly sizeBytes: number;
+}
+
 /**
  * The durable log of one Paxos acceptor. Only one instance at a time may have a directory open.
  *
@@ -133,6 +140,8 @@ export interface LogStore {
    */
   read(fromSlot: Slot, throughSlot: Slot, maxBytes: number): readonly AcceptedEntry[];
   stats(): LogStoreStats;
+  /** The files that trimming can delete, oldest first. Only a log in segments has any. */
+  filledSegments?(): readonly LogSegment[];
   /** Flushes queued appends, then releases the directory. Safe to call more than once. */
   close(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 import type { AcceptedEntry, Ballot, NodeId, Slot } from '@synod/consensus';
 import type { EncodedEntry } from './entry-record.js';
 import { ZERO_BALLOT } from './log-store.js';
-import type { LogIdentity } from './log-store.js';
+import type { LogIdentity, LogSegment } from './log-store.js';
 import type { SlotState } from './recovery.js';
 
 /** The version of the identity record, which both formats of the log share. */
@@ -34,6 +34,8 @@ export interface StoredLog {
   /** True if another commit would delete more trimmed entries. */
   readonly hasGarbage: boolean;
   readonly bytesOnDisk: number;
+  /** The files that trimming can delete, oldest first. */
+  filledSegments?(): readonly LogSegment[];
   /**
    * Atomically replaces the state and adds the entries, which must lie in the new state's range of slots. Resolves when
    * both are durable. Only one commit may run at a time, and none after a failed one.

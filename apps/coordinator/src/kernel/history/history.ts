@@ -45,8 +45,11 @@ export interface HistoryModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly limits: HistoryLimits;
+  /** Rejects if the disk can't spare this many bytes for jobs that other members already have. */
+  readonly requireRoom?: (bytes: number) => Promise<void>;
 }
 
+const FETCHING = 'could not store the finished jobs of other members';
 const READ_AT_ONCE_BYTES = 64 * 1024;
 const DISCARDED_AT_ONCE_BYTES = 4 * 2 ** 20;
 /** How often the queues' retention is applied, and how often all limits are. */
@@ -297,6 +300,7 @@ export class History {
 
   /** Stores job records fetched from another member. `next` is the first block of records that is still missing. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
+    if (blocks.length > 0) await this.requireRoomFor(blocks);
     await this.writeWaiting();
     const { runs, unreadable } = await this.editor.exclusive(() => repairAndSelect(this.store, blocks));
     // The cache may hold blocks from before their repair.
@@ -311,6 +315,16 @@ export class History {
       }
       return { throughSlot, missing: isFilled ? undefined : { ...missing, from: next }, losses };
     });
+  }
+
+  private async requireRoomFor(blocks: readonly BlockRecords[]): Promise<void> {
+    try {
+      await this.modules.requireRoom?.(blocks.reduce((sum, { records }) => sum + records.length, 0));
+      this.component.succeed(FETCHING);
+    } catch (error) {
+      this.component.fail(error, FETCHING);
+      throw error;
+    }
   }
 
   /** The damaged blocks that wait for their repair. */

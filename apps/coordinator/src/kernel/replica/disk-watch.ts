@@ -24,11 +24,11 @@ const BALLAST_INTERVAL_MS = 60_000;
 /** What an operator should do at each level of free disk space. */
 const ADVICE: Readonly<Record<DiskLevel, string>> = {
   ok: 'there is room on the disk again',
-  low: 'little room on the disk: this coordinator gives up leadership; free or add space on the file system of its data directory',
-  full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of its data directory; it then resumes by itself',
+  low: 'little room on the disk: this coordinator gives up leadership; free or add space on the file system of this directory',
+  full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of this directory; it then resumes by itself',
 };
 
-/** Polls the free space of the data directory, to detect a full disk before a write fails (pitfall P15). */
+/** Polls the free space of one volume, to detect a full disk before a write fails (pitfall P15). */
 export class DiskWatch {
   private last: DiskHealth | undefined;
   private polling = false;

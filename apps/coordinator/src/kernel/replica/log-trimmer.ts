@@ -1,6 +1,6 @@
 import { entrySizeBytes } from '@synod/consensus';
 import type { Entry, ReplicaStatus, Slot } from '@synod/consensus';
-import type { DiskLevel } from '@synod/storage';
+import type { DiskLevel, LogSegment } from '@synod/storage';
 import { isReachable } from './fitness.js';
 import { trimTarget } from './trim-policy.js';
 import type { TrimOptions } from './trim-policy.js';
@@ -15,6 +15,7 @@ export interface LogTrimmerModules {
    * Those members will need the log entries after these slots.
    */
   readonly servedSlots: () => readonly Slot[];
+  readonly segments: () => readonly LogSegment[];
   readonly options: TrimOptions;
   readonly trim: (throughSlot: Slot) => void;
 }
@@ -45,19 +46,23 @@ export class LogTrimmer {
     this.averageBytes += (entrySizeBytes(entry) - this.averageBytes) * weight;
   }
 
-  /**
-   * Called when a checkpoint of the state at log slot `imageSlot` is safely on disk. Deletes old log entries if the
-   * trim policy allows it.
-   */
-  checkpointFlushed(imageSlot: Slot): void {
-    const { status, nowMs, diskLevel, servedSlots, options, trim } = this.modules;
+  /** Deletes old log entries if the trim policy allows it. The checkpoint at `imageSlot` must be safely on disk. */
+  trimBehind(imageSlot: Slot): void {
+    const { status, nowMs, diskLevel, servedSlots, segments, options, trim } = this.modules;
     const replica = status();
     if (replica === undefined || replica.stopped) return;
     const now = nowMs();
-    const connected = replica.peers.filter((peer) => isReachable(peer, now)).map((peer) => peer.chosenThroughSlot);
-    const { trimmedThroughSlot } = replica;
-    const facts = { imageSlot, trimmedThroughSlot, bytesPerSlot: this.averageBytes + COMMIT_OVERHEAD_BYTES, connected };
-    const through = trimTarget({ ...facts, served: servedSlots(), diskIsLow: diskLevel() !== 'ok' }, options);
+    const facts = {
+      imageSlot,
+      trimmedThroughSlot: replica.trimmedThroughSlot,
+      bytesPerSlot: this.averageBytes + COMMIT_OVERHEAD_BYTES,
+      segments: segments(),
+      connected: replica.peers.filter((peer) => isReachable(peer, now)).map((peer) => peer.chosenThroughSlot),
+      unreachable: replica.peers.filter((peer) => !isReachable(peer, now)).map((peer) => peer.chosenThroughSlot),
+      served: servedSlots(),
+      diskLevel: diskLevel(),
+    };
+    const through = trimTarget(facts, options);
     if (through !== undefined) trim(through);
   }
 }

@@ -23,6 +23,7 @@ import { rejectionReason } from '../members/turn-away.js';
 import type { Roster } from '../members/roster.js';
 import { Pacing } from '../pacing.js';
 import type { Pacer } from '../pacing.js';
+import type { RoomToTrim } from './data-volumes.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { NodeHealth } from './node-health.js';
 import { ReplicaHost } from './replica-host.js';
@@ -45,6 +46,8 @@ export interface ReplicationModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly diskLevel: () => DiskLevel;
+  /** Without this, nothing at all is written while the disk is full. */
+  readonly roomToTrim?: RoomToTrim | undefined;
   readonly components: Components;
   /** Resolves when a checkpoint may leave out the jobs that have moved to the history. Rejects if it may not yet. */
   readonly historySecured: () => Promise<void>;
@@ -79,6 +82,8 @@ export interface Replication {
    * (committed) entries to the state machine.
    */
   readonly start: (recovered: RecoveredLog) => void;
+  /** Trims the log behind the last checkpoint, as far as the members and the disk now call for. */
+  readonly trimLog: () => void;
 }
 
 /**
@@ -183,6 +188,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
     featureLevels,
     propose,
     start,
+    trimLog: () => background.trimmer.trimBehind(modules.checkpoint.state?.slot ?? 0),
   };
 }
 
@@ -295,9 +301,8 @@ function buildBackground(
     diskLevel: modules.diskLevel,
     servedSlots: modules.servedSlots,
     options: modules.trim ?? DEFAULT_TRIM_OPTIONS,
-    trim: (slot) => {
-      host.trim(slot);
-    },
+    segments: () => modules.log.filledSegments?.() ?? [],
+    trim: (slot) => trimThrough(slot, host, modules),
   });
   const pacing = new Pacing({ clock, timers });
   const checkpointWriter = new CheckpointWriter(DEFAULT_CHECKPOINT_WRITER_OPTIONS, {
@@ -311,11 +316,11 @@ function buildBackground(
       await Promise.all([modules.historySecured(), persistChosen(modules.log, host, slot)]);
     },
     source: () => state.machine,
-    mayWrite: () => modules.diskLevel() !== 'full' && !state.hasFailed,
+    mayWrite: () => (modules.diskLevel() !== 'full' || modules.roomToTrim?.fitsCheckpoint === true) && !state.hasFailed,
     newPacer: () => checkpointPacer(pacing, state),
     flushed: (slot) => {
       host.checkpointFlushed(slot);
-      trimmer.checkpointFlushed(slot);
+      trimmer.trimBehind(slot);
     },
     failed: (error) => {
       logger.error({ error }, 'the checkpoint of the state could not be written: this coordinator stops');
@@ -358,6 +363,17 @@ function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
     const { maxChanges, maxBytes } = DEFAULT_CHECKPOINT_WRITER_OPTIONS;
     isBehind ||= state.machine.changedCount > 3 * maxChanges || state.machine.changedBytes > maxBytes;
     return isBehind ? 1 : 1 / 8;
+  });
+}
+
+/** Trims the log. On a full disk the replica writes nothing, so the record that frees the segments is written here. */
+function trimThrough(slot: Slot, host: ReplicaHost, { log, diskLevel, roomToTrim, logger }: ReplicationModules): void {
+  if (diskLevel() !== 'full') return host.trim(slot);
+  if (roomToTrim?.fitsTrimRecord !== true) return;
+  host.trim(slot);
+  if (host.status()?.trimmedThroughSlot !== slot) return;
+  log.append([{ kind: 'trimmed', throughSlot: slot }]).catch((error: unknown) => {
+    logger.error({ error }, 'the log could not be trimmed');
   });
 }
 

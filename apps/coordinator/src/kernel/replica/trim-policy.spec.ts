@@ -9,7 +9,9 @@ const facts = (changes: Partial<TrimFacts> = {}): TrimFacts => ({
   bytesPerSlot: 10,
   connected: [],
   served: [],
-  diskIsLow: false,
+  unreachable: [],
+  segments: [],
+  diskLevel: 'ok',
   ...changes,
 });
 
@@ -44,7 +46,29 @@ describe('trim policy', () => {
   });
 
   it('with little disk space, no extra slots are kept for lagging members', () => {
-    expect(target({ connected: [700], served: [400], diskIsLow: true })).toBe(900);
+    expect(target({ connected: [700], served: [400], diskLevel: 'low' })).toBe(900);
+  });
+
+  it('a few large entries are trimmed without waiting for more', () => {
+    expect(target({ imageSlot: 5, bytesPerSlot: 5_000 })).toBe(3);
+  });
+
+  it('the size limit holds when a few large entries follow many small ones', () => {
+    const segments = [995, 996, 997, 998, 1_001].map((throughSlot) => ({ throughSlot, sizeBytes: 6_000 }));
+    expect(target({ segments, trimmedThroughSlot: 994 })).toBe(996);
+    expect(target({ segments, connected: [950] })).toBe(950);
+  });
+
+  it('with little disk space, the log keeps only what a member lacks', () => {
+    expect(target({ diskLevel: 'low' })).toBe(1_000);
+    expect(target({ diskLevel: 'low', connected: [990], unreachable: [950] })).toBe(950);
+    expect(target({ diskLevel: 'low', trimmedThroughSlot: 500, unreachable: [400] })).toBe(1_000);
+  });
+
+  it('a full disk is trimmed only if that frees a segment, and keeps nothing for unreachable members', () => {
+    const full = { diskLevel: 'full', connected: [990], unreachable: [950] } as const;
+    expect(target({ ...full, segments: [{ throughSlot: 980, sizeBytes: 1 }] })).toBe(990);
+    expect(target({ ...full, segments: [{ throughSlot: 995, sizeBytes: 1 }] })).toBeUndefined();
   });
 
   it('never goes above the checkpoint (I7), whatever members know', () => {

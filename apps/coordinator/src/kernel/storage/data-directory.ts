@@ -9,6 +9,7 @@ import {
   openCheckpointStore,
   openLogStore,
   releaseBallastIfFull,
+  requireRoom,
   SnapshotDirectory,
 } from '@synod/storage';
 import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
@@ -18,6 +19,7 @@ import { openHistory } from '../history/open-history.js';
 import type { Member } from '../members/member.js';
 import { membersOf, Roster } from '../members/roster.js';
 import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
+import { ownVolume } from './own-volume.js';
 
 export interface DurableOptions {
   readonly directory: string;
@@ -90,9 +92,10 @@ export async function openDurable(
   await mkdir(options.directory, { recursive: true });
   const alone = [{ id: options.id, address: options.address }];
   const { clock, timers, logger } = modules;
-  if ((await releaseBallastIfFull(options.directory)) === 'released') {
+  for (const directory of [options.directory, ownVolume(logOf(options.directory))]) {
+    if (directory === undefined || (await releaseBallastIfFull(directory)) !== 'released') continue;
     logger.error(
-      { directory: options.directory },
+      { directory },
       'no room on the disk: the ballast file was deleted so that this coordinator can start; free or add space',
     );
   }
@@ -127,6 +130,7 @@ export async function openDurable(
       logger,
       groupId: GROUP_ID,
       limits,
+      requireRoom: (bytes) => requireRoom(join(options.directory, 'history'), bytes, 'working'),
     });
     opened.push({ close: () => history.stop() });
 

@@ -7,6 +7,7 @@ import { checksum } from '../../bytes.js';
 import { flushDirectory } from '../../durable-file.js';
 import { encodeEntry } from '../entry-record.js';
 import type { EncodedEntry } from '../entry-record.js';
+import type { LogSegment } from '../log-store.js';
 import type { SlotState } from '../recovery.js';
 import type { LogState, StoredLog } from '../stored-log.js';
 import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format.js';
@@ -94,6 +95,15 @@ export class SegmentLog implements StoredLog {
 
   get bytesOnDisk(): number {
     return this.#space.sizeBytes;
+  }
+
+  filledSegments(): readonly LogSegment[] {
+    let throughSlot = 0;
+    return this.#space.filledFiles.map(({ number, sizeBytes }) => {
+      // Segments are deleted in order, so a segment also waits for the slots of those before it.
+      throughSlot = Math.max(throughSlot, this.#index.highestSlotIn(number));
+      return { throughSlot, sizeBytes };
+    });
   }
 
   stateOf(slot: Slot): SlotState {

@@ -37,6 +37,10 @@ export class SegmentSpace {
     return (this.filled[0] ?? this.current).number;
   }
 
+  get filledFiles(): readonly SegmentFile[] {
+    return this.filled;
+  }
+
   get sizeBytes(): number {
     const filledBytes = this.filled.reduce((total, file) => total + file.sizeBytes, 0);
     return filledBytes + this.current.sizeBytes + (this.spare?.sizeBytes ?? 0);
