@@ -121,7 +121,7 @@ export const STORAGE = [
       ],
       [
         'Inodes that the log archive leaves free. It removes copies to do so.',
-        count(`${LOGS}/archive/file-log-store.ts`, 'RESERVED_INODES'),
+        count('libs/storage/src/disk-reserve.ts', 'RESERVED_INODES'),
         ', or a fifth of all if that is less',
       ],
       [

@@ -40,7 +40,7 @@ import { AttemptFiles } from './storage/attempt-files.js';
 import { Discovery, openNodeStore } from './session/discovery.js';
 import { deferStarts } from './guard/deferred-starts.js';
 import { GuardLink, type GuardListener } from './guard/guard-link.js';
-import { HostHealth, shortageIn, TRIAL_KEY, trialOrder } from './health/host-health.js';
+import { HostHealth, lackingBytesIn, shortageIn, TRIAL_KEY, trialOrder } from './health/host-health.js';
 import { prepareCgroupTree } from './resources/cgroup-tree.js';
 import { hostResources } from './resources/host-resources.js';
 import type { HostResources } from './resources/host-resources.js';
@@ -237,7 +237,14 @@ function assemble(inputs: AgentInputs): AgentProcess {
   const heartbeats = heartbeatsOf(worker, agent, coordinators, { security, log, session: () => session });
   const logs = logPusher(agent, security, directory, log);
   const kept = { maxCount: options.keepAttempts, maxBytes: options.keepBytes };
-  const pruner = new Pruner(kept, { timers, log, directory, files, isHeld: (key) => agent.isHeld(key) });
+  const pruner = new Pruner(kept, {
+    timers,
+    log,
+    directory,
+    files,
+    isHeld: (key) => agent.isHeld(key),
+    lackingBytes: () => lackingBytesIn(directory.attempts),
+  });
   const owner = new AgentSessionOwner(
     { ...worker, ...facts },
     {

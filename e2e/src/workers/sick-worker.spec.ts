@@ -139,4 +139,24 @@ describe('cluster (3 coordinators, 3 workers) under load', () => {
     expect(await textOf('')).toBe(run.stdout);
     await expect(textOf('?lossless=true')).rejects.toThrow();
   });
+
+  (noMount === undefined ? it : it.skip)(
+    "a job's output stops at the disk's reserve, and the worker deletes it to take work again",
+    async () => {
+      const run = async (script: string) => {
+        const spec = { exec: { command: 'sh', args: ['-c', script] }, workerLabels: { disk: 'small' } };
+        const { jobId } = await cluster.client.submit(spec);
+        return cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
+      };
+      // With half of the disk taken, the output reaches the reserve before its own size limit.
+      disk.leaveFree((DISK_MIB / 2) * 2 ** 20);
+      // The job fails unless a twentieth of its disk is still free after its output.
+      const noisy = await run('head -c 34000000 /dev/zero; test $(($(stat -f -c "20 * %a - %b" .))) -gt 0');
+      expect(noisy).toMatchObject({ state: 'succeeded', attempts: [{ errorType: 'outputLost' }] });
+      await until('the output to be deleted', () =>
+        Promise.resolve(disk.freeBytes > (DISK_MIB / 4) * 2 ** 20 || undefined),
+      );
+      expect(await run('true')).toMatchObject({ state: 'succeeded' });
+    },
+  );
 });

@@ -6,6 +6,11 @@ import type { Manifest } from './manifest.js';
 import { modeOf, readEntries } from './tar-format.js';
 import { verifyBundle, type VerifyOptions } from './verify.js';
 
+export interface UnpackOptions extends VerifyOptions {
+  /** Called with the total size of the files. If it rejects, nothing is written. */
+  readonly beforeWriting?: (bytes: number) => Promise<void>;
+}
+
 /**
  * Verifies an archive and then writes its contents into `directory`, which is created if necessary. An archive that is
  * refused with a `BundleError` writes nothing. Errors of the file system are passed on, and may leave some files
@@ -17,9 +22,10 @@ import { verifyBundle, type VerifyOptions } from './verify.js';
 export async function unpackBundle(
   archive: Uint8Array,
   directory: string,
-  options: VerifyOptions = {},
+  options: UnpackOptions = {},
 ): Promise<Manifest> {
   const manifest = await verifyBundle(archive, options);
+  await options.beforeWriting?.(manifest.unpackedBytes);
 
   await mkdir(directory, { recursive: true });
   for (const entry of manifest.entries) {

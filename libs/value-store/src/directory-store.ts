@@ -20,6 +20,9 @@ const MAX_OPERATIONS = 2;
 const PRIVATE_DIRECTORY = 0o700;
 const PRIVATE_FILE = 0o600;
 
+/** Rejects if the disk that holds `directory` can't spare `bytes`. */
+export type RoomCheck = (directory: string, bytes: number) => Promise<void>;
+
 /** Keeps each object in a file, whose path below the root is the object's key. */
 export class DirectoryStore implements ValueStore {
   private readonly operations = new ConcurrencyLimiter(MAX_OPERATIONS);
@@ -27,6 +30,7 @@ export class DirectoryStore implements ValueStore {
   constructor(
     private readonly root: string,
     private readonly limit: TimeLimit,
+    private readonly requireRoom?: RoomCheck,
   ) {}
 
   async create(): Promise<void> {
@@ -39,8 +43,10 @@ export class DirectoryStore implements ValueStore {
     const file = await this.createFile(path);
     try {
       let unflushedBytes = 0;
+      let remainingBytes = sizeBytes;
       for await (const chunk of regroup(body, Math.min(CHUNK_BYTES, sizeBytes))) {
-        await this.run(() => file.writeFile(chunk));
+        await this.writeChunk(file, chunk, remainingBytes);
+        remainingBytes -= chunk.length;
         unflushedBytes += chunk.length;
         if (unflushedBytes < FLUSH_BYTES) continue;
         await this.run(() => file.datasync());
@@ -96,6 +102,14 @@ export class DirectoryStore implements ValueStore {
 
   close(): void {
     // No file stays open between calls.
+  }
+
+  /** Asks for room for the whole rest of the object, so that an object that can't fit fails with its first chunk. */
+  private writeChunk(file: FileHandle, chunk: Uint8Array, remainingBytes: number): Promise<void> {
+    return this.run(async () => {
+      if (remainingBytes > 0) await this.requireRoom?.(this.root, remainingBytes);
+      await file.writeFile(chunk);
+    });
   }
 
   private async createFile(path: string): Promise<FileHandle> {

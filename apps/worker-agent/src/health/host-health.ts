@@ -1,5 +1,6 @@
 import { closeSync, openSync, statfsSync } from 'node:fs';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import { spareRoom, toDiskSpace } from '@synod/storage';
 import type { AttemptEnding, StartOrder } from '../guard/guard-protocol.js';
 import { messageOf } from '../platform/platform.js';
 
@@ -89,18 +90,31 @@ export class HostHealth {
   }
 }
 
-/** The least free disk space at which the host accepts jobs: enough for the small files of a few attempts. */
+/** The least space beyond the disk's reserve at which the host accepts jobs: enough for the small files of a few attempts. */
 const MIN_FREE_BYTES = 2 ** 20;
 const MIN_FREE_FILES = 100;
+
+function spareRoomIn(directory: string) {
+  return spareRoom(toDiskSpace(statfsSync(directory)), 'working');
+}
+
+/** Returns how much must be deleted from the disk of this directory before the host accepts jobs. */
+export function lackingBytesIn(directory: string): number {
+  try {
+    return Math.max(0, MIN_FREE_BYTES - spareRoomIn(directory).bytes);
+  } catch {
+    // `shortageIn` reports a directory that can't be measured.
+    return 0;
+  }
+}
 
 /** Returns why no files can be created below this directory, or undefined if they can. Creates nothing itself. */
 export function shortageIn(directory: string): string | undefined {
   try {
     closeSync(openSync(directory, 'r'));
-    const { bavail, bsize, files, ffree } = statfsSync(directory);
-    if (bavail * bsize < MIN_FREE_BYTES) return `no space left in ${directory}`;
-    // `files` is the total number of inodes. It is 0 on file systems that have no inode limit, so skip the check there.
-    if (files > 0 && ffree < MIN_FREE_FILES) return `no inodes left in ${directory}`;
+    const { bytes, inodes } = spareRoomIn(directory);
+    if (bytes < MIN_FREE_BYTES) return `no space left in ${directory}, apart from the reserve that Synod keeps free`;
+    if (inodes < MIN_FREE_FILES) return `no inodes left in ${directory}, apart from the reserve that Synod keeps free`;
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Clock, Logger, Timers } from '@synod/base';
+import { requireRoom } from '@synod/storage';
 import { TAIL_BYTES } from '../assignments/attempt-report.js';
 import { heldFrom } from './output-holds.js';
 import { messageOf } from '../platform/platform.js';
@@ -43,6 +44,8 @@ const HOLD_CHECK_MS = 50;
 
 /** Above this many unwritten bytes, reading from the pipe pauses, so that the command waits for the disk. */
 const HIGH_WATER_BYTES = 256 * 1024;
+/** A stream this short is written without measuring the disk, which had room when the agent accepted the job. */
+const UNCHECKED_BYTES = 16 * 1024;
 
 /**
  * Copies an attempt's stdout or stderr from a pipe into a series of files with a limited total size. Each file's name
@@ -137,10 +140,11 @@ export class OutputFile {
     }
     this.#writing = true;
     const batch = this.#queue;
+    const batchBytes = this.#queuedBytes;
     this.#queue = [];
     this.#queuedBytes = 0;
     void this.#writer
-      .append(batch, () => this.#dropOldest())
+      .append(batch, () => this.#makeRoom(batchBytes))
       .catch((error: unknown) => this.#lost(messageOf(error)))
       .then(() => this.#written());
   }
@@ -156,6 +160,12 @@ export class OutputFile {
     this.#writing = false;
     if (this.source.isPaused()) this.source.resume();
     this.#pump();
+  }
+
+  /** Rejects if the disk can't spare `bytes`, even without the output that exceeds the stream's limit. */
+  async #makeRoom(bytes: number): Promise<void> {
+    await this.#dropOldest();
+    if (this.#arrivedBytes > UNCHECKED_BYTES) await requireRoom(this.root, bytes, 'working');
   }
 
   /**

@@ -3,6 +3,7 @@ import { chmod, lchown, lstat, mkdir, open, readdir, readFile, rm, writeFile } f
 import { join } from 'node:path';
 import { BundleError, unpackBundle } from '@synod/bundles';
 import type { RemoteFile } from '@synod/jobs';
+import { requireRoom, whileRoomLasts } from '@synod/storage';
 import { errnoOf } from '../platform/platform.js';
 import { cacheDamaged } from './errors.js';
 
@@ -15,7 +16,8 @@ const COPY_CHUNK_BYTES = 1024 * 1024;
 export async function placeBundle(cached: string, sha256: string, work: string): Promise<number> {
   const archive = await readFile(cached).catch(missingAsDamage(cached));
   try {
-    return (await unpackBundle(archive, work, { sha256 })).unpackedBytes;
+    const beforeWriting = (bytes: number) => requireRoom(work, bytes, 'working');
+    return (await unpackBundle(archive, work, { sha256, beforeWriting })).unpackedBytes;
   } catch (error) {
     throw error instanceof BundleError ? cacheDamaged(cached, error) : error;
   }
@@ -37,7 +39,11 @@ export async function placeFile(cached: string, file: RemoteFile, work: string, 
     }
   }
   try {
-    await writeFile(target, content(), { flag: 'wx', mode: file.executable ? 0o755 : 0o644, signal });
+    await writeFile(target, whileRoomLasts(work, content(), 'working'), {
+      flag: 'wx',
+      mode: file.executable ? 0o755 : 0o644,
+      signal,
+    });
   } finally {
     await source.close();
   }

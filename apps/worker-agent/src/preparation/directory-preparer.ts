@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { AttemptRef, ExecTask } from '@synod/jobs';
 import type { AttemptValues } from '@synod/rpc';
+import { requireRoom } from '@synod/storage';
 import type { ReportedEnding } from '../assignments/attempt-report.js';
 import type { WorkerRules } from '../assignments/start-order.js';
 import { NOT_EXECUTABLE } from '../execution/executable.js';
@@ -129,7 +130,11 @@ export class DirectoryPreparer {
     const { cache, bundles } = this.modules;
     const download: Download = {
       name: `bundle-${sha256}`,
-      writeTo: async (path, shared) => writeFile(path, await bundles(sha256, ref, shared), { mode: 0o600 }),
+      writeTo: async (path, shared) => {
+        const archive = await bundles(sha256, ref, shared);
+        await requireRoom(dirname(path), archive.length, 'working');
+        await writeFile(path, archive, { mode: 0o600 });
+      },
     };
     for (;;) {
       try {

@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import { readRetryAfterMs, type Clock, type Logger, type Timers } from '@synod/base';
 import type { RemoteFile } from '@synod/jobs';
 import { ProxyError, routeNote } from '@synod/outbound';
+import { whileRoomLasts } from '@synod/storage';
 import { REDIRECTS_MAX } from '@synod/wire/limits';
 import { isShortage } from '../guard/errors.js';
 import type { HttpRules } from '../guard/guard-protocol.js';
@@ -92,7 +93,7 @@ export class UrlDownload implements Download {
   async #tryOnce(path: string, signal: AbortSignal): Promise<void> {
     const connection = new AbortController();
     try {
-      await writeFile(path, this.#content(connection, signal), { mode: 0o600 });
+      await writeFile(path, whileRoomLasts(path, this.#content(connection, signal), 'working'), { mode: 0o600 });
     } finally {
       connection.abort();
     }

@@ -50,6 +50,18 @@ describe('pruning attempts', () => {
     return files.keys().sort();
   }
 
+  it.each([
+    ['the oldest attempts are deleted if that ends a shortage of disk space', 500_000, ['c.1']],
+    ['no attempt is deleted for a shortage that would remain without them', 5_000_000, ['a.1', 'b.1', 'c.1']],
+  ])('%s', async (_claim, lacking, expected) => {
+    for (const [index, key] of ['a.1', 'b.1', 'c.1'].entries()) attempt(key, index + 1, 1_000_000);
+    const directory = dataDirectory(root);
+    const files = new AttemptFiles(directory);
+    const modules = { timers, log, directory, files, isHeld: () => false, lackingBytes: () => lacking };
+    await new Pruner({ maxCount: 10, maxBytes: Infinity }, modules).prune();
+    expect(files.keys().sort()).toEqual(expected);
+  });
+
   test('copies of a job’s files go first, oldest first, so that they push out no output', async () => {
     const filesOf = (key: string) => attemptDirectory(dataDirectory(root), key);
     attempt('plain.1', 1, 10_000);
@@ -157,7 +169,7 @@ describe('pruning attempts', () => {
     attempt('new.1', 10, 5_000);
     await pruner.prune();
     expect(files.keys()).toEqual(['grows.1']);
-    clock.step();
+    clock.advance(60_000);
     await pruner.stop();
     expect(files.keys()).toEqual([]);
   });

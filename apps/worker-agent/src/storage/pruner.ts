@@ -24,9 +24,13 @@ export interface PrunerModules {
   readonly files: AttemptFiles;
   /** Whether the attempt's directory must be kept: it is running, or no coordinator has acknowledged its end yet. */
   isHeld(key: string): boolean;
+  /** How much space the disk lacks for the host to accept jobs. */
+  readonly lackingBytes?: () => number;
 }
 
 const INTERVAL_MS = 60_000;
+/** How often directories are pruned while the disk lacks space. */
+const SHORTAGE_INTERVAL_MS = 5_000;
 
 /**
  * After this many attempts have ended, their directories are pruned without waiting for the next periodic run.
@@ -56,6 +60,7 @@ interface Measured {
 export class Pruner {
   #running: Promise<void> | undefined;
   #ticks: CancelTimer | undefined;
+  #shortageTicks: CancelTimer | undefined;
   #endings = 0;
   /** The size of the files that attempts have been given since the latest pruning. */
   #copiedBytes = 0;
@@ -78,9 +83,13 @@ export class Pruner {
       this.#measured = new Map();
       void this.prune();
     });
+    this.#shortageTicks ??= this.modules.timers.every(SHORTAGE_INTERVAL_MS, () => {
+      if ((this.modules.lackingBytes?.() ?? 0) > 0) void this.prune();
+    });
   }
 
   async stop(): Promise<void> {
+    this.#shortageTicks?.();
     this.#ticks?.();
     await this.#running;
   }
@@ -127,8 +136,20 @@ export class Pruner {
       if (!this.modules.isHeld(key)) measured.set(key, earlier.get(key) ?? (await this.#measure(key)));
     });
     await this.#remove(oldChecks([...measured.values()], pollingJobIds), measured);
-    await this.#removeCopies(measured);
-    await this.#remove(this.#overLimit([...measured.values()]), measured);
+    const maxBytes = this.#allowedBytes([...measured.values()]);
+    await this.#removeCopies(measured, maxBytes);
+    await this.#remove(this.#overLimit([...measured.values()], maxBytes), measured);
+  }
+
+  /**
+   * Returns the space that finished attempts may keep. If they are what stops the host from accepting jobs, they keep
+   * half of the room that there is. They aren't deleted for a shortage that would remain without them.
+   */
+  #allowedBytes(directories: readonly Measured[]): number {
+    const { maxBytes } = this.options;
+    const lackingBytes = this.modules.lackingBytes?.() ?? 0;
+    const roomBytes = directories.reduce((sum, { bytes }) => sum + bytes, 0) - lackingBytes;
+    return lackingBytes > 0 && roomBytes > 0 ? Math.min(maxBytes, roomBytes / 2) : maxBytes;
   }
 
   /** Deletes directories, also from `measured`, except those whose output is held for a reader. */
@@ -147,9 +168,9 @@ export class Pruner {
    * While the directories take too much space, deletes the working directories that hold copies of `files`, `fetch`
    * or outputs, oldest first. Otherwise one large file would push out the output of all earlier attempts, and its own.
    */
-  async #removeCopies(measured: Map<string, Measured>): Promise<void> {
+  async #removeCopies(measured: Map<string, Measured>, maxBytes: number): Promise<void> {
     const directories = [...measured.values()];
-    let excessBytes = directories.reduce((sum, { bytes }) => sum + bytes, 0) - this.options.maxBytes;
+    let excessBytes = directories.reduce((sum, { bytes }) => sum + bytes, 0) - maxBytes;
     for (const { key, bytes } of directories.sort((a, b) => a.endedAtMs - b.endedAtMs)) {
       if (excessBytes <= 0) return;
       const files = attemptDirectory(this.modules.directory, key);
@@ -163,14 +184,14 @@ export class Pruner {
   }
 
   /** Returns the directories that must go for the others to fit the limits. */
-  #overLimit(directories: readonly Measured[]): Measured[] {
+  #overLimit(directories: readonly Measured[], maxBytes: number): Measured[] {
     const pool = new FairPool<Measured>({
       userOf: ({ queue }) => queue,
       orderOf: ({ endedAtMs }) => endedAtMs,
       sizeOf: ({ bytes }) => bytes,
     });
     for (const directory of directories.toSorted((a, b) => a.endedAtMs - b.endedAtMs)) pool.add(directory);
-    const limits = { maxCount: this.options.maxCount, maxSize: this.options.maxBytes };
+    const limits = { maxCount: this.options.maxCount, maxSize: maxBytes };
     const surplus: Measured[] = [];
     for (let next = pool.nextToEvict(limits); next !== undefined; next = pool.nextToEvict(limits)) {
       pool.remove(next);

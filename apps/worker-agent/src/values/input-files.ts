@@ -7,6 +7,7 @@ import { attemptRefToWire } from '@synod/contracts';
 import { asJson, membersOf } from '@synod/jobs';
 import type { AttemptRef, Output, ValueRef } from '@synod/jobs';
 import { ValueTransferError, type AttemptValues } from '@synod/rpc';
+import { requireRoom, whileRoomLasts } from '@synod/storage';
 import { INPUTS_DIRECTORY, RESULTS_DIRECTORY } from '../execution/result-files.js';
 import { ValueError } from './errors.js';
 import type { Origin, StoredInputs } from './stored-inputs.js';
@@ -53,7 +54,10 @@ export class InputFiles {
     await this.#download(output.value, what);
     try {
       const target = join(folder, normalizeRelativePath(output.path));
-      if (output.isDirectory) return await writeOutput(output, createReadStream(this.#temporary), target);
+      if (output.isDirectory) {
+        const archive = whileRoomLasts(this.directory, createReadStream(this.#temporary), 'working');
+        return await writeOutput(output, archive, target);
+      }
       await mkdir(dirname(target), { recursive: true });
       await chmod(this.#temporary, output.executable ? 0o755 : 0o644);
       await rename(this.#temporary, target);
@@ -71,6 +75,7 @@ export class InputFiles {
       const value = stored.get(index);
       text += (index === 0 ? '' : ',') + (value === undefined ? inline : await this.#jsonOf(value, { step, index }));
       if (value === undefined) continue;
+      await requireRoom(this.directory, value.sizeBytes, 'working');
       await appendFile(this.#resultFile(step), text, { mode: 0o600 });
       text = '';
     }
@@ -92,7 +97,13 @@ export class InputFiles {
   async #download(value: ValueRef, what: string): Promise<void> {
     const file = await open(this.#temporary, 'a', 0o600);
     try {
-      const sink = { start: () => file.truncate(), write: (data: Uint8Array) => file.appendFile(data) };
+      const sink = {
+        start: () => file.truncate(),
+        write: async (data: Uint8Array) => {
+          await requireRoom(this.directory, data.length, 'working');
+          await file.appendFile(data);
+        },
+      };
       await this.values.download(attemptRefToWire(this.ref), value, sink, this.signal);
     } catch (error) {
       throw error instanceof ValueTransferError ? downloadFailure(error, `${what} (${value.sha256})`) : error;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { TypedError } from '@synod/base';
 import type { Clock, Logger } from '@synod/base';
 import { restrictDirectory } from '@synod/config';
-import { renameDurably } from '@synod/storage';
+import { renameDurably, whileRoomLasts } from '@synod/storage';
 import { beginsAsBackup, BACKUP_START_BYTES } from './backup-file.js';
 import { timeInName } from './backup-store.js';
 import { isFromFuture } from './backup-store.js';
@@ -59,7 +59,7 @@ export class BackupDirectory implements BackupStore {
       await this.restrictPermissions();
       const file = await open(unfinished, 'w', 0o600);
       try {
-        for await (const chunk of chunks) {
+        for await (const chunk of whileRoomLasts(this.options.path, chunks, 'retained')) {
           signal.throwIfAborted();
           await file.appendFile(chunk);
           size += chunk.length;
@@ -74,6 +74,8 @@ export class BackupDirectory implements BackupStore {
       await rm(unfinished, { force: true });
       const { code, message } = error as NodeJS.ErrnoException;
       if (code === undefined || !/^E[A-Z]+$/.test(code)) throw error;
+      // Backups that are past their limits must not wait for a new one, which may need their space.
+      if (code === 'ENOSPC' || code === 'EDQUOT') await this.deleteOld();
       throw new BackupDirectoryError(
         { code: 'backupNotWritten', errno: code },
         `${this.options.path} can't take the backup (${message}): check that it exists, has free space, and is writable by this coordinator`,

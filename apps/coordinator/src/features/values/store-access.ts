@@ -37,8 +37,16 @@ export class StoreAccess {
     }
   }
 
-  /** Throws unless the store has the cluster's marker now. A directory may have been unmounted since the last check. */
+  /** Like {@link store}, but refuses a store that can only be read. */
+  async storeForUpload(call: CallContext): Promise<ValueStore> {
+    const store = await this.store(call);
+    this.requireProbe();
+    return store;
+  }
+
+  /** Throws unless the store is known to be the cluster's now. A directory may have been unmounted since the last check. */
   async confirm(store: ValueStore): Promise<void> {
+    this.requireProbe();
     const marker = this.modules.view.values.store()?.marker;
     if (marker !== undefined && (await hasMarker(store, marker))) return;
     throw new ValueStoreError({ code: 'unavailable' }, "it no longer has the cluster's marker");
@@ -53,6 +61,11 @@ export class StoreAccess {
 
   unavailable(cause: string): RpcError {
     return storeUnavailable(this.modules.identity.nodeId, cause);
+  }
+
+  private requireProbe(): void {
+    const { own, probeFailure } = this.monitor;
+    if (probeFailure !== undefined) throw this.unavailable(`${own?.location ?? ''} can only be read: ${probeFailure}`);
   }
 
   private notEstablished(): Error {

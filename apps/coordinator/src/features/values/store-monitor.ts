@@ -13,7 +13,7 @@ export interface MonitorModules extends Pick<
   Kernel,
   'view' | 'reads' | 'identity' | 'clock' | 'timers' | 'logger' | 'component'
 > {
-  readonly probe: Pick<StoreProbe, 'isShared' | 'refresh'>;
+  readonly probe: Pick<StoreProbe, 'isShared' | 'failure' | 'refresh'>;
 }
 
 const TICK_MS = 100;
@@ -67,11 +67,20 @@ export class StoreMonitor {
     this.cancel?.();
   }
 
-  /** The cluster's store, if the last check has found its marker and the other coordinators share it. */
+  /**
+   * The cluster's store, if the last check has found its marker and the other coordinators share it. A store that takes
+   * no probe counts too, so that a full or read-only store is still read and cleaned up.
+   */
   get usableStore(): ValueStore | undefined {
     const marker = this.stateMarker;
     const isMarked = marker !== undefined && this.markers.includes(marker);
-    return isMarked && this.modules.probe.isShared === true ? this.own?.store : undefined;
+    const mayBeShared = this.modules.probe.isShared ?? this.probeFailure !== undefined;
+    return isMarked && mayBeShared ? this.own?.store : undefined;
+  }
+
+  /** Why this coordinator can't tell its store from a copy. It then neither stores values nor declares them lost. */
+  get probeFailure(): string | undefined {
+    return this.modules.probe.failure;
   }
 
   /** Why this coordinator can't use the cluster's store. Undefined if it can, or if that is not known yet. */
@@ -123,6 +132,7 @@ export class StoreMonitor {
   private failureIn(location: string): string | undefined {
     const { failedWrite, failedRead, failedRemoval } = this;
     const isRecent = ({ atMs }: Failure): boolean => !this.isOlderThan(atMs, FAILURE_REPORT_MS);
+    if (this.probeFailure !== undefined) return `${location} can only be read: ${this.probeFailure}`;
     if (failedWrite && isRecent(failedWrite)) return `the last write to ${location} failed: ${failedWrite.cause}`;
     if (failedRead && isRecent(failedRead)) return `a value could not be read from ${location}: ${failedRead.cause}`;
     return failedRemoval && `unused values could not be removed from ${location}: ${failedRemoval}`;

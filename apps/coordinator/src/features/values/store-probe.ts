@@ -18,19 +18,22 @@ const REPEAT_MS = 60_000;
 export class StoreProbe {
   /** The result of the last probe that enough voters have answered. Undefined until there is one. */
   isShared: boolean | undefined;
+  /** Why no probe could be written, while there is no result yet. The store may be full or read-only. */
+  failure: string | undefined;
   private nextProbeAtMs = 0;
 
   constructor(private readonly modules: ProbeModules) {}
 
-  /** Probes the store, unless a recent probe has succeeded. Throws if the first result can't be had for a failed write. */
+  /** Probes the store, unless a recent probe has succeeded. */
   async refresh(store: ValueStore): Promise<void> {
     const { clock } = this.modules;
     if (clock.monotonicMs() < this.nextProbeAtMs) return;
     try {
       this.isShared = (await this.probe(store)) ?? this.isShared;
+      this.failure = undefined;
     } catch (error) {
-      // A store that has become full or read-only still serves downloads.
-      if (this.isShared === undefined || !(error instanceof ValueStoreError)) throw error;
+      if (!(error instanceof ValueStoreError)) throw error;
+      if (this.isShared === undefined) this.failure = error.message;
     }
     if (this.isShared === true) this.nextProbeAtMs = clock.monotonicMs() + REPEAT_MS;
   }

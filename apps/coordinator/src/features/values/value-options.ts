@@ -1,6 +1,7 @@
 import type { Timers } from '@synod/base';
 import { option, UsageError } from '@synod/config';
 import type { ProxySettings } from '@synod/outbound';
+import { requireRoom } from '@synod/storage';
 import { openValueStore, parseLocation } from '@synod/value-store';
 import type { ValueStore } from '@synod/value-store';
 
@@ -56,7 +57,10 @@ export async function openOwnStore(
     );
   }
   return {
-    store: await openValueStore(location, modules),
+    store: await openValueStore(location, {
+      ...modules,
+      requireRoom: (directory, bytes) => requireRoom(directory, bytes, 'retained'),
+    }),
     location: location.name,
     budgetBytes: options.valueBudget,
     keepForMs: options.keepValuesFor,

@@ -40,7 +40,7 @@ export class ValueUploads {
   async receive(upload: Upload, call: CallContext): Promise<ValueRef> {
     const { access, transfers, proposeFor } = this.modules;
     const { sizeBytes } = upload;
-    const store = await access.store(call);
+    const store = await access.storeForUpload(call);
     return transfers.run('upload', sizeBytes, call, async (pace) => {
       const options = { sheddable: upload.queue === undefined, timeoutMs: leaderWaitMs(call.remainingMs) };
       const begun = await proposeFor({ type: 'beginValueUpload', sizeBytes }, options, call);
@@ -69,6 +69,8 @@ export class ValueUploads {
       await store.write(object, receivedChunks(upload, hash, pace), upload.sizeBytes);
     } catch (error) {
       if (error instanceof ValueStoreError) monitor.noteWrite(error.message);
+      // No commit will name this object, so its deletion needn't wait for a log entry, for which there may be no room.
+      void store.delete({ key: object }).catch(() => undefined);
       throw error;
     }
     monitor.noteWrite(undefined);

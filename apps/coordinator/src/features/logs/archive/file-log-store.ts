@@ -1,7 +1,8 @@
 import { constants } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm, statfs, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flushDirectory, watermarksOf } from '@synod/storage';
+import { flushDirectory, spareRoom } from '@synod/storage';
+import type { DiskSpace } from '@synod/storage';
 import type { LogStore } from './log-store.js';
 import { bytesIn, decodeManifest, encodeManifest, keyOf } from './manifest.js';
 import type { LogId, Manifest } from './manifest.js';
@@ -9,29 +10,8 @@ import type { LogId, Manifest } from './manifest.js';
 const MANIFEST = '.manifest';
 const OUTPUT = '.output';
 const NEW_MANIFEST = 'manifest.new';
-/**
- * The archive leaves this many times the free space at which a coordinator stops leading. The difference is what the
- * replicated log can use while the archive frees more.
- */
-const RESERVE_FACTOR = 2;
-/** The archive leaves this many inodes free, or this share of all if that is less. */
-const RESERVED_INODES = 10_000;
-const RESERVED_INODES_SHARE = 1 / 5;
 /** The least space that the archive counts for a file. */
 const BYTES_PER_INODE = 4_096;
-
-export interface DiskSpace {
-  readonly freeBytes: number;
-  readonly totalBytes: number;
-  readonly freeInodes: number;
-  /** 0 if the file system doesn't limit the number of files. */
-  readonly totalInodes: number;
-}
-
-export async function diskSpace(directory: string): Promise<DiskSpace> {
-  const { bavail, blocks, bsize, ffree, files } = await statfs(directory);
-  return { freeBytes: bavail * bsize, totalBytes: blocks * bsize, freeInodes: ffree, totalInodes: files };
-}
 
 /**
  * Keeps each log in two files: its pieces one after another, and its manifest. Unlike a database file, these give their
@@ -95,11 +75,8 @@ export class FileLogStore implements LogStore {
 
   /** Short logs can use up a small disk's inodes before its bytes. The replicated log needs both. */
   async spareBytes(): Promise<number> {
-    const { freeBytes, totalBytes, freeInodes, totalInodes } = await this.measureDisk();
-    const spareBytes = freeBytes - RESERVE_FACTOR * watermarksOf(totalBytes).lowBytes;
-    if (totalInodes === 0) return spareBytes;
-    const spareInodes = freeInodes - Math.min(RESERVED_INODES, totalInodes * RESERVED_INODES_SHARE);
-    return Math.min(spareBytes, spareInodes * BYTES_PER_INODE);
+    const { bytes, inodes } = spareRoom(await this.measureDisk(), 'evictable');
+    return Math.min(bytes, inodes * BYTES_PER_INODE);
   }
 
   close(): Promise<void> {

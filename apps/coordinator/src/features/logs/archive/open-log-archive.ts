@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkLmdbFile, diskHealth } from '@synod/storage';
+import { checkLmdbFile, diskHealth, diskSpace } from '@synod/storage';
 import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
 import type { ArchiveSettings } from './archive-options.js';
-import { diskSpace, FileLogStore } from './file-log-store.js';
+import { FileLogStore } from './file-log-store.js';
 import type { LogStore } from './log-store.js';
 import { ReleasedArchive } from './released-archive.js';
 import { SharedLogStore } from './shared-log-store.js';
