@@ -809,14 +809,17 @@ export class SynodClient {
 
   /**
    * Declares that no other cluster uses the value store, so that this cluster may remove everything from it that it
-   * doesn't name. Call it after a restore, once the original cluster is gone, or after the store was replaced.
+   * doesn't name. Call it after a restore, once the original cluster is gone, or after the store was replaced. It fails
+   * while another cluster runs on the store. The cluster keeps the `objects` that it takes over for at least `keepForMs`.
    */
-  async adoptValueStore(options: CallOptions = {}): Promise<{ readonly location: string }> {
-    const { location } = await this.calls.change(
+  async adoptValueStore(
+    options: CallOptions = {},
+  ): Promise<{ readonly location: string; readonly objects: number; readonly keepForMs: number }> {
+    const { location, objects, keepForMs } = await this.calls.withoutRetry(
       ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
       options,
     );
-    return { location };
+    return { location, objects: Number(objects), keepForMs: Number(keepForMs) };
   }
 
   /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */

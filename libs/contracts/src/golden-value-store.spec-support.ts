@@ -3,6 +3,7 @@ import { golden } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
 const SETTINGS = { available: true, budgetBytes: 1_000, keepForMs: 60_000, folder: 'f2' };
+const TRACES = { signsHash: 'c3', lastObjects: [{ folder: 'f1', objectId: 6 }] };
 
 const BODIES: readonly Command[] = [
   { type: 'setValueStore', marker: undefined, ...SETTINGS },
@@ -12,6 +13,9 @@ const BODIES: readonly Command[] = [
   { type: 'abortValueUpload', object: 'f2/7' },
   { type: 'commitValue', object: 'f2/7', sha256: 'b2' },
   { type: 'commitValue', object: 'f2/7', sha256: 'b2', queue: 'q', replaces: 'f1/3' },
+  { type: 'setValueStore', marker: 'm1', ...SETTINGS, adopt: ['f1'], traces: TRACES },
+  { type: 'reviseAdoption', traces: TRACES },
+  { type: 'reviseAdoption' },
 ];
 
 // Sample commands for the value store. Tests compare their encoding with the bytes recorded in testdata/commands.txt.

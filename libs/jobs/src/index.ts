@@ -234,7 +234,7 @@ export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
 export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
 export type { Output, ValueRef } from './model/records/value-ref.js';
-export { VALUES_LEVEL } from './model/records/feature-levels.js';
+export { VALUE_RETENTION_LEVEL, VALUES_LEVEL } from './model/records/feature-levels.js';
 export { valuesOf, valuesOfEnd, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
 export {
   MAX_ADOPTED_FOLDERS,
@@ -243,7 +243,7 @@ export {
   VALUE_GRACE_MS,
   VALUE_UPLOAD_LIFETIME_MS,
 } from './model/records/value-store.js';
-export type { CommitValue, SetValueStore, Uploader } from './model/records/value-store.js';
+export type { CommitValue, SetValueStore, StoreTraces, Uploader } from './model/records/value-store.js';
 export type { StoredValue, ValueStoreSettings, ValuesView, ValueUsage } from './features/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/worker-hold.js';

@@ -6,21 +6,30 @@ import { withExamples } from '../flags/flags.js';
 import type { Paint } from '../output/colours.js';
 import type { CliSession } from '../session/session.js';
 
+/** An adoption lists the whole store. */
+const ADOPTION_DEADLINE_MS = 30 * 60_000;
+
 export function addAdoptValueStoreCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('adopt-value-store')
     .summary('declare that no other cluster uses the value store')
     .description(
-      'Makes the store that a majority of the coordinators sees the store of this cluster, which then removes every ' +
-        'value from it that it does not name. Run it after a restore, once the original cluster is gone for good, or ' +
-        'after replacing a store that was lost. Any other cluster that uses the same directory or prefix loses its values.',
+      'Makes the store that a majority of the coordinators sees the store of this cluster. After --keep-values-for, ' +
+        'the cluster removes every value from it that it does not name. Run it after a restore, once the original ' +
+        'cluster is gone for good, or after replacing a store that was lost. It is refused while another cluster ' +
+        'renews its sign of life in the store, which clusters before 0.5 do not.',
     );
   withExamples(command, [
     ['synod cluster adopt-value-store', 'let a restored cluster remove the values that it has inherited'],
   ]);
   command.action(async () => {
-    const adopted = await session.client.adoptValueStore();
-    await session.show(adopted, ({ location }) => `this cluster now owns the value store ${location}\n`);
+    const adopted = await session.client.adoptValueStore({ deadlineMs: ADOPTION_DEADLINE_MS });
+    await session.show(adopted, ({ location, objects, keepForMs }) => {
+      const owns = `this cluster now owns the value store ${location}\n`;
+      // A coordinator of 0.4 reports neither number.
+      if (keepForMs === 0) return owns;
+      return `${owns}objects taken over: ${objects}; those that it does not name are removed after ${formatDuration(keepForMs)}\n`;
+    });
   });
 }
 

@@ -102,7 +102,10 @@ const ROWS: Readonly<Record<string, Row>> = {
   'cluster backlog': { text: '3 of 10 jobs, 2.0 KiB of 4.0 GiB', json: { jobs: 3, budgetBytes: 2 ** 32 } },
   'cluster release': { text: 'released: the cluster goes on', json: { wasHeld: true, failedJobs: 2, schedules: 3 } },
   'cluster reset-time': { text: 'schedules that go on from now: 3', json: { timeMs: 1_700_000_000_000, schedules: 3 } },
-  'cluster adopt-value-store': { text: 'owns the value store s3://jobs/synod', json: { location: 's3://jobs/synod' } },
+  'cluster adopt-value-store': {
+    text: /owns the value store s3:.*taken over: 12;.*after 1h/s,
+    json: { location: 's3://jobs/synod', objects: 12 },
+  },
   'cluster access report': {
     text: /^c3 gave no answer.*would have refused these.*TOKEN_MISSING/s,
     json: { access: 'open' },

@@ -32,7 +32,7 @@ export class FakeValues {
       }),
       uploadAttemptValue: unimplemented,
       downloadAttemptValue: unimplemented,
-      adoptValueStore: unary(async () => ({ location: 's3://jobs/synod' })),
+      adoptValueStore: unary(async () => ({ location: 's3://jobs/synod', objects: 12, keepForMs: 3_600_000 })),
     });
   }
 }

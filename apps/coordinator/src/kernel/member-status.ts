@@ -33,6 +33,9 @@ export interface ValueStoreReport {
   readonly markers: readonly string[];
   /** Why the coordinator can't use the store, or an empty string. */
   readonly problem: string;
+  /** The objects of stored values that the coordinator has found missing or damaged. */
+  readonly lostObjects?: readonly string[];
+  readonly otherClusterRuns?: boolean;
 }
 
 /** The status of this coordinator. */

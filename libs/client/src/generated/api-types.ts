@@ -426,6 +426,10 @@ export interface ClusterMember {
         readonly markers: readonly string[];
         /** Why the coordinator can't use the store. Empty if it can. */
         readonly problem: string;
+        /** The objects of stored values that the coordinator has found missing or damaged, at most 100. */
+        readonly lostObjects: readonly string[];
+        /** True if the coordinator leads, and sees another cluster renew its sign of life in the store. */
+        readonly otherClusterRuns: boolean;
       }
     | undefined;
 }

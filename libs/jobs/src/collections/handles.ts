@@ -12,6 +12,11 @@ export class Handles {
   private readonly released = new Column(Int32Array);
   private releasedCount = 0;
 
+  /** The highest handle that was ever given out. */
+  get last(): number {
+    return this.highest;
+  }
+
   take(): number {
     if (this.releasedCount === 0) return ++this.highest;
     return this.released.get(--this.releasedCount);

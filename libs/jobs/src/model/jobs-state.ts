@@ -3,8 +3,10 @@ import {
   REVISIONS_RISE_LEVEL,
   SETTLED_JOBS_LEAVE_LEVEL,
   STORED_PACKS_LEVEL,
+  VALUE_RETENTION_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from './records/feature-levels.js';
+import { MAX_AGING_STEP_MS } from './records/value-store.js';
 import type { StateChange, StateRecord } from './rows/state-record.js';
 import type { FencingToken, JobState } from './records/job.js';
 import {
@@ -260,17 +262,37 @@ export class JobsState {
     return dueMs === Infinity ? undefined : dueMs;
   }
 
-  /** When the next upload or value expires, or Infinity. The values of runs that are no longer kept are due at once. */
+  /**
+   * When the time must advance next for uploads, values and adopted folders to age and expire, or Infinity. The values
+   * of runs that are no longer kept are due at once.
+   */
   get valuesDueMs(): number {
     if (this.runValues.hasOutdated) return this.timeMs;
     const store = this.valueStore.record;
     if (store === undefined) return Infinity;
-    return Math.min(this.valueUploads.nextDueMs, this.values.nextDueMs(store.keepForMs)) - store.clockOffsetMs;
+    const { valueTimeMs } = this;
+    const { adoptedKeptUntilMs } = this.valueStore;
+    const dueMs = Math.min(
+      this.valueUploads.nextDueMs,
+      this.values.nextDueMs(store.keepForMs),
+      adoptedKeptUntilMs > valueTimeMs ? adoptedKeptUntilMs : Infinity,
+    );
+    if (dueMs === Infinity) return Infinity;
+    const longestWaitMs = this.featureLevel < VALUE_RETENTION_LEVEL ? Infinity : MAX_AGING_STEP_MS / 2;
+    return this.timeMs + Math.min(dueMs - valueTimeMs, longestWaitMs);
   }
 
-  /** The time by which values and uploads expire. Unlike `timeMs`, it never falls. */
+  /** The time by which values and uploads expire. Unlike `timeMs`, it neither falls nor jumps ahead. */
   get valueTimeMs(): number {
-    return this.timeMs + (this.valueStore.record?.clockOffsetMs ?? 0);
+    const store = this.valueStore.record;
+    return this.timeMs + (store?.clockOffsetMs ?? 0) - (store?.skippedMs ?? 0);
+  }
+
+  /** Moves the time forward. Values don't age by a long step. */
+  advanceTimeTo(timeMs: number): void {
+    const stepMs = timeMs - this.timeMs;
+    if (stepMs > MAX_AGING_STEP_MS && this.featureLevel >= VALUE_RETENTION_LEVEL) this.valueStore.skipTime(stepMs);
+    this.timeMs = timeMs;
   }
 
   /** Brings the values' counts of uses up to date with the records that name them. */

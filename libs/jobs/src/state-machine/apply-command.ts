@@ -51,7 +51,7 @@ import { submitJobs } from '../features/jobs/submit-jobs.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
-import { setValueStore } from '../features/values/set-value-store.js';
+import { reviseAdoption, setValueStore } from '../features/values/set-value-store.js';
 import { abortValueUpload, beginValueUpload, commitValue, renewValueUpload } from '../features/values/uploads.js';
 
 /**
@@ -173,7 +173,9 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'commitBundle':
       return commitBundle(state, body, envelope);
     case 'setValueStore':
-      return setValueStore(state, entry, body);
+      return setValueStore(state, entry, body, envelope);
+    case 'reviseAdoption':
+      return reviseAdoption(state, body, envelope);
     case 'beginValueUpload':
       return beginValueUpload(state, body, envelope);
     case 'renewValueUpload':

@@ -106,6 +106,7 @@ describe('the log of all basic commands', () => {
       'beginValueUpload',
       'renewValueUpload',
       'abortValueUpload',
+      'reviseAdoption',
       'commitValue',
       'signalJob',
       'signalHandler',

@@ -587,7 +587,7 @@ class StateMachine implements CheckedJobsStateMachine {
 
   private applyOnce(entry: EntryContext, envelope: CommandEnvelope): CommandReply {
     const { state } = this;
-    if (state.hold === undefined) state.timeMs = Math.max(state.timeMs, envelope.stampMs);
+    if (state.hold === undefined && envelope.stampMs > state.timeMs) state.advanceTimeTo(envelope.stampMs);
     entry.timeMs = state.timeMs;
     const admission = state.sessions.admit(envelope.origin, entry.slot);
     switch (admission.kind) {

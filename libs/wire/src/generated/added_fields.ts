@@ -2,7 +2,9 @@
 
 /** The fields (`Message.field`) and enum values (`Enum.VALUE`) that the first 0.2 release doesn't have. */
 export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
+  "AdoptValueStoreResponse.keepForMs",
   "AdoptValueStoreResponse.location",
+  "AdoptValueStoreResponse.objects",
   "ApplyDefinitionRequest.definition",
   "ApplyDefinitionRequest.force",
   "ApplyDefinitionRequest.ifRevision",
@@ -445,7 +447,9 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Member.secretsKeys",
   "Member.valueStore",
   "MemberValueStore.location",
+  "MemberValueStore.lostObjects",
   "MemberValueStore.markers",
+  "MemberValueStore.otherClusterRuns",
   "MemberValueStore.problem",
   "Mount.readOnly",
   "Mount.source",

@@ -1263,6 +1263,8 @@ export const comments: Readonly<Record<string, string>> = {
   "MemberValueStore": "What one coordinator sees of the store for large values.",
   "MemberValueStore.markers": "The cluster's marker objects in the store. Coordinators that report the same marker see the same store.",
   "MemberValueStore.problem": "Why the coordinator can't use the store. Empty if it can.",
+  "MemberValueStore.lostObjects": "The objects of stored values that the coordinator has found missing or damaged, at most 100.",
+  "MemberValueStore.otherClusterRuns": "True if the coordinator leads, and sees another cluster renew its sign of life in the store.",
   "DegradedComponent": "A part of a coordinator that has failed, and that the coordinator continues without.",
   "DegradedComponent.component": "The name of the part, such as `history`, `events`, `metrics` or `notifications`.",
   "DegradedComponent.sinceMs": "When the part began to fail, in Unix milliseconds.",
@@ -1592,7 +1594,7 @@ export const comments: Readonly<Record<string, string>> = {
   "ValueService.DownloadValue": "Streams a value that a job or a schedule names, to a caller who may read that job or schedule. Fails with NOT_FOUND and reason VALUE_UNKNOWN if it names no such value, or VALUE_EXPIRED if the value is no longer kept. Fails with DATA_LOSS and reason VALUE_MISSING or VALUE_DAMAGED if the store has lost or changed the value. The value is checked while it is sent, so use the data only after the stream has ended without an error.",
   "ValueService.UploadAttemptValue": "Like UploadValue, for a worker that holds an attempt. The worker may then name the value in the attempt's report and journal writes. Fails with PERMISSION_DENIED and reason ATTEMPT_NOT_HELD if the attempt is not the worker's.",
   "ValueService.DownloadAttemptValue": "Like DownloadValue, for a worker that holds an attempt whose payload, journal or inputs name the value.",
-  "ValueService.AdoptValueStore": "Declares that no other cluster uses the store that a majority of the coordinators sees. The cluster then uses that store, and removes everything from it that it doesn't name. A restored cluster needs this before it removes any value that it has inherited, and so does a cluster whose store was replaced. Only for admins.",
+  "ValueService.AdoptValueStore": "Declares that no other cluster uses the store that a majority of the coordinators sees. The cluster then uses that store, and after `--keep-values-for` removes everything from it that it doesn't name. A restored cluster needs this before it removes any value that it has inherited, and so does a cluster whose store was replaced. The call watches the store for up to ten seconds, and fails with VALUE_STORE_IN_USE if another cluster runs on it. Only for admins.",
   "UploadValueRequest.sizeBytes": "The size of the whole value, from 1 byte to 64 MiB. Set only in the first message of the stream.",
   "UploadValueRequest.data": "The next bytes of the value, at most 1 MiB.",
   "UploadValueResponse.sha256": "The value's hash, as 64 hexadecimal digits in lower case.",
@@ -1605,5 +1607,7 @@ export const comments: Readonly<Record<string, string>> = {
   "UploadAttemptValueRequest.data": "The next bytes of the value, at most 1 MiB.",
   "DownloadAttemptValueRequest.attempt": "An unfinished attempt that is assigned to the worker.",
   "DownloadAttemptValueResponse.data": "The next bytes of the value.",
-  "AdoptValueStoreResponse.location": "The store's location, such as `s3://jobs/synod`."
+  "AdoptValueStoreResponse.location": "The store's location, such as `s3://jobs/synod`.",
+  "AdoptValueStoreResponse.objects": "The number of objects in the other clusters' folders that the cluster has taken over.",
+  "AdoptValueStoreResponse.keepForMs": "How long the cluster keeps all of those objects at least."
 };

@@ -2288,6 +2288,8 @@ export interface ReadMemberValueStore {
   readonly location: string;
   readonly markers: readonly (string)[];
   readonly problem: string;
+  readonly lostObjects: readonly (string)[];
+  readonly otherClusterRuns: boolean;
 }
 
 export function readMemberValueStore(wire: WireMemberValueStore): ReadMemberValueStore {
@@ -2295,6 +2297,8 @@ export function readMemberValueStore(wire: WireMemberValueStore): ReadMemberValu
     location: wire.location,
     markers: wire.markers,
     problem: wire.problem,
+    lostObjects: wire.lostObjects,
+    otherClusterRuns: wire.otherClusterRuns,
   };
 }
 

@@ -9196,6 +9196,15 @@ const schema: unknown = {
                 "problem": {
                   "type": "string",
                   "id": 3
+                },
+                "lostObjects": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
+                },
+                "otherClusterRuns": {
+                  "type": "bool",
+                  "id": 5
                 }
               }
             },
@@ -12179,6 +12188,14 @@ const schema: unknown = {
                 "location": {
                   "type": "string",
                   "id": 1
+                },
+                "objects": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "keepForMs": {
+                  "type": "uint64",
+                  "id": 3
                 }
               }
             }

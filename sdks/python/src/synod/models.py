@@ -3028,6 +3028,10 @@ class MemberValueStore:
     store."""
     problem: str = ""
     """Why the coordinator can't use the store. Empty if it can."""
+    lost_objects: Sequence[str] = dataclasses.field(default_factory=list)
+    """The objects of stored values that the coordinator has found missing or damaged, at most 100."""
+    other_cluster_runs: bool = False
+    """True if the coordinator leads, and sees another cluster renew its sign of life in the store."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -6,7 +6,10 @@ import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import type { Peers } from '../peers/index.js';
 import { adoptStore } from './adopt-store.js';
+import { AdoptedFolders } from './adopted-folders.js';
+import { LostValues } from './lost-values.js';
 import { askPeersForProbe, probeRpcs } from './probe-rpcs.js';
+import { SignsOfLife } from './signs-of-life.js';
 import { StoreAccess } from './store-access.js';
 import { StoreMonitor } from './store-monitor.js';
 import { StoreProbe } from './store-probe.js';
@@ -42,9 +45,22 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
   const survey = () => surveyVoters({ members, identity, monitor, transport });
   const metrics = new ValueMetrics(view.values, monitor);
   const transfers = new Transfers({ clock, timers }, (direction, bytes) => metrics.transferred(direction, bytes));
-  const downloads = new ValueDownloads({ view, reads, identity, logger, access, monitor, transfers, metrics });
+  const lostValues = new LostValues({ view, clock, timers, logger, component, monitor, access });
+  const downloads = new ValueDownloads({
+    view,
+    reads,
+    identity,
+    logger,
+    access,
+    monitor,
+    transfers,
+    metrics,
+    lostValues,
+  });
   const publisher = new StorePublisher({ view, proposeAsLeader, clock, timers, logger, own, survey });
-  const sweeper = new StoreSweeper({ view, clock, timers, logger, monitor });
+  const signs = new SignsOfLife({ view, clock, timers, logger, monitor });
+  const adopted = new AdoptedFolders({ view, proposeAsLeader, logger, signs });
+  const sweeper = new StoreSweeper({ view, clock, timers, logger, monitor, adopted });
   if (own !== undefined) {
     kernel.onApplied(({ droppedObjects }) => droppedObjects && sweeper.dropped(droppedObjects));
     kernel.onReplaced(() => sweeper.sweepSoon());
@@ -59,16 +75,25 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
         uploads: new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers }),
         downloads,
         adopt: (call) =>
-          adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey }, call),
+          adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey, signs }, call),
       }),
     }),
-    leaderTasks: own === undefined ? [publisher] : [publisher, sweeper],
+    leaderTasks: own === undefined ? [publisher] : [publisher, sweeper, signs, lostValues],
     metrics: (registry) => metrics.register(registry),
-    status: () => ({ valueStore: monitor.report() }),
-    start: () => monitor.start(),
+    status: () => {
+      const report = monitor.report();
+      return {
+        valueStore: report && { ...report, lostObjects: lostValues.objects(), otherClusterRuns: signs.isOtherRunning },
+      };
+    },
+    start: () => {
+      monitor.start();
+      lostValues.start();
+    },
     drain: () => monitor.stop(),
     stop: () => {
       monitor.stop();
+      lostValues.stop();
       own?.store.close();
     },
   } satisfies Feature;

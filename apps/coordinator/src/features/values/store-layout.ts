@@ -8,6 +8,14 @@ const MARKERS = 'markers';
 const MAX_MARKERS = 16;
 const RANDOM_NAME = /^[0-9a-f]{16}$/;
 const OBJECT_FOLDER = /^values-[0-9a-f]{16}$/;
+const SIGN_OF_LIFE = /^markers\/alive\.([^.]+)\.[0-9a-f]{16}$/;
+
+/** An empty object that a running cluster keeps replacing. */
+export interface SignOfLife {
+  readonly key: string;
+  /** The folder that the cluster writes to. A restored or recovered cluster has another one than its original. */
+  readonly folder: string;
+}
 
 export function newFolderName(): string {
   return `values-${randomName()}`;
@@ -36,6 +44,23 @@ export async function listMarkers(store: ValueStore, clusterId: string): Promise
 
 export async function createMarker(store: ValueStore, clusterId: string): Promise<void> {
   await store.write(`${MARKERS}/${clusterId}-${randomName()}`, Readable.from([]), 0);
+}
+
+/** Returns the signs of life of all clusters, including those that have stopped. */
+export async function listSigns(store: ValueStore): Promise<SignOfLife[]> {
+  const signs = [];
+  for await (const { key } of store.list(MARKERS)) {
+    const folder = SIGN_OF_LIFE.exec(key)?.[1];
+    if (folder !== undefined) signs.push({ key, folder });
+  }
+  return signs;
+}
+
+/** Writes a sign of life with a new name, and returns its key. */
+export async function createSign(store: ValueStore, folder: string): Promise<string> {
+  const key = `${MARKERS}/alive.${folder}.${randomName()}`;
+  await store.write(key, Readable.from([]), 0);
+  return key;
 }
 
 /** Writes an empty object for the other coordinators to look for, and returns its name. */

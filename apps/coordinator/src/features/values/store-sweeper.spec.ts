@@ -31,7 +31,13 @@ function aSweeper() {
     clock,
     timers: clock,
     logger: { warn: () => undefined },
-    view: { values: { store: () => ({ folder: 'own', adoptedFolders: ['adopted'] }), isGarbage: () => true } },
+    view: {
+      values: {
+        store: () => ({ folder: 'own', adoptedFolders: ['adopted'], keepForMs: 86_400_000 }),
+        isGarbage: () => true,
+      },
+    },
+    adopted: { sweepKey: '', list: () => usableStore.list('adopted') },
     monitor: { usableStore, noteRemoval: (failure: string | undefined) => (world.problem = failure) },
   } as unknown as SweeperModules);
   for (const loop of sweeper.loops) loop.lead();

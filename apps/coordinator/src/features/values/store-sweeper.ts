@@ -3,10 +3,12 @@ import type { StoredObject, ValueStore } from '@synod/value-store';
 import type { Kernel } from '../../kernel/kernel.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import type { AdoptedFolders } from './adopted-folders.js';
 import type { StoreMonitor } from './store-monitor.js';
 
 export interface SweeperModules extends Pick<Kernel, 'view' | 'clock' | 'timers' | 'logger'> {
   readonly monitor: Pick<StoreMonitor, 'usableStore' | 'noteRemoval'>;
+  readonly adopted: Pick<AdoptedFolders, 'sweepKey' | 'list'>;
 }
 
 type Listing = AsyncIterable<StoredObject> | Iterable<StoredObject>;
@@ -32,7 +34,7 @@ export class StoreSweeper implements LeaderTask {
   private waiting: StoredObject[] = [];
   private nextSweepAtMs = 0;
   private retryMs = FIRST_RETRY_MS;
-  private sweptFolders = '';
+  private sweptKey = '';
 
   constructor(private readonly modules: SweeperModules) {
     this.loops = [new LeaderLoop(() => this.deleteDropped(), modules), new LeaderLoop(() => this.sweep(), modules)];
@@ -71,7 +73,7 @@ export class StoreSweeper implements LeaderTask {
   }
 
   private sweep(): number | Promise<number> {
-    const { monitor, view, clock } = this.modules;
+    const { monitor, adopted, view, clock } = this.modules;
     const store = monitor.usableStore;
     const settings = view.values.store();
     if (store === undefined || settings?.folder === undefined) {
@@ -79,11 +81,14 @@ export class StoreSweeper implements LeaderTask {
       this.sweepSoon();
       return CHECK_INTERVAL_MS;
     }
-    const folders = [settings.folder, ...settings.adoptedFolders];
-    if (clock.monotonicMs() < this.nextSweepAtMs && folders.join() === this.sweptFolders) return CHECK_INTERVAL_MS;
-    this.nextSweepAtMs = clock.monotonicMs() + SWEEP_INTERVAL_MS;
-    this.sweptFolders = folders.join();
-    const listings = folders.flatMap((folder) => [store.list(folder), store.listUploads(folder)]);
+    const { folder, adoptedFolders, keepForMs } = settings;
+    const key = `${folder} ${adopted.sweepKey}`;
+    if (clock.monotonicMs() < this.nextSweepAtMs && key === this.sweptKey) return CHECK_INTERVAL_MS;
+    // Only a sweep deletes the expired values in adopted folders, so a short retention needs more sweeps.
+    const neededAfterMs = adoptedFolders.length === 0 ? Infinity : Math.max(keepForMs, FIRST_RETRY_MS);
+    this.nextSweepAtMs = clock.monotonicMs() + Math.min(neededAfterMs, SWEEP_INTERVAL_MS);
+    this.sweptKey = key;
+    const listings = [store.list(folder), store.listUploads(folder), adopted.list(store)];
     return this.deleteFrom(store, listings, this.loops[1].stillLeading()).then((hasFailed) => {
       this.retryMs = hasFailed ? Math.min(2 * this.retryMs, LAST_RETRY_MS) : FIRST_RETRY_MS;
       if (!hasFailed) monitor.noteRemoval(undefined);

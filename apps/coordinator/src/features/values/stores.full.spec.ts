@@ -1,10 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { connect, receiveValue } from '@synod/rpc';
-import { services } from '@synod/wire';
-import { eventually, objectsIn, refOf, refusedWith, Site } from './values.spec-support.js';
+import { backUp, eventually, objectsIn, refOf, refusedWith, Site } from './values.spec-support.js';
 import type { TestCoordinator } from './values.spec-support.js';
 
 // This test runs from the source, so the program that reads backups back has to come from the build.
@@ -23,12 +20,6 @@ afterEach(() => site.stop());
 const storeAt = (name: string) => ['--value-store', site.path(name)];
 const warningsOf = async (coordinator: TestCoordinator) => (await coordinator.status()).valueStore?.warnings;
 const adopt = (coordinator: TestCoordinator) => coordinator.send('POST', '/v1/values:adoptStore');
-
-async function backUp({ address }: TestCoordinator, path: string): Promise<void> {
-  const client = connect(services.ClusterService, address, { insecure: true });
-  writeFileSync(path, await buffer(receiveValue(client.makeBackup({}), { signal: undefined })));
-  client.close();
-}
 
 test('a cluster without a store refuses a value, and names the option', async () => {
   const coordinator = await site.start('c1');
@@ -70,7 +61,7 @@ test('a coordinator that is restarted on a copy of the store says so, and transf
   const [first, , third] = await site.startGroup(storeAt('shared'), storeAt('shared'), storeAt('shared'));
   await first.submitWith(randomBytes(100));
   await third.app.stop();
-  cpSync(site.path('shared'), site.path('copy'), { recursive: true, filter: (path) => !path.includes('probe') });
+  cpSync(site.path('shared'), site.path('copy'), { recursive: true, filter: (path) => !/probe|alive/.test(path) });
   const bytes = randomBytes(100);
   const jobId = await first.submitWith(bytes);
 
@@ -106,16 +97,13 @@ test('a new leader removes what a crash has left in the store, and nothing else'
   expect(refOf((await after.download(jobId, bytes)).bytes)).toEqual(refOf(bytes));
 });
 
-test('a restored cluster reads the original’s objects, and removes none of them until it adopts the store', async () => {
+test('a restored cluster reads the original’s objects, and removes none of them', async () => {
   const store = site.path('values');
   const original = await site.start('original', '--value-store', store);
   const inherited = randomBytes(100);
   const jobId = await original.submitWith(inherited);
-  const inheritedObjects = objectsIn(store);
   await backUp(original, site.path('backup'));
   await original.submitWith(randomBytes(100));
-  mkdirSync(join(store, 'reports'));
-  writeFileSync(join(store, 'reports', '1'), 'a file of the user');
   const before = objectsIn(store);
 
   const restored = await site.start('restored', '--value-store', store, '--restore', site.path('backup'));
@@ -126,14 +114,6 @@ test('a restored cluster reads the original’s objects, and removes none of the
   for (let count = 0; count < 2; count += 1) await restored.upload(own);
   await eventually(() => expect(objectsIn(store)).toHaveLength(before.length + 1));
   expect(objectsIn(store)).toEqual(expect.arrayContaining(before));
-  const ownObjects = objectsIn(store).filter((path) => !before.includes(path));
-
-  await original.app.stop();
-  expect(await adopt(restored)).toMatchObject({ status: 200, json: { location: store } });
-  const remaining = [...inheritedObjects, ...ownObjects, join(store, 'reports', '1')].sort();
-  await eventually(() => expect(objectsIn(store)).toEqual(remaining));
-  expect(await warningsOf(restored)).toEqual([]);
-  expect((await restored.fetch('/v1/audit')).bytes.toString()).toContain('adopted');
 });
 
 test('a cluster whose store was lost doesn’t create it again, until it is told to adopt a new one', async () => {

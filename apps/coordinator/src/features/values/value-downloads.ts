@@ -5,6 +5,7 @@ import type { ValueStore } from '@synod/value-store';
 import { VALUE_MAX_BYTES } from '@synod/wire';
 import { READ_WAIT_MS } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import type { LostValues } from './lost-values.js';
 import { readValue } from './read-value.js';
 import type { StoreAccess } from './store-access.js';
 import type { StoreMonitor } from './store-monitor.js';
@@ -17,6 +18,7 @@ export interface DownloadModules extends Pick<Kernel, 'view' | 'reads' | 'identi
   readonly access: StoreAccess;
   readonly monitor: Pick<StoreMonitor, 'own' | 'noteFailedRead'>;
   readonly transfers: Transfers;
+  readonly lostValues: Pick<LostValues, 'noteLost' | 'noteIntact'>;
   readonly metrics: Pick<ValueMetrics, 'lost'>;
 }
 
@@ -65,18 +67,19 @@ export class ValueDownloads {
   }
 
   private async read(store: ValueStore, sha256: string, take: Parameters<typeof readValue>[3]): Promise<void> {
-    const { access, monitor, reads, identity, metrics, logger } = this.modules;
+    const { access, monitor, reads, identity, metrics, lostValues, logger } = this.modules;
     const value = this.find(sha256);
     const loss = await readValue(store, sha256, value, take).catch((error: unknown) => {
       if (error instanceof ValueStoreError) monitor.noteFailedRead(error.message);
       throw error;
     });
-    if (loss === undefined) return;
+    if (loss === undefined) return lostValues.noteIntact(sha256);
     // A lost value fails its job for good, so rule out the other causes first.
     await access.confirm(store);
     await reads.pass(READ_WAIT_MS);
     if (this.find(sha256).object !== value.object) throw access.unavailable('the value has just been stored again');
     metrics.lost(loss);
+    lostValues.noteLost(sha256, value.object, loss);
     logger.error({ sha256, object: value.object, loss }, 'the value store has lost or changed a value');
     const place = `object ${value.object} in ${monitor.own?.location ?? ''}, read by coordinator ${identity.nodeId}`;
     throw valueLost(loss, sha256, place);

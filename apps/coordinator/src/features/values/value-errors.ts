@@ -7,8 +7,8 @@ export function storeUnavailable(coordinatorId: string, cause: string): RpcError
   return unavailable('VALUE_STORE_UNAVAILABLE', `Coordinator ${coordinatorId} can't use the value store: ${cause}.`);
 }
 
-export function levelTooLow(level: number): CommandRefusedError {
-  return new CommandRefusedError({ code: 'featureLevelTooLow', needed: VALUES_LEVEL, level });
+export function levelTooLow(level: number, needed = VALUES_LEVEL): CommandRefusedError {
+  return new CommandRefusedError({ code: 'featureLevelTooLow', needed, level });
 }
 
 export function valueUnknown(owner: string, sha256: string): RpcError {

@@ -5,6 +5,7 @@ import type { CallContext } from '@synod/rpc';
 import { OUTPUTS_MAX_BYTES, VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
 import { ADMIN, READ, SUBMIT_MANY, WORK } from '../../api/access/permissions.js';
 import { defineRpcs } from '../../api/rpc.js';
+import type { Adopted } from './adopt-store.js';
 import { Pace } from './transfers.js';
 import type { TransferModules } from './transfers.js';
 import type { ValueDownloads, ValueSink } from './value-downloads.js';
@@ -17,7 +18,7 @@ export interface ValueRpcModules extends TransferModules {
   readonly permissions: ValuePermissions;
   readonly uploads: ValueUploads;
   readonly downloads: ValueDownloads;
-  readonly adopt: (call: CallContext) => Promise<string>;
+  readonly adopt: (call: CallContext) => Promise<Adopted>;
 }
 
 /** The RPCs of ValueService. */
@@ -75,7 +76,7 @@ export function valueRpcs(modules: ValueRpcModules) {
         summary: 'Declare that no other cluster uses the value store',
         problems: [409],
       },
-      handler: unary(async (_request, call) => ({ location: await modules.adopt(call) })),
+      handler: unary((_request, call) => modules.adopt(call)),
     },
   });
 }

@@ -1,13 +1,16 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { RunningApp } from '@synod/observability';
+import { connect, receiveValue } from '@synod/rpc';
 import { HANG_LIMIT_MS } from '@synod/testkit';
+import { services } from '@synod/wire';
 import { bootstrap } from '../../bootstrap.js';
 
 export type Headers = Record<string, string>;
@@ -102,6 +105,12 @@ export class TestCoordinator {
   async status(): Promise<ClusterStatus> {
     return (await this.fetch('/v1/cluster')).json as unknown as ClusterStatus;
   }
+}
+
+export async function backUp({ address }: TestCoordinator, path: string): Promise<void> {
+  const client = connect(services.ClusterService, address, { insecure: true });
+  writeFileSync(path, await buffer(receiveValue(client.makeBackup({}), { signal: undefined })));
+  client.close();
 }
 
 /** Starts coordinators in a temporary directory, and cleans up after them. */

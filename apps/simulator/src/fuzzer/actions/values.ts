@@ -1,4 +1,5 @@
-import type { SetValueStore } from '@synod/jobs';
+import { parseObjectName } from '@synod/jobs';
+import type { SetValueStore, StoreTraces } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, VALUES } from '../world.js';
 import { action, commandAction } from './action-type.js';
@@ -7,6 +8,11 @@ import type { ActionTypes } from './action-type.js';
 /** The commands for the value store. Their RPC handlers need a store, and are left out. */
 export const VALUE_ACTIONS: ActionTypes = {
   setValueStore: commandAction(({ view }) => (view.values.store()?.folder === undefined ? 6 : 0.3), someSettings),
+
+  reviseAdoption: commandAction(
+    ({ view }) => (view.values.store()?.adoptedFolders.length ? 1 : 0.1),
+    (situation) => ({ type: 'reviseAdoption', ...(situation.dice.chance(0.8) && { traces: tracesOf(situation) }) }),
+  ),
 
   // The fuzzer also abandons some uploads, and renews others before it commits them.
   uploadValue: action({
@@ -47,7 +53,13 @@ function missingUploads({ view }: Situation): typeof ALL_UPLOADS {
   );
 }
 
-function someSettings({ dice, view }: Situation): SetValueStore {
+function tracesOf({ view }: Situation): StoreTraces {
+  const lastObjects = VALUES.flatMap(({ sha256 }) => parseObjectName(view.values.find(sha256)?.object ?? '') ?? []);
+  return { signsHash: 'signs', lastObjects };
+}
+
+function someSettings(situation: Situation): SetValueStore {
+  const { dice, view } = situation;
   const folders = VALUES.flatMap(({ sha256 }) => view.values.find(sha256)?.object.split('/')[0] ?? []);
   return {
     type: 'setValueStore',
@@ -56,6 +68,6 @@ function someSettings({ dice, view }: Situation): SetValueStore {
     budgetBytes: dice.chance(0.9) ? 2 ** 30 : 3 * VALUES[0].sizeBytes,
     keepForMs: dice.habit('keeping values', [0, 1_000, 600_000]) * dice.pick([1, 2]),
     folder: `f${dice.nextUint32()}`,
-    ...(dice.chance(0.2) && { adopt: dice.subset(folders) }),
+    ...(dice.chance(0.2) && { adopt: dice.subset(folders), ...(dice.chance(0.5) && { traces: tracesOf(situation) }) }),
   };
 }

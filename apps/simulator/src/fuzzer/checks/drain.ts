@@ -25,14 +25,22 @@ const PLENTY_BYTES = 2 ** 34;
 export async function drain(cluster: Cluster): Promise<void> {
   cluster.step = { atMs: Math.max(cluster.step.atMs, cluster.machine.timeMs) };
   for (const command of commandsThatClearTheWay(cluster)) await proposeUntilAccepted(cluster, command);
-  for (let round = 0; await makeProgress(cluster, round < FIRST_ROUND_OF_DAYS ? 0 : DAY_MS); round += 1) {
+  for (let round = 0; await makeProgress(cluster, leastPauseIn(round, cluster)); round += 1) {
     assert(round < MAX_ROUNDS, 'draining comes to an end', () => describeUnfinished(cluster));
   }
-  const { waiting, ready, assigned, running } = cluster.machine.counts();
-  const unfinished = waiting + ready + assigned + running;
-  assert(unfinished === 0, 'no job is stuck after draining', () => describeUnfinished(cluster));
+  assert(unfinishedCount(cluster) === 0, 'no job is stuck after draining', () => describeUnfinished(cluster));
   cluster.valueObjects.checkNothingIsLeft(cluster.machine);
   cluster.restartTwin();
+}
+
+function unfinishedCount({ machine }: Cluster): number {
+  const { waiting, ready, assigned, running } = machine.counts();
+  return waiting + ready + assigned + running;
+}
+
+/** Values don't age by steps of a day, so those steps end with the last job. */
+function leastPauseIn(round: number, cluster: Cluster): number {
+  return round < FIRST_ROUND_OF_DAYS || unfinishedCount(cluster) === 0 ? 0 : DAY_MS;
 }
 
 /** A worker whose earlier attempts are still being lost has to connect again, as real workers do. */

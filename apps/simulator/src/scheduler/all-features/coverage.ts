@@ -17,6 +17,7 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   renewValueUpload: 'there is no value store',
   abortValueUpload: 'there is no value store',
   commitValue: 'there is no value store',
+  reviseAdoption: 'there is no value store',
 };
 
 /** The uses of a command that are features of their own. */

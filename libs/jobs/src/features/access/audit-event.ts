@@ -115,6 +115,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'renewValueUpload':
     case 'abortValueUpload':
     case 'commitValue':
+    case 'reviseAdoption':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -59,7 +59,8 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   const untilMs = hold.restoredAtMs + hold.lostAfterMs;
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
-  state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs, latestOmittedRunMs(hold));
+  state.advanceTimeTo(Math.max(state.timeMs, decidedAtMs, latestOmittedRunMs(hold)));
+  entry.timeMs = state.timeMs;
   const progress = hold.progress ?? {
     next: { slot: 0, index: 0 },
     firstNew: { slot: entry.slot, index: entry.nextJobIndex },

@@ -3,9 +3,12 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { objectName } from '../../model/records/value-store.js';
 import type { ObjectPlace, ValueUpload } from '../../model/records/value-store.js';
 
-/** Tells the leader to delete an object that the state no longer names, unless another cluster may still need it. */
+/**
+ * Tells the leader to delete an object that the state no longer names. An object in an adopted folder is left to the
+ * leader's sweep, which first checks that no other cluster uses the store.
+ */
 export function dropObject(state: JobsState, entry: EntryContext, place: ObjectPlace): void {
-  if (state.valueStore.owns(place.folder)) (entry.droppedObjects ??= []).push(objectName(place));
+  if (place.folder === state.valueStore.record?.folder) (entry.droppedObjects ??= []).push(objectName(place));
 }
 
 export function dropUpload(state: JobsState, entry: EntryContext, upload: ValueUpload): void {

@@ -37,15 +37,17 @@ describe('the values of jobs', () => {
     expect(survivors()).toEqual([FIRST]);
     expect(driver.machine.values.usage().unusedBytes).toBe(0);
     driver.cancel(other);
-    expect(driver.machine.nextDueMs).toBe(driver.nowMs + KEEP_MS);
-    driver.pass(KEEP_MS);
+    driver.idleFor(KEEP_MS - 1);
+    expect(driver.dropped).toEqual([]);
+    driver.idleFor(1);
     expect(driver.dropped).toEqual(['a/1']);
     expect(driver.replayed().stateHash()).toBe(driver.machine.stateHash());
   });
 
   it('a value that is due survives if an earlier command of the same entry has named it', () => {
     driver.upload(FIRST);
-    driver.nowMs += KEEP_MS;
+    driver.idleFor(KEEP_MS - 1);
+    driver.nowMs += 1;
     const submission = driver.envelope({ type: 'submitJobs', specs: [aHandlerJob(FIRST)], idempotencyKey: '' });
     driver.apply(submission, driver.envelope({ type: 'advanceTime' }));
     expect(driver.has(FIRST)).toBe(true);
@@ -54,9 +56,12 @@ describe('the values of jobs', () => {
   it('the retention of a result starts when its job ends, and not at its upload', () => {
     const attempt = driver.startJob();
     driver.upload(FIRST, BY_ATTEMPT);
-    driver.nowMs += KEEP_MS - 1;
+    driver.idleFor(KEEP_MS - 1);
     driver.finish('w1', attempt, anEnd('succeeded', { resultRef: FIRST }));
-    expect(driver.machine.nextDueMs).toBe(driver.nowMs + KEEP_MS);
+    driver.idleFor(KEEP_MS - 1);
+    expect(driver.has(FIRST)).toBe(true);
+    driver.idleFor(1);
+    expect(driver.has(FIRST)).toBe(false);
   });
 
   it('a dead letter keeps its payload and its journal until it is deleted', () => {
@@ -178,7 +183,7 @@ describe('the values of schedules', () => {
 describe('the retention', () => {
   it('a shorter retention applies to all values, and one entry drops only a slice of them', () => {
     for (const value of [FIRST, SECOND, THIRD]) driver.upload(value);
-    driver.nowMs += KEEP_MS / 2;
+    driver.idleFor(KEEP_MS / 2);
     driver.setStore({ keepForMs: KEEP_MS / 2 });
     expect(driver.command({ type: 'advanceTime' })).toMatchObject({ moreDue: true });
     expect(driver.dropped).toEqual(['a/1', 'a/2']);
@@ -193,8 +198,10 @@ describe('the retention', () => {
     driver.pass(1_000);
     driver.nowMs -= yearMs;
     driver.command({ type: 'resetTime' });
-    expect(driver.machine.nextDueMs).toBe(driver.nowMs + KEEP_MS - 1_000);
-    expect(survivors()).toEqual([]);
+    driver.idleFor(KEEP_MS - 1_001);
+    expect(driver.has(FIRST)).toBe(true);
+    driver.idleFor(1);
+    expect(driver.has(FIRST)).toBe(false);
   });
 
   it('hundreds of values that expire in another order than they came are all found and counted', () => {

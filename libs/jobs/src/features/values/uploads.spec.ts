@@ -123,7 +123,9 @@ describe('the identity of the store', () => {
     expect(isGarbage('a/1')).toBe(false);
     expect(usage().hasInheritedValues).toBe(true);
 
-    driver.setStore({ folder: 'c', adopt: ['a', 'b'] });
+    const traces = { signsHash: '', lastObjects: [{ folder: 'a', objectId: 99 }] };
+    driver.setStore({ folder: 'c', adopt: ['a', 'b'], traces });
+    driver.passRetention();
     expect(['a/1', 'a/2', 'a/99', 'b/99'].filter(isGarbage)).toEqual(['a/1', 'a/99']);
     expect(usage().hasInheritedValues).toBe(false);
   });
@@ -141,7 +143,7 @@ describe('the identity of the store', () => {
     driver.setStore({ folder: 'b' });
     driver.upload(VALUE);
     release();
-    driver.pass(KEEP_MS - 1);
+    driver.idleFor(KEEP_MS - 1);
     expect(driver.machine.values.find(sha256)?.object).toBe('b/2');
     expect(driver.dropped).toEqual([]);
   });

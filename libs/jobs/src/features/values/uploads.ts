@@ -14,6 +14,7 @@ import { isSha256 } from '../../model/tables/values/hash-words.js';
 import { dropObject, dropUpload } from './drop-objects.js';
 import { refuseWithoutRoom } from './room-for-values.js';
 import { withUploader } from './uploaders.js';
+import { valueTimeOf } from './value-time.js';
 
 const UPLOAD_LOST: StoredReply = { type: 'refused', refusal: { code: 'valueUploadLost' } };
 
@@ -29,7 +30,7 @@ export function beginValueUpload(
   if (refusal !== undefined) return { type: 'refused', refusal };
   const objectId = store.lastObjectId + 1;
   state.valueStore.set({ ...store, lastObjectId: objectId });
-  const expiresAtMs = timeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS;
+  const expiresAtMs = valueTimeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS;
   state.valueUploads.set({ order: objectId, sizeBytes, expiresAtMs });
   return { type: 'valueUploadBegun', object: objectName({ folder: store.folder, objectId }) };
 }
@@ -37,7 +38,7 @@ export function beginValueUpload(
 export function renewValueUpload(state: JobsState, command: RenewValueUpload, envelope: CommandEnvelope): StoredReply {
   const upload = findUpload(state, command.object);
   if (upload === undefined) return UPLOAD_LOST;
-  state.valueUploads.set({ ...upload, expiresAtMs: timeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS });
+  state.valueUploads.set({ ...upload, expiresAtMs: valueTimeOf(state, envelope) + VALUE_UPLOAD_LIFETIME_MS });
   return { type: 'valueUploadRenewed' };
 }
 
@@ -71,7 +72,7 @@ export function commitValue(
       earlier?.uploaders,
       queue === undefined ? { tokenId: envelope.caller?.tokenId } : { queue },
     ),
-    usedAtMs: timeOf(state, envelope),
+    usedAtMs: valueTimeOf(state, envelope),
     grace: earlier === undefined ? 'untilUsed' : 'always',
   });
   return { type: 'valueCommitted', object: objectName(kept) };
@@ -81,12 +82,4 @@ function findUpload({ valueStore, valueUploads }: JobsState, object: string): Va
   const place = parseObjectName(object);
   if (place === undefined || place.folder !== valueStore.record?.folder) return undefined;
   return valueUploads.get(place.objectId);
-}
-
-/**
- * The state machine's time stands still after a restore from a backup. An upload then takes its time from the command,
- * so that it doesn't expire as soon as the cluster is released.
- */
-function timeOf({ timeMs, valueTimeMs }: JobsState, { stampMs }: CommandEnvelope): number {
-  return valueTimeMs + Math.max(0, stampMs - timeMs);
 }

@@ -1,7 +1,8 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ValueRef } from '../../model/records/value-ref.js';
 import { objectName, parseObjectName } from '../../model/records/value-store.js';
-import type { Uploader } from '../../model/records/value-store.js';
+import type { StoreTraces, Uploader } from '../../model/records/value-store.js';
+import type { ValueCensus } from '../../model/tables/values/value-census.js';
 import { isUploadedBy } from './uploaders.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobSpec } from '../../model/records/job.js';
@@ -16,8 +17,16 @@ export interface ValueStoreSettings {
   readonly keepForMs: number;
   /** The folder that new objects go to. Undefined after a restore or a recovery, until the next `setValueStore`. */
   readonly folder: string | undefined;
-  /** The other folders in which the cluster may delete. */
+  /** The other folders in which the cluster may delete, once their retention is over. */
   readonly adoptedFolders: readonly string[];
+}
+
+/** The retention of the adopted folders. */
+export interface AdoptedRetention {
+  /** When it started, by the values' clock. */
+  readonly sinceMs: number;
+  readonly traces: StoreTraces;
+  readonly isOver: boolean;
 }
 
 export interface StoredValue {
@@ -54,6 +63,11 @@ export interface ValuesView {
   /** Returns the refusal that a retry of a finished job with this spec would get, if a payload has expired. */
   refusalOfRetry(spec: JobSpec): CommandRefusal | undefined;
   usage(): ValueUsage;
+  /** Returns undefined if the cluster has no adopted folders, or if their retention has not started. */
+  adoptedRetention(): AdoptedRetention | undefined;
+  /** Returns the folders that hold values, including inherited ones. */
+  folders(): readonly string[];
+  startCensus(): ValueCensus;
 }
 
 /** `current` is a function, because a snapshot replaces the state. */
@@ -75,6 +89,9 @@ export function valuesView(current: () => JobsState): ValuesView {
       const reply = refuseExpiredValues(current(), spec);
       return reply?.type === 'refused' ? reply.refusal : undefined;
     },
+    adoptedRetention: () => adoptedRetention(current()),
+    folders: () => current().values.folders(),
+    startCensus: () => current().values.startCensus(),
     usage() {
       const { values, valueUploads, valueStore } = current();
       return {
@@ -88,11 +105,21 @@ export function valuesView(current: () => JobsState): ValuesView {
   };
 }
 
-function isGarbage({ valueStore, valueUploads, values }: JobsState, object: string): boolean {
+function adoptedRetention({ valueStore, valueTimeMs }: JobsState): AdoptedRetention | undefined {
+  const adoption = valueStore.record?.adoption;
+  return adoption && { isOver: valueStore.adoptedKeptUntilMs <= valueTimeMs, ...adoption };
+}
+
+function isGarbage(state: JobsState, object: string): boolean {
+  const { valueStore, valueUploads, values } = state;
   const place = parseObjectName(object);
   const store = valueStore.record;
   if (place === undefined || store === undefined || !valueStore.owns(place.folder)) return false;
   if (values.hasObject(place)) return false;
-  if (place.folder !== store.folder) return true;
+  if (place.folder !== store.folder) {
+    const retention = adoptedRetention(state);
+    if (retention?.isOver !== true) return false;
+    return retention.traces.lastObjects.some((last) => last.folder === place.folder && place.objectId <= last.objectId);
+  }
   return place.objectId <= store.lastObjectId && valueUploads.get(place.objectId) === undefined;
 }

@@ -75,10 +75,17 @@ export class ValueDriver extends WorkflowDriver {
 
   /** Does what is due now, lets the retention pass, and drops all that is due then. */
   passRetention(): void {
-    for (const ms of [0, KEEP_MS]) {
-      this.nowMs += ms;
-      while ((this.machine.nextDueMs ?? Infinity) <= this.nowMs) this.command({ type: 'advanceTime' });
+    this.idleFor(KEEP_MS);
+  }
+
+  /** Lets time pass in a running cluster, whose leader advances the time whenever that is due. */
+  idleFor(durationMs: number): void {
+    const untilMs = this.nowMs + durationMs;
+    for (let dueMs = this.machine.nextDueMs; dueMs !== undefined && dueMs <= untilMs; dueMs = this.machine.nextDueMs) {
+      this.nowMs = Math.max(this.nowMs, dueMs);
+      this.command({ type: 'advanceTime' });
     }
+    this.nowMs = untilMs;
   }
 
   startJob(spec: JobSpec = aHandlerJob()): AttemptRef {

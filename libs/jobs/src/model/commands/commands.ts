@@ -41,6 +41,7 @@ import {
   beginValueUploadCommand,
   commitValueCommand,
   renewValueUploadCommand,
+  reviseAdoptionCommand,
   setValueStoreCommand,
 } from '../records/value-store.js';
 import { valueRef } from '../records/value-ref.js';
@@ -631,6 +632,7 @@ export const COMMANDS = {
   renewValueUpload: since(14, renewValueUploadCommand),
   abortValueUpload: since(14, abortValueUploadCommand),
   commitValue: since(14, commitValueCommand),
+  reviseAdoption: since(15, reviseAdoptionCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -147,7 +147,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a coordinator converts its log to segments at its next start',
     ],
   },
-  { level: 15, starts: [] },
+  { level: 15, starts: ['values age only while the cluster runs, and adopting a value store starts their retention'] },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -296,6 +296,9 @@ export const JOURNALS_V2_LEVEL = 14;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;
+
+/** The feature level from which neither a jump of the time nor an adoption shortens the retention of values. */
+export const VALUE_RETENTION_LEVEL = 15;
 
 /** The feature level from which a day with several times has succeeded only when all of them have. */
 export const DAY_TIMES_LEVEL = 14;

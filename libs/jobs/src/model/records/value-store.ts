@@ -1,9 +1,10 @@
-import { count, flag, only, optional, orUndefined, text, texts } from '../../record-declarations/cells.js';
-import { record } from '../../record-declarations/records.js';
+import { added, count, flag, only, optional, orUndefined, text, texts } from '../../record-declarations/cells.js';
+import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 
-// The state machine decides which objects of the value store exist (ADR 0091). Everything here is available since
-// feature level 14, and changing one of the constants needs a new level.
+// The state machine decides which objects of the value store exist (ADR 0091). Changing one of the constants here
+// needs a new feature level.
 
 /** How long an upload is kept after it was begun or renewed. */
 export const VALUE_UPLOAD_LIFETIME_MS = 60_000;
@@ -22,6 +23,21 @@ export const MAX_VALUE_UPLOADERS = 100;
 
 /** How many adopted folders the cluster remembers. It gives up the earlier ones. */
 export const MAX_ADOPTED_FOLDERS = 1_000;
+
+/**
+ * The longest step of the cluster's time by which values age. While anything waits to expire, the leader advances the
+ * time twice as often. A longer step is therefore an outage or a wrong clock, and nothing tells which of the two.
+ */
+export const MAX_AGING_STEP_MS = 60_000;
+
+const traces = record({
+  /** A hash of the other clusters' signs of life. It changes whenever one of them is renewed. */
+  signsHash: text,
+  /** The object with the highest id in each adopted folder that has had any. */
+  lastObjects: list(record({ folder: text, objectId: count })),
+});
+/** What other clusters have left in the store. Any later difference shows that one of them has run since. */
+export type StoreTraces = ValueOf<typeof traces>;
 
 const settings = {
   /** The name of the marker object that identifies the store. Undefined if the cluster has no store. */
@@ -43,6 +59,10 @@ export const valueStoreRecord = record({
   lastObjectId: count,
   /** How far the cluster's time has been set back in all. Values are timed by a clock that is ahead by this much. */
   clockOffsetMs: count,
+  /** The sum of the steps of the cluster's time by which values have not aged. */
+  skippedMs: added(count, 'skippedMs'),
+  /** Since when the adopted folders count as unused, by the values' clock, and the traces at that time. */
+  adoption: added(record({ sinceMs: count, traces }), 'adoption'),
 });
 export type ValueStoreRecord = ValueOf<typeof valueStoreRecord>;
 
@@ -61,12 +81,21 @@ export const setValueStoreCommand = record({
   folder: text,
   /** Folders that the cluster owns from now on. Present, even if empty, only at an operator's request. */
   adopt: optional(texts),
+  /** The traces at the adoption. Without them, the retention of the folders starts only with `reviseAdoption`. */
+  traces: added(since(15, traces), 'traces'),
 });
 /**
  * Sets the store's settings. The marker changes only with `adopt`, or while no value is stored. Otherwise a different
  * marker makes the store unavailable.
  */
 export type SetValueStore = ValueOf<typeof setValueStoreCommand>;
+
+export const reviseAdoptionCommand = record({ type: only('reviseAdoption'), traces: optional(traces) });
+/**
+ * Records that another cluster has used the store since the adoption. With `traces`, the retention of the adopted
+ * folders starts again. Without them, the cluster gives those folders up.
+ */
+export type ReviseAdoption = ValueOf<typeof reviseAdoptionCommand>;
 
 export const beginValueUploadCommand = record({ type: only('beginValueUpload'), sizeBytes: count });
 /** Reserves room in the budget, and issues the name of a new object. */

@@ -1175,6 +1175,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "location": Field("location", "string"),
         "markers": Field("markers", "string", is_list=True),
         "problem": Field("problem", "string"),
+        "lost_objects": Field("lostObjects", "string", is_list=True),
+        "other_cluster_runs": Field("otherClusterRuns", "bool"),
     },
     "Hold": {
         "backup": Field("backupMs", "time"),

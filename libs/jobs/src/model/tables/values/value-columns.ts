@@ -55,6 +55,11 @@ export class ValueColumns {
   private readonly byHash = new HandleIndex((handle) => bucketHash(this.wordsOf(handle)));
   private readonly byObjectId = new HandleIndex((handle) => this.objectId.get(handle) | 0);
 
+  /** No value has a higher handle. A lower handle that is not in use has no object. */
+  get lastHandle(): number {
+    return this.handles.last;
+  }
+
   find(sha256: string): number | undefined {
     if (!isSha256(sha256)) return undefined;
     const words = wordsOfHash(sha256);

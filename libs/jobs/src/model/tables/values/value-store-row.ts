@@ -20,7 +20,13 @@ export class ValueStoreRow {
     return this.record?.marker !== undefined;
   }
 
-  /** Whether the cluster may delete objects in the folder. */
+  /** When the retention of the adopted folders ends, by the values' clock. Infinity if it has not started. */
+  get adoptedKeptUntilMs(): number {
+    const { record } = this;
+    return record?.adoption === undefined ? Infinity : record.adoption.sinceMs + record.keepForMs;
+  }
+
+  /** Whether the folder is the one that the cluster writes to, or one that it has adopted. */
   owns(folder: string): boolean {
     return this.record !== undefined && (this.record.folder === folder || this.record.adoptedFolders.includes(folder));
   }
@@ -36,7 +42,19 @@ export class ValueStoreRow {
   }
 
   giveUpFolders(): void {
-    if (this.record !== undefined) this.set({ ...this.record, folder: undefined, adoptedFolders: [] });
+    this.giveUpAdoptedFolders();
+    if (this.record !== undefined) this.set({ ...this.record, folder: undefined });
+  }
+
+  giveUpAdoptedFolders(): void {
+    if (this.record === undefined) return;
+    const { adoption: _adoption, ...rest } = this.record;
+    this.set({ ...rest, adoptedFolders: [] });
+  }
+
+  /** Keeps the age of every value and upload as it is, although the cluster's time advances by `stepMs`. */
+  skipTime(stepMs: number): void {
+    if (this.record !== undefined) this.set({ ...this.record, skippedMs: (this.record.skippedMs ?? 0) + stepMs });
   }
 
   /** Keeps the age of every value and upload as it is, although the cluster's time is set back by `stepBackMs`. */

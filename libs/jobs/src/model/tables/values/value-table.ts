@@ -9,6 +9,7 @@ import { Blocks } from '../../rows/blocks.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import { isSha256 } from './hash-words.js';
+import { ValueCensus } from './value-census.js';
 import { ValueColumns, valueRow } from './value-columns.js';
 import type { ValueObject, ValueRow } from './value-columns.js';
 
@@ -64,6 +65,10 @@ export class ValueTable {
   /** Returns the folders that hold values. */
   folders(): readonly string[] {
     return this.columns.folders.texts();
+  }
+
+  startCensus(): ValueCensus {
+    return new ValueCensus(this.columns);
   }
 
   /** Returns all rows, for invariant checks. */

@@ -553,10 +553,11 @@ class AsyncClient:
     async def adopt_value_store(self) -> str:
         """Declare that no other cluster uses the value store, and return its location.
 
-        The cluster then removes everything from the store that it doesn't name. Call this after a restore, once the
-        original cluster is gone, or after the store was replaced.
+        After `--keep-values-for`, the cluster removes everything from the store that it doesn't name. Call this after
+        a restore, once the original cluster is gone, or after the store was replaced. It fails while another cluster
+        runs on the store.
         """
-        answer = await self._calls.send_patiently(Request("POST", "/v1/values:adoptStore", {}))
+        answer = await self._calls.send_once(Request("POST", "/v1/values:adoptStore", {}))
         return str(answer["location"])
 
     async def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:
