@@ -1,6 +1,7 @@
 import type { ScheduleRecord, SetSchedule } from '@synod/jobs';
 import { aCall, TestPipelines, waitingFor } from '../../testing/pipelines.spec-support.js';
-import { proposeUnlessWaitsBreak } from '../schedules/index.js';
+import { WorkPerTurn } from '../../testing/turns.spec-support.js';
+import { proposeUnlessWaitsBreak, strandingWarningsOfPlan } from '../schedules/index.js';
 import { FutureSchedules } from './future-schedules.js';
 
 const LENGTH = 60;
@@ -42,4 +43,17 @@ it.each(['new', `s${LENGTH}`])('setting the schedule %s, which can close no cycl
   const modules = { view: cluster.view, readPoint: () => Promise.resolve() };
   await proposeUnlessWaitsBreak(modules, command, aCall(), () => Promise.resolve());
   expect(reads.mock.calls.length).toBeLessThan(10);
+});
+
+it('the search for the runs that a large plan strands reads a bounded number of schedules in each turn', async () => {
+  const commands = Array.from({ length: 2_000 }, (_, index) => likeLast(`other${index}`));
+  const stored = cluster.view.schedule('s0');
+  const reads = new WorkPerTurn();
+  jest.spyOn(cluster.view, 'schedule').mockImplementation(() => {
+    reads.count();
+    return stored;
+  });
+  await strandingWarningsOfPlan(cluster.view, commands, aCall(), cluster.state.nowMs);
+  expect(reads.total).toBeGreaterThanOrEqual(commands.length);
+  expect(reads.most).toBeLessThan(500);
 });

@@ -1,4 +1,5 @@
 import type { Command, DefinitionId, JobsView, ScheduleDay, ScheduleRecord, WorkdaySet } from '@synod/jobs';
+import type { SlicedWork } from '../../../kernel/slices.js';
 import type { OutlookView } from './day-outlook.js';
 
 /** Shows the schedules and working days as some commands would leave them. It ignores all other commands. */
@@ -6,12 +7,12 @@ export class ChangedView implements OutlookView {
   private readonly schedules = new Map<string, ScheduleRecord | undefined>();
   private readonly workdays = new Map<string, WorkdaySet>();
 
-  constructor(
-    private readonly view: JobsView,
-    commands: readonly Command[],
-    nowMs: number,
-  ) {
+  constructor(private readonly view: JobsView) {}
+
+  /** Makes the view show the effects of these commands. */
+  *include(commands: readonly Command[], nowMs: number): SlicedWork<void> {
     for (const command of commands) {
+      yield 1;
       if (command.type === 'setWorkdays') {
         this.workdays.set(command.name, { name: command.name, order: 0, days: command.days });
       } else if (
@@ -19,7 +20,7 @@ export class ChangedView implements OutlookView {
         command.type === 'setSchedule' ||
         command.type === 'pauseSchedule'
       ) {
-        const stored = view.schedule(command.scheduleId);
+        const stored = this.view.schedule(command.scheduleId);
         if (stored !== undefined) this.schedules.set(command.scheduleId, changed(stored, command, nowMs));
       }
     }
@@ -30,13 +31,15 @@ export class ChangedView implements OutlookView {
   }
 
   /** Maps each existing schedule whose times the commands may change to the definition whose change does that. */
-  affectedSchedules(): ReadonlyMap<string, DefinitionId> {
+  *affectedSchedules(): SlicedWork<ReadonlyMap<string, DefinitionId>> {
     const affected = new Map<string, DefinitionId>();
-    for (const id of this.workdays.size === 0 ? [] : this.view.scheduleIds()) {
+    for (const id of this.workdays.size === 0 ? [] : [...this.view.scheduleIds()]) {
+      yield 1;
       const name = this.schedule(id)?.spec.workdays;
       if (name !== undefined && this.workdays.has(name)) affected.set(id, { kind: 'workdays', name });
     }
     for (const [name, after] of this.schedules) {
+      yield 1;
       if (timingKey(after) !== timingKey(this.view.schedule(name))) affected.set(name, { kind: 'schedule', name });
     }
     return affected;

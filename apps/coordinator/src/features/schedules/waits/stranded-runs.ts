@@ -5,6 +5,8 @@ import type { Command, JobsView, OpenWait } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { AwaitedDay } from '@synod/scheduling';
 import { maySeeSpec } from '../../../api/access/caller.js';
+import { runInSlices } from '../../../kernel/slices.js';
+import type { SlicedWork } from '../../../kernel/slices.js';
 import { mayReadSchedule } from '../hidden-schedules.js';
 import { ChangedView } from './changed-view.js';
 import { DayOutlooks } from './day-outlook.js';
@@ -41,9 +43,10 @@ export async function strandingWarningsOfPlan(
   call: CallContext,
   nowMs: number,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const changed = new ChangedView(view, commands, nowMs);
-  const affected = changed.affectedSchedules();
-  const affectedIds = new Set([...affected.keys()].filter((id) => mayReadSchedule(view, call, id)));
+  const changed = new ChangedView(view);
+  await runInSlices(changed.include(commands, nowMs));
+  const affected = await runInSlices(changed.affectedSchedules());
+  const affectedIds = await runInSlices(readableAmong(view, affected.keys(), call));
   if (affectedIds.size === 0) return new Map();
   const { waits, isIncomplete } = view.openWaits(affectedIds);
   const lostDays = new LostDays(new DayOutlooks(view, nowMs), new DayOutlooks(changed, nowMs));
@@ -68,6 +71,15 @@ export async function strandingWarningsOfPlan(
     warnings.set(key, all.length <= MAX_WARNINGS ? all : [...all.slice(0, MAX_WARNINGS), FURTHER_WARNINGS]);
   }
   return warnings;
+}
+
+function* readableAmong(view: JobsView, scheduleIds: Iterable<string>, call: CallContext): SlicedWork<Set<string>> {
+  const readable = new Set<string>();
+  for (const scheduleId of scheduleIds) {
+    if (mayReadSchedule(view, call, scheduleId)) readable.add(scheduleId);
+    yield 1;
+  }
+  return readable;
 }
 
 /** Finds the days that have an obstacle after the change which they didn't have before. */
