@@ -20,6 +20,8 @@ import { openOwnStore } from './features/values/value-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess } from './kernel/death.js';
 import { historyLimits } from './kernel/history/history-limits.js';
+import type { Die } from './kernel/replica/replica-host.js';
+import { startWatched } from './kernel/storage/start-watched.js';
 import { openMember } from './open-member.js';
 import {
   checkAddresses,
@@ -106,6 +108,7 @@ export async function bootstrap(
       archiveFailure = { error };
       return undefined;
     }));
+  const die: Die = (reason, cause, slot) => endProcess({ nodeId, directory, reason, cause, slot });
   const coordinator = new Coordinator({
     clock,
     timers,
@@ -129,23 +132,22 @@ export async function bootstrap(
     keyring: new Keyring(keySource),
     autoJoin,
     featureLevel,
-    die: (reason, cause, slot) => {
-      endProcess({ nodeId, directory, reason, cause, slot });
-    },
+    die,
   });
   const { components } = coordinator;
   if (archiveFailure) components.get('logs').failUntilRestart(archiveFailure.error, 'could not open the log archive');
   // The log and the state machine catch their own errors and end the process, so an error that escapes is not theirs.
   // Nobody knows which work it has cut short, so only a restart clears it.
   onEscapedError?.((error) => components.get('background').failUntilRestart(error));
-  try {
-    checkAdvertised(durable.roster.others, address);
-    const bound = await coordinator.start(options.listen);
-    const { httpAddress } = coordinator;
-    const addresses = { address: bound, ...(httpAddress === undefined ? {} : { httpAddress }) };
-    return { id: nodeId, ...addresses, stop: () => coordinator.stop() };
-  } catch (error) {
-    await coordinator.stop();
-    throw error;
-  }
+  const service = {
+    start: () => {
+      checkAdvertised(durable.roster.others, address);
+      return coordinator.start(options.listen);
+    },
+    stop: () => coordinator.stop(),
+  };
+  const { started: bound, stop } = await startWatched(service, directory, { log: durable.log, timers, logger, die });
+  const boundHttp = coordinator.httpAddress;
+  const addresses = { address: bound, ...(boundHttp === undefined ? {} : { httpAddress: boundHttp }) };
+  return { id: nodeId, ...addresses, stop };
 }

@@ -14,6 +14,9 @@ import { firstStart, forgetFirstStart } from './kernel/members/first-start.js';
 import { restoreModules } from './kernel/snapshots/catch-up.js';
 import { closeDurable, isMember, openDurable } from './kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from './kernel/storage/data-directory.js';
+import { hasHadLog } from './kernel/storage/data-files.js';
+import { removeIdentityCopy, writeIdentityCopy } from './kernel/storage/identity-copy.js';
+import { checkLogIsOwn, logLost } from './kernel/storage/lost-log.js';
 import type { joining, recovering } from './options.js';
 
 /**
@@ -23,7 +26,7 @@ import type { joining, recovering } from './options.js';
  */
 export interface OpenMemberOptions
   extends
-    Omit<FoundingModules, 'members' | 'first' | 'needsTokens'>,
+    Omit<FoundingModules, 'members' | 'first' | 'needsTokens' | 'refusal'>,
     FoundingAccess,
     Omit<DurableOptions, 'initialMembers' | 'identityIfNew'> {
   readonly clock: Clock;
@@ -43,6 +46,7 @@ export interface OpenMemberOptions
 export async function openMember(options: OpenMemberOptions): Promise<Durable> {
   const durable = await openOrCreate(options);
   await forgetFirstStart(options.directory);
+  await writeIdentityCopy(options.directory, durable.log.identity, options.logger);
   return durable;
 }
 
@@ -52,8 +56,9 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   const undone = await undoUnfinished(directory, restore !== undefined);
   if (undone !== undefined)
     options.logger.warn({ what: undone }, 'the last start was interrupted: its changes were rolled back');
+  await checkLogIsOwn(directory);
   if (recovery !== undefined) {
-    return recoverGroup({ ...storage, ...recovery, access: options.access }, options);
+    return recoverGroup({ ...storage, ...recovery, initialMembers: members, access: options.access }, options);
   }
   if (isMember(directory)) {
     // With `--auto-join`, the list of members follows the size of the group, so it may differ from the first start's.
@@ -68,6 +73,8 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   }
   if (restore !== undefined) return restoreGroup(options, restore);
   const identityIfNew = await foundOrJoinGroup(options);
+  // A member that has lost its log has now joined under a new identity.
+  await removeIdentityCopy(directory);
   return openDurable({ ...storage, id: identityIfNew.nodeId, identityIfNew }, options);
 }
 
@@ -78,13 +85,17 @@ function storageOf({ directory, id, address, clusterName, history, featureLevel 
 
 async function foundOrJoinGroup(options: OpenMemberOptions): Promise<LogIdentity> {
   const { id, address, members = [{ id, address }], clusterName, listen, security, timers, logger, signal } = options;
+  // A member that has lost its log may join under a new id, as after the loss of its disk, but it never founds a group.
+  const refusal = hasHadLog(options.directory) ? await logLost(options) : undefined;
+  const mayJoin = options.joining !== undefined || (options.autoJoin && members.length > 1);
+  if (refusal !== undefined && !mayJoin) throw refusal;
   const first = await firstStart(options.directory, options.clock.wallMs());
   if (options.joining !== undefined) {
     const { join, token, replaces } = options.joining;
     return joinGroup({ id, address, join, token, replaces, first, security, timers, logger, signal });
   }
   const needsTokens = foundedWithTokens(options, members.length);
-  const founding = { id, clusterName, members, listen, first, needsTokens, security, timers, logger, signal };
+  const founding = { id, clusterName, members, listen, first, needsTokens, refusal, security, timers, logger, signal };
   return options.autoJoin ? foundOrAutoJoin(founding, options) : foundGroup(founding);
 }
 

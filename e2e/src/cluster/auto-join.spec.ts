@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Authority } from '../harness/authority.js';
 import { freePorts } from '../harness/ports.js';
@@ -109,5 +109,12 @@ describe('coordinators with --auto-join', () => {
     const started = await Promise.all([start('c-0').ready(), ...ready]);
     expect(started.map(({ id }) => id)).toEqual(PODS);
     await untilVoters(PODS);
+  });
+
+  it('found no group while one of them has a checkpoint without its log', async () => {
+    await Promise.all([lose('c-0', 'log'), lose('c-1'), lose('c-2')]);
+    const empty = [start('c-1'), start('c-2')];
+    await expect(start('c-0').ready()).rejects.toThrow(/\(3\).*no new cluster is founded/s);
+    for (const { id } of empty) expect(existsSync(join(directory, id, 'log'))).toBe(false);
   });
 });

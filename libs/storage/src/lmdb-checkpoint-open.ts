@@ -72,7 +72,7 @@ export function openEmptyEnvironment(path: string, mapSizeBytes: number): Checkp
  * Opens the environment and reads its manifest, which a new environment lacks. Returns undefined if LMDB refuses the
  * file, or if the manifest is damaged or lost.
  */
-async function openUnlessDamaged(
+export async function openUnlessDamaged(
   path: string,
   mapSizeBytes: number,
 ): Promise<Omit<OpenedCheckpoint, 'absence'> | undefined> {

@@ -118,6 +118,7 @@ export class SnapshotDirectory {
       throw snapshotDamaged(this.path, 'the offer is invalid or from another cluster or group');
     }
     await this.#incoming?.close();
+    await this.#ensureFolder();
     const part = `${offer.snapshotId}.part`;
     for (const name of await readdir(this.path)) if (isPartialDownload(name) && name !== part) await this.#remove(name);
     await this.#reuseReceived(offer.snapshotId, part);
@@ -137,6 +138,7 @@ export class SnapshotDirectory {
   async discardIncoming(): Promise<void> {
     await this.#incoming?.close();
     this.#incoming = undefined;
+    await this.#ensureFolder();
     for (const name of await readdir(this.path)) {
       if (isPartialDownload(name) || name === RECEIVED) await this.#remove(name);
     }
@@ -158,7 +160,13 @@ export class SnapshotDirectory {
     return isYoung || info.snapshotId === resumeId || info.slot >= (this.options.image.state?.slot ?? 0);
   }
 
+  /** Creates the folder again if somebody has removed it. Any other problem shows when the folder is used. */
+  async #ensureFolder(): Promise<void> {
+    await mkdir(this.path).catch(() => undefined);
+  }
+
   async #create(): Promise<void> {
+    await this.#ensureFolder();
     const write = () => writeSnapshot(this.options.image, join(this.path, OUTGOING), this.options);
     const info = await write().catch(async (error: unknown) => {
       if (this.#outgoing === undefined || !lacksRoom(error)) throw error;

@@ -101,7 +101,7 @@ export function readingTooLong(limitMs: number): StorageError {
 export function snapshotDamaged(path: string, detail: string): StorageError {
   return new StorageError(
     { code: 'snapshotDamaged', path, detail },
-    `The snapshot ${path} is damaged (${detail}). It can be deleted; a new one is created or fetched when needed.`,
+    `The snapshot ${path} is damaged (${detail}). A new one is created or fetched when needed.`,
   );
 }
 

@@ -24,6 +24,8 @@ const FIRST_RESTART_MS = 500;
 const LONGEST_RESTART_MS = 10_000;
 /** A process that ran for at least this long has its restart backoff reset. */
 const STABLE_AFTER_MS = 30_000;
+/** How a coordinator ends if its log is gone, or if the other members refuse its data directory. */
+const DATA_LOST_END = 'exit status 3';
 
 export interface DevModules {
   /** The directory that holds the apps' bundles, one folder per app. */
@@ -126,6 +128,11 @@ export class DevCluster {
   private died(member: Member, end: string, startAgain: () => void): void {
     const { plan, child } = member;
     const log = `its log: ${this.files.logFile(plan.id)}`;
+    // A coordinator that has lost its data can't come back by itself, and a lone one might found an empty cluster.
+    if (plan.role === 'coordinator' && end === DATA_LOST_END) {
+      this.modules.note(`${plan.role} ${plan.id} (pid ${child.pid}) has lost its data and stays down: ${end}; ${log}`);
+      return;
+    }
     if (!this.options.restart) {
       this.modules.note(`${plan.role} ${plan.id} (pid ${child.pid}) has ended: ${end}; ${log}`);
       return;

@@ -184,6 +184,16 @@ describe('synod dev', () => {
     await expect(ended).resolves.toBe(0);
   });
 
+  it('with --restart a coordinator that has lost its data stays down', async () => {
+    const ended = dev('--coordinators', '1', '--agents', '0', '--restart');
+    await io.stdout.until('ready\n');
+    for (const { id, pid } of listed()) if (id === 'c1') process.kill(pid, 'SIGUSR2');
+    await io.stderr.until('has lost its data and stays down');
+    io.pressCtrlC();
+    await expect(ended).resolves.toBe(0);
+    expect(io.stderr.text).not.toContain('again in');
+  });
+
   it('when a process can’t start, its last log message is printed and all others are stopped', async () => {
     apps.let('c2', 'fail');
     await expect(dev()).resolves.toBe(1);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
  * A stand-in for the real apps. It prints the ready line, and appends its id to the file `stopped` on SIGTERM. If the
  * file `<id>.does` contains `fail`, it exits with an error at startup. If that file contains `ignore`, it ignores
  * SIGTERM. If it contains `load`, it is ready only once the file `<id>.loaded` exists.
+ * On SIGUSR2, it exits like a coordinator that has lost its log.
  */
 const PROGRAM = `
 const fs = require('node:fs'), path = require('node:path');
@@ -21,6 +22,7 @@ process.on('SIGTERM', () => {
   fs.appendFileSync(path.join(root, 'stopped'), id + '\\n');
   process.exit(0);
 });
+process.on('SIGUSR2', () => process.exit(3));
 process.on('disconnect', () => process.exit(1));
 const ready = () => process.stdout.write(JSON.stringify({ ready: true, id }) + '\\n');
 const readyOnceLoaded = () => (fs.existsSync(path.join(root, id + '.loaded')) ? ready() : setTimeout(readyOnceLoaded, 10));

@@ -5,11 +5,19 @@ import type { DeathCause } from './replica/replica-host.js';
 /**
  * Exit statuses of a coordinator that must stop, in addition to the usual 0 to 2.
  *
- * - 3: the group knows this node id with a different or newer data directory, or has continued without this member. A
- *   process supervisor should not restart the coordinator.
+ * - 3: the log is lost, or the group knows this node id with a different or newer data directory, or has continued
+ *   without this member. A process supervisor should not restart the coordinator.
  * - 4: this member's state differs from the majority's.
  */
-export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 } as const;
+export const EXIT_STATUS = {
+  removed: 0,
+  fileLost: 1,
+  logLost: 3,
+  storageIdRefused: 3,
+  oldCopy: 3,
+  superseded: 3,
+  stateDiffers: 4,
+} as const;
 
 /** Why a coordinator stops, and what its operator needs to know to act on it. */
 export interface Death {
@@ -58,6 +66,14 @@ export function advice({ nodeId, directory, reason, cause, slot }: Death): strin
       );
     case 'persistFailed':
       return `a write to the disk failed (${reason}): look at the disk and the kernel log, then start it again`;
+    case 'logLost':
+      return (
+        `its log is lost (${reason}). If it was moved or unmounted, put it back and start ${nodeId} again. ` +
+        `If there is no other member, go on from the checkpoint with \`synod cluster recover --accept-loss\` and the usual options of ${nodeId}, ` +
+        `or restore a backup if all of ${directory} is gone. If the other members still work, ${howToReplace(nodeId)}`
+      );
+    case 'fileLost':
+      return `${reason}. Its log entries are intact: start it again, and change nothing inside ${directory}`;
     case 'programOutdated':
       return `${reason} Its data directory is intact`;
     case 'entryFailed':

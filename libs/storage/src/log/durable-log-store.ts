@@ -3,6 +3,7 @@ import { assert } from '@synod/base';
 import { commandsOf } from '@synod/consensus';
 import type { AcceptedEntry, Ballot, LogWrite, NodeId, Slot } from '@synod/consensus';
 import type { DirectoryLock } from '../directory-lock.js';
+import type { FileLoss } from '../file-presence.js';
 import { GroupCommit, killOwnProcess } from '../group-commit.js';
 import { slotUnknown, StorageError, storeClosed } from '../storage-error.js';
 import { encodeEntry } from './entry-record.js';
@@ -171,6 +172,10 @@ export class DurableLogStore implements LogStore {
         return stored.bytesOnDisk;
       },
     };
+  }
+
+  async findLostSegment(): Promise<FileLoss | undefined> {
+    return this.#isClosed ? undefined : await this.#stored.findLostSegment?.();
   }
 
   async close(): Promise<void> {

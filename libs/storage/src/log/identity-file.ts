@@ -30,7 +30,7 @@ export async function writeIdentityFile(directory: string, identity: LogIdentity
       throw new StorageError(
         { code: 'unsupportedFormat', directory, found: `the file ${IDENTITY_FILE} names another log` },
         `${file} names the storage id ${other}, but the log beside it has ${identity.storageId}. If files of two ` +
-          'data directories were mixed, put each back in its place. Otherwise the file is damaged: delete it, and start again.',
+          'data directories were mixed, put each back in its place. Otherwise the file is damaged: rename it, and the next start writes a new one.',
       );
     }
   }
@@ -40,12 +40,14 @@ export async function writeIdentityFile(directory: string, identity: LogIdentity
   await replaceDurably(file, bytes);
 }
 
-/** Reads the file `identity`, without opening the log. Returns undefined if the file is damaged. */
+/** Reads the file `identity`, without opening the log. Returns undefined if the file is missing or damaged. */
 export async function readIdentityFile(directory: string): Promise<LogIdentity | undefined> {
+  if (!isFormatted(directory)) return undefined;
   return parseIdentity(await readFile(join(directory, IDENTITY_FILE)));
 }
 
-function parseIdentity(bytes: Buffer): LogIdentity | undefined {
+/** Returns undefined if the bytes aren't an identity in JSON. */
+export function parseIdentity(bytes: Buffer): LogIdentity | undefined {
   try {
     const identity = JSON.parse(bytes.toString('utf8')) as Partial<LogIdentity>;
     return typeof identity.storageId === 'string' ? (identity as LogIdentity) : undefined;

@@ -1,4 +1,5 @@
 import type { AcceptedEntry, Ballot, DurableState, LogWrite, MemberSet, NodeId, Slot } from '@synod/consensus';
+import type { FileLoss } from '../file-presence.js';
 
 /**
  * Says which cluster and which node a log directory belongs to. It is written once, when the directory is initialized,
@@ -142,6 +143,8 @@ export interface LogStore {
   stats(): LogStoreStats;
   /** The files that trimming can delete, oldest first. Only a log in segments has any. */
   filledSegments?(): readonly LogSegment[];
+  /** For a log in segments, returns a segment that has been removed, moved, replaced or truncated since it was opened. */
+  findLostSegment?(): Promise<FileLoss | undefined>;
   /** Flushes queued appends, then releases the directory. Safe to call more than once. */
   close(): Promise<void>;
 }

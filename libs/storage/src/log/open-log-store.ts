@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/base';
 import { lockDirectory } from '../directory-lock.js';
-import { storeDamaged } from '../storage-error.js';
+import { StorageError, storeDamaged } from '../storage-error.js';
 import { DurableLogStore } from './durable-log-store.js';
 import type { DurableLogStoreOptions } from './durable-log-store.js';
 import { isFormatted, writeIdentityFile } from './identity-file.js';
@@ -44,6 +44,16 @@ export async function openLogStore(options: OpenLogStoreOptions): Promise<LogSto
   } catch (error) {
     await stored?.close();
     lock.release();
+    throw error;
+  }
+}
+
+/** Whether `directory` has segments, or a log in LMDB that can be opened. */
+export function hasStoredLog(directory: string): boolean {
+  try {
+    return hasLogSegments(directory) || hasLmdbLog(directory);
+  } catch (error) {
+    if (error instanceof StorageError) return false;
     throw error;
   }
 }

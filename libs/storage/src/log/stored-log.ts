@@ -1,4 +1,5 @@
 import type { AcceptedEntry, Ballot, NodeId, Slot } from '@synod/consensus';
+import type { FileLoss } from '../file-presence.js';
 import type { EncodedEntry } from './entry-record.js';
 import { ZERO_BALLOT } from './log-store.js';
 import type { LogIdentity, LogSegment } from './log-store.js';
@@ -45,6 +46,8 @@ export interface StoredLog {
   stateOf(slot: Slot): SlotState;
   /** Reads an untrimmed slot. Returns undefined if it is empty, and 'unknown' if its record is damaged. */
   read(slot: Slot): AcceptedEntry | 'unknown' | undefined;
+  /** See `LogStore.findLostSegment`. */
+  findLostSegment?(): Promise<FileLoss | undefined>;
   close(): Promise<void>;
 }
 

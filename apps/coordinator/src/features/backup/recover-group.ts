@@ -20,6 +20,8 @@ import { recoverState } from '../../kernel/state/load-state.js';
 import { ReplicatedState } from '../../kernel/state/replicated-state.js';
 import { closeDurable, isMember, openDurable } from '../../kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
+import { hasHadLog } from '../../kernel/storage/data-files.js';
+import { logLost } from '../../kernel/storage/lost-log.js';
 import { copyHistoryBefore } from './before-slot/former-history.js';
 import { readStateBeforeSlot } from './before-slot/state-before-slot.js';
 import type { StateBeforeSlot } from './before-slot/state-before-slot.js';
@@ -32,6 +34,8 @@ import { replaceUnreadableLog } from './unreadable-log.js';
 
 export interface RecoverOptions
   extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew' | 'log'>, Pick<FoundingAccess, 'access'> {
+  /** The value of `--initial-members`. It is used only if no file names the members any more. */
+  readonly initialMembers?: DurableOptions['initialMembers'];
   /** The data directories of the other surviving members. */
   readonly survivors: readonly string[];
   /** If true, the recovery continues even if log entries that may have been acknowledged are unreadable or left out. */
@@ -66,7 +70,7 @@ const LISTING_FILE = 'omitted-entries.txt';
  */
 export async function recoverGroup(options: RecoverOptions, modules: RecoverModules): Promise<Durable> {
   const { directory } = options;
-  if (!isMember(directory)) {
+  if (!isMember(directory) && !hasHadLog(directory)) {
     throw new UsageError(
       { code: 'invalidValue', option: 'data' },
       `--data ${directory} belongs to no member of a group: give the data directory of a surviving member`,
@@ -207,16 +211,17 @@ async function readFormerState(
   }
 }
 
-/** Opens the data directory. If its log is unreadable and a loss is accepted, an empty log takes its place. */
+/** Opens the data directory. If its log is gone or unreadable and a loss is accepted, an empty log takes its place. */
 async function openFormerMember(
   options: RecoverOptions,
   modules: RecoverModules,
 ): Promise<{ readonly durable: Durable; readonly isLogLost: boolean }> {
   try {
+    if (!isMember(options.directory)) throw await logLost(options);
     return { durable: await openDurable(durableOptions(options), modules), isLogLost: false };
   } catch (error) {
     if (!options.acceptLoss || options.beforeSlot !== undefined) throw error;
-    const log = await replaceUnreadableLog(options.directory, error, modules.logger);
+    const log = await replaceUnreadableLog(options, error, modules.logger);
     return { durable: await openDurable({ ...durableOptions(options), log }, modules), isLogLost: true };
   }
 }

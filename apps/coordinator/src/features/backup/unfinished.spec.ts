@@ -43,6 +43,13 @@ describe('a directory in which a new group is being created', () => {
     expect([read(directory, 'log'), read(directory, 'before-recovery-1', 'log')]).toEqual(['new', 'old']);
   });
 
+  it('has no new log after a killed recovery of a member that had lost its log', async () => {
+    write('image', 'old');
+    await recoverAtomically(directory, writeLogAndDie);
+    await undoUnfinished(killed, false);
+    expect([namesIn(join(killed, 'log')), read(killed, 'image')]).toEqual([[], 'old']);
+  });
+
   it('is as before when the work fails', async () => {
     write('log', 'old');
     const failing = () => writeLogAndDie().then(() => Promise.reject(new Error('no room')));

@@ -3,6 +3,7 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '@synod/config';
 import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
+import { DATA_FILES } from '../../kernel/storage/data-files.js';
 
 // A restore or recovery creates a new group in several steps, which can take minutes with many jobs. Between the steps,
 // the data directory looks like a valid group without jobs. A marker file stays in the directory until the last step,
@@ -24,7 +25,7 @@ const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast']
  * The files and folders in a data directory that are valid only for one consensus group. The archive of finished jobs
  * and their logs is not listed, because a new group can keep using it.
  */
-const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
+const GROUP_FILES = ['first-start.json', DATA_FILES.identityCopy, 'log', 'image', 'snapshots'];
 /** All files and folders that a recovery may move aside. */
 const MOVED_FILES = [...GROUP_FILES, 'history'];
 
@@ -58,6 +59,8 @@ export function recoverAtomically<Result>(
   while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
   const aside = `before-recovery-${number}`;
   return runAtomically(directory, { what: 'recovery', aside }, async () => {
+    // A rollback removes the new log by moving the old folder over it, so there has to be an old folder.
+    if (!existsSync(join(directory, 'log'))) await mkdir(join(directory, 'log'));
     await mkdir(join(directory, aside));
     await moveFiles(withHistory ? MOVED_FILES : GROUP_FILES, directory, join(directory, aside));
     return work(join(directory, aside));
@@ -79,7 +82,7 @@ export async function undoUnfinished(directory: string, restores: boolean): Prom
     const marker = JSON.parse(await readFile(join(directory, MARKER_FILE), 'utf8')) as Unfinished;
     if (marker.what === 'restore' && !restores) {
       throw refused(
-        `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or remove the directory`,
+        `the restore into --data ${directory} was interrupted: start it again with --restore FILE, or choose another --data`,
       );
     }
     await undo(directory, marker);

@@ -31,6 +31,8 @@ export interface FoundingModules {
   readonly listen: string;
   readonly first: FirstStart;
   readonly needsTokens: boolean;
+  /** If set, this member only looks for an existing group. The error is thrown where a group would be founded. */
+  readonly refusal?: Error | undefined;
   readonly security: RpcSecurity;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -86,7 +88,7 @@ export async function foundGroup(
       if (waitedMs % LOG_INTERVAL_MS === 0) {
         modules.logger.info(
           { waitsFor: missing().map((member) => ({ ...member, reason: reasons.get(member.id) })) },
-          'a new group is founded by all of its members together: waiting for the others',
+          modules.refusal?.message ?? 'a new group is founded by all of its members together: waiting for the others',
         );
       }
       await new Promise<void>((resolve) => void modules.timers.after(GREET_INTERVAL_MS, resolve));
@@ -105,6 +107,12 @@ export async function foundGroup(
 async function startFoundingServer(modules: FoundingModules, missing: () => readonly Member[]): Promise<RpcServer> {
   const { security, logger, first, listen } = modules;
   const server = createRpcServer({ security, logger, reflection: false, guard: foundingGuard(security) });
+  if (modules.refusal !== undefined) {
+    // The others must not take this directory for an empty one, so their greetings are refused too.
+    refuseAll(server, () => `${modules.id} has lost its log, and waits for a group to join: see its log output`, {});
+    await server.listen(listen);
+    return server;
+  }
   const why = (): string =>
     `A new group is founded by all of its members together: ${modules.id} waits for ${missing()
       .map(({ id, address }) => `${id} at ${address}`)
@@ -203,6 +211,7 @@ class DirectoryUnknown extends TypedError<{ readonly code: 'directoryUnknown'; r
 }
 
 function foundedBy(modules: FoundingModules, answers: ReadonlyMap<string, FirstStart>): LogIdentity {
+  if (modules.refusal !== undefined) throw modules.refusal;
   const storageIds = modules.members.map(({ id }) => answers.get(id)?.storageId ?? '');
   const digest = createHash('sha256').update(storageIds.join('\n')).digest('hex').slice(0, 12);
   const base = Math.max(...[...answers.values()].map((answer) => answer.base));

@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { decodeJobRecords } from '@synod/contracts';
 import { mintJobId, parseJobId } from '@synod/jobs';
-import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
+import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import type {
   BlockKey,
@@ -69,7 +69,7 @@ export class History {
   /** An external store that copies finished jobs from this history. Pruning waits for it, within a limit. */
   reader: HistoryReader | undefined;
   /** The replicated state, which has the queues' retention and the schedules' kept runs. */
-  view: RetentionView | undefined;
+  view: (RetentionView & Partial<Pick<JobsView, 'retiredCounts'>>) | undefined;
   /** The clock that decides which jobs are too old. It reads 0 while the time can't be trusted. */
   agingClock: Pick<Clock, 'wallMs'>;
   /** Picks the deleted jobs, which `find`, `list` and `scan` leave out until they have been removed. */
@@ -390,12 +390,21 @@ export class History {
   async abandonMissing(): Promise<void> {
     await this.writeWaiting();
     await this.store.write([], (extent) => {
-      const { from, throughSlot, droppedJobs: jobs = 0 } = extent.missing ?? {};
-      if (from === undefined || throughSlot === undefined || jobs === 0) return { ...extent, missing: undefined };
+      const { from, throughSlot, droppedJobs = 0 } = extent.missing ?? {};
+      if (from === undefined || throughSlot === undefined || droppedJobs === 0)
+        return { ...extent, missing: undefined };
+      const isWholeHistory = from.slot === 0 && throughSlot > 0;
+      const jobs = isWholeHistory ? Math.max(droppedJobs, this.estimateAbsentJobs()) : droppedJobs;
       this.component.fail(new Error(`about ${jobs} finished jobs are lost: no other member has their records`));
       const loss = { fromSlot: from.slot, throughSlot, jobs, isAbandoned: true };
       return { ...extent, missing: undefined, losses: addLoss(extent.losses, loss, this.modules.clock.wallMs()) };
     });
+  }
+
+  /** Estimates how many jobs a removed history had, from the state's counts of the jobs that have moved there. */
+  private estimateAbsentJobs(): number {
+    const { succeeded = 0, cancelled = 0 } = this.view?.retiredCounts ?? {};
+    return Math.min(succeeded + cancelled - this.store.jobCount, this.modules.limits.maxRecords);
   }
 
   /**

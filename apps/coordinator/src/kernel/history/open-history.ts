@@ -1,7 +1,8 @@
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { MemoryHistoryStore, openHistoryStore } from '@synod/storage';
 import type { HistoryStore, MissingBlocks } from '@synod/storage';
+import { DATA_FILES } from '../storage/data-files.js';
 import { migrateHistory } from '../storage/released/migrate-history.js';
 import { droppedBlocks, joinMissing } from './history-losses.js';
 import { History } from './history.js';
@@ -20,9 +21,10 @@ export async function openHistory(
   const path = join(directory, 'history');
   const file = new UnwrittenFile(join(directory, 'history-unwritten.json'));
   const everything = droppedBlocks({ fromSlot: 0, throughSlot: checkpointSlot }, 0);
-  // A history that was moved away or deleted is fetched again from the other members.
-  if (checkpointSlot > 0 && !existsSync(path))
-    await file.write(joinMissing(await file.read(checkpointSlot), everything));
+  // A history that was moved away or deleted is fetched again from the other members. It counts as at
+  // least one job, so that a loss is reported if no member can supply it.
+  if (checkpointSlot > 0 && isGone(directory))
+    await file.write(joinMissing(await file.read(checkpointSlot), { ...everything, droppedJobs: 1 }));
   const unwritten = await file.read(checkpointSlot);
   let store: HistoryStore;
   try {
@@ -42,6 +44,17 @@ export async function openHistory(
   const history = new History(store, modules, { file, missing, throughSlot: unwritten.throughSlot });
   await history.written();
   return history;
+}
+
+/** Whether the history's file is missing or empty. If that can't be told, opening the history reports the cause. */
+function isGone(directory: string): boolean {
+  return [DATA_FILES.history, DATA_FILES.releasedHistory].every((file) => {
+    try {
+      return statSync(join(directory, file)).size === 0;
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'ENOENT';
+    }
+  });
 }
 
 /** Leaves out the slots that the store already has, and those after the checkpoint, which are replayed from the log. */

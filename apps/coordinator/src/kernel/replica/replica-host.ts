@@ -64,6 +64,10 @@ export type DeathCause =
   /** The log contains an entry that only a newer version can apply. */
   | 'programOutdated'
   | 'persistFailed'
+  /** The log was removed, moved or replaced while this node was running. */
+  | 'logLost'
+  /** The same happened to another file of the data directory, which doesn't prevent a restart. */
+  | 'fileLost'
   /** A peer has seen this node id with a different data directory, so this node may have lost data (invariant I10). */
   | 'storageIdRefused'
   /**

@@ -1,10 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { assert } from '@synod/base';
 import type { Clock, Logger, Timers } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { JobsStateMachine } from '@synod/jobs';
 import {
+  hasStoredLog,
   isFormatted,
   openCheckpointStore,
   openLogStore,
@@ -20,6 +22,7 @@ import type { Member } from '../members/member.js';
 import { membersOf, Roster } from '../members/roster.js';
 import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
 import { ownVolume } from './own-volume.js';
+import { hasHadLog } from './data-files.js';
 
 export interface DurableOptions {
   readonly directory: string;
@@ -76,9 +79,18 @@ export function ownerOf({ clusterId, groupId, storageId }: LogIdentity): string 
   return `${clusterId}/${String(groupId)}/${storageId}`;
 }
 
-/** Whether the data directory belongs to a member of a group. */
+/** The inverse of {@link ownerOf}. */
+export function parseOwner(owner: string): Pick<LogIdentity, 'clusterId' | 'groupId' | 'storageId'> {
+  const [, clusterId, groupId, storageId] = /^(.+)\/(\d+)\/([^/]+)$/.exec(owner) ?? [];
+  assert(clusterId !== undefined && storageId !== undefined, 'an owner names a cluster, a group and a storage id');
+  return { clusterId, groupId: Number(groupId), storageId };
+}
+
+/** Whether the data directory has the log of a member of a group. That log may be damaged. */
 export function isMember(directory: string): boolean {
-  return isFormatted(logOf(directory));
+  const log = logOf(directory);
+  // If only the file `identity` is gone, opening the log writes it again.
+  return isFormatted(log) || (hasHadLog(directory) && hasStoredLog(log));
 }
 
 /**

@@ -4,6 +4,8 @@ import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '@synod/base';
 import { flushDirectory, readAt, writeAll } from '../../durable-file.js';
+import { findFileLoss } from '../../file-presence.js';
+import type { FileLoss } from '../../file-presence.js';
 import { BLOCK_BYTES, CONTENT_BYTES, contentOf, contentOffsetOf, SECTOR_BYTES, sectorBytesFor } from './sectors.js';
 
 /** With O_DSYNC, a write returns only when it is durable, so a commit is one system call. */
@@ -106,6 +108,10 @@ export class SegmentFile {
       return ignoreBadSector(error);
     }
     return contentOf(sectors).subarray(skippedBytes, skippedBytes + length);
+  }
+
+  findLoss(): Promise<FileLoss | undefined> {
+    return findFileLoss(this.path, this.handle, this.sizeBytes);
   }
 
   close(): Promise<void> {

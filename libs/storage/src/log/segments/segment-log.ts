@@ -5,6 +5,7 @@ import type { Logger } from '@synod/base';
 import type { AcceptedEntry, Slot } from '@synod/consensus';
 import { checksum } from '../../bytes.js';
 import { flushDirectory } from '../../durable-file.js';
+import type { FileLoss } from '../../file-presence.js';
 import { encodeEntry } from '../entry-record.js';
 import type { EncodedEntry } from '../entry-record.js';
 import type { LogSegment } from '../log-store.js';
@@ -14,6 +15,7 @@ import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format
 import type { Commit, Identities, Summary } from './commit-format.js';
 import { assertValidCommit } from './commit-invariants.js';
 import { listSegments, SegmentFile } from './segment-file.js';
+import { findLostSegment } from './segment-presence.js';
 import { scanSegments } from './segment-scan.js';
 import type { ScannedLog } from './segment-scan.js';
 import { FIRST_SEGMENT_BYTES, SegmentSpace } from './segment-space.js';
@@ -194,6 +196,10 @@ export class SegmentLog implements StoredLog {
   /** Resolves when no segment is being prepared or deleted. A writer that waits for it never outruns the preparation. */
   idle(): Promise<void> {
     return this.#space.idle();
+  }
+
+  findLostSegment(): Promise<FileLoss | undefined> {
+    return findLostSegment(this.#space);
   }
 
   close(): Promise<void> {

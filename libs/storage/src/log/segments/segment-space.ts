@@ -33,6 +33,11 @@ export class SegmentSpace {
     }
   }
 
+  /** All open segments, oldest first. */
+  get files(): readonly SegmentFile[] {
+    return [...this.filled, this.current, ...(this.spare === undefined ? [] : [this.spare])];
+  }
+
   get firstNumber(): number {
     return (this.filled[0] ?? this.current).number;
   }
@@ -109,6 +114,6 @@ export class SegmentSpace {
 
   async close(): Promise<void> {
     await this.idle();
-    for (const file of [...this.filled, this.current, this.spare]) await file?.close();
+    for (const file of this.files) await file.close();
   }
 }
