@@ -207,8 +207,11 @@ export interface JobsView {
   scheduleIds(): IterableIterator<string>;
   /** Lists schedules sorted by id, starting after `afterScheduleId`. An empty id starts at the first schedule. */
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[];
-  /** Returns the unfinished jobs that a schedule created. Works even if the schedule has been deleted. */
-  scheduleJobs(scheduleId: string): ScheduleJobs;
+  /**
+   * Returns the unfinished jobs that a schedule created. Works even if the schedule has been deleted. Each list has
+   * the oldest `limit` jobs, or by default as many as fit into a reply.
+   */
+  scheduleJobs(scheduleId: string, limit?: number): ScheduleJobs;
   /** Says how a day of a schedule stands, as a step that waits for that day sees it. */
   scheduleDay(scheduleId: string, date: string): ScheduleDay;
   /** The days of a schedule that have several times, of which some are open. In ascending order. */

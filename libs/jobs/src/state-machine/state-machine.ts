@@ -496,8 +496,8 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.deliveries.jobOf(scheduleId, fingerprints, nowMs);
   }
 
-  scheduleJobs(scheduleId: string): ScheduleJobs {
-    return this.state.schedules.jobsOf(scheduleId);
+  scheduleJobs(scheduleId: string, limit?: number): ScheduleJobs {
+    return this.state.schedules.jobsOf(scheduleId, limit);
   }
 
   scheduleDay(scheduleId: string, date: string): ScheduleDay {

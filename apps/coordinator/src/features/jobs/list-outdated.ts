@@ -95,7 +95,7 @@ async function unfinishedRuns(
 ): Promise<NamedRun[]> {
   if (upstreamsOf(spec.job).length === 0) return [];
   const runs: NamedRun[] = [];
-  const { active, waiting, withoutTurn = [] } = view.scheduleJobs(scheduleId);
+  const { active, waiting, withoutTurn = [] } = view.scheduleJobs(scheduleId, Infinity);
   for (const jobId of [...active, ...waiting, ...withoutTurn]) {
     await history.timeSlices.run(() => {
       const job = view.job(jobId);

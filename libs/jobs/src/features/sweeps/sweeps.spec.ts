@@ -204,6 +204,7 @@ describe('a schedule with many jobs', () => {
     triggerMany(driver, 1_002);
     const { active, moreActive } = driver.machine.scheduleJobs('s');
     expect([active.length, moreActive]).toEqual([1_000, 2]);
+    expect(driver.machine.scheduleJobs('s', Infinity).active).toHaveLength(1_002);
   });
 });
 

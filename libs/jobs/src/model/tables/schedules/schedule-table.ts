@@ -208,12 +208,12 @@ export class ScheduleTable {
     return dates.filter((date) => date >= fromDate && date <= (throughDate ?? date)).sort(compareText);
   }
 
-  jobsOf(scheduleId: string): ScheduleJobs {
+  jobsOf(scheduleId: string, limit?: number): ScheduleJobs {
     const lists = this.unfinished.get(scheduleId)?.of(undefined);
     if (lists === undefined) return NO_JOBS;
-    const active = this.oldestIds(this.active(scheduleId), MAX_LISTED_ACTIVE_JOBS);
-    const waiting = this.oldestIds(lists.waiting.ascending(), MAX_LISTED_WAITING_JOBS);
-    const withoutTurn = this.oldestIds(lists.withoutTurn.ascending(), MAX_LISTED_WAITING_JOBS);
+    const active = this.oldestIds(this.active(scheduleId), limit ?? MAX_LISTED_ACTIVE_JOBS);
+    const waiting = this.oldestIds(lists.waiting.ascending(), limit ?? MAX_LISTED_WAITING_JOBS);
+    const withoutTurn = this.oldestIds(lists.withoutTurn.ascending(), limit ?? MAX_LISTED_WAITING_JOBS);
     const moreActive = this.activeCount(scheduleId) - active.length;
     return { active, waiting, ...(moreActive > 0 && { moreActive }), ...(withoutTurn.length > 0 && { withoutTurn }) };
   }
