@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout } from 'node:timers/promises';
 import { assert } from '@synod/base';
 import type { MetricLabels, Metrics } from '@synod/base';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
@@ -33,6 +33,8 @@ export interface MetricsSettings {
 }
 
 const DEFAULT_MAX_SERIES = 1_000;
+/** How long a scrape may compute before it lets the event loop turn. */
+const SCRAPE_SLICE_MS = 20;
 const EVENT_LOOP_SAMPLES_MS = 10;
 /**
  * Gauges of prom-client that `promtool check metrics` refuses, because `_total` is reserved for counters. Each is only
@@ -91,10 +93,23 @@ export function createMetrics(settings: MetricsSettings = {}): ExposedMetrics {
     exposition: async () => {
       processIsMeasured ??= measureProcess(registry);
       await processIsMeasured;
-      return registry.metrics();
+      return render(registry);
     },
     contentType: registry.contentType,
   };
+}
+
+/** Renders one metric at a time, because each of many gauges may read thousands of queues or schedules. */
+async function render(registry: Registry): Promise<string> {
+  const texts: string[] = [];
+  let sliceStartMs = performance.now();
+  for (const { name } of registry.getMetricsAsArray()) {
+    texts.push(await registry.getSingleMetricAsString(name));
+    if (performance.now() - sliceStartMs < SCRAPE_SLICE_MS) continue;
+    await nextTurn();
+    sliceStartMs = performance.now();
+  }
+  return `${texts.join('\n\n')}\n`;
 }
 
 async function measureProcess(register: Registry): Promise<void> {

@@ -3,9 +3,17 @@ import { Cluster, everyone } from '../planner.spec-support.js';
 import { Planner } from '../planner.js';
 import { showPlacement } from './show-placement.js';
 import { simulatePlacement } from './simulate-placement.js';
+import type { PlacementChange } from './simulate-placement.js';
 
 const EXEC = { task: { kind: 'exec' }, workerLabels: {} } as const;
 const keyed = (at: number): Partial<JobSpec> => ({ placement: 'consistentHash', placementKey: `customer-${at}` });
+
+function simulate(cluster: Cluster, change: PlacementChange, duringPause?: () => void) {
+  const simulation = simulatePlacement(cluster.machine, change);
+  let step = simulation.next();
+  for (; !step.done; step = simulation.next()) duringPause?.();
+  return step.value;
+}
 
 function clusterOf(workers: number, capacity = 20): Cluster {
   const cluster = new Cluster();
@@ -72,7 +80,7 @@ describe('showPlacement', () => {
     cluster.submit(5, keyed(1));
     const before = cluster.machine.stateHash();
     showPlacement(cluster.machine, question());
-    simulatePlacement(cluster.machine, {
+    simulate(cluster, {
       queue: 'default',
       add: [],
       placement: { policy: 'random' } as const,
@@ -92,7 +100,7 @@ describe('simulatePlacement', () => {
 
   it('of a worker that leaves moves its own keys and no other, and says who takes them over', () => {
     const cluster = busy();
-    const simulated = simulatePlacement(cluster.machine, { ...change, remove: new Set(['w2']) });
+    const simulated = simulate(cluster, { ...change, remove: new Set(['w2']) });
     expect(simulated.keys).toBe(60);
     expect(simulated.movedKeys).toBeGreaterThan(0);
     expect(simulated.moves.every(({ from, to }) => from === 'w2' && to !== 'w2' && to !== undefined)).toBe(true);
@@ -110,10 +118,23 @@ describe('simulatePlacement', () => {
     }
   });
 
+  it('a simulation pauses many times, and describes the cluster as it was at the start', () => {
+    const cluster = busy();
+    const removal = { ...change, remove: new Set(['w2']) };
+    const undisturbed = structuredClone(simulate(cluster, removal));
+    let pauses = 0;
+    const disturbed = simulate(cluster, removal, () => {
+      pauses += 1;
+      cluster.assign(new Planner().plan(cluster.machine, everyone, 2));
+    });
+    expect(pauses).toBeGreaterThan(20);
+    expect(disturbed).toEqual(undisturbed);
+  });
+
   it('of workers that join moves keys to them alone', () => {
     const cluster = busy();
     const add = ['new-1', 'new-2'].map((workerId) => joining(cluster, workerId));
-    const simulated = simulatePlacement(cluster.machine, { ...change, add });
+    const simulated = simulate(cluster, { ...change, add });
     expect(simulated.moves.map(({ to }) => to).every((to) => to?.startsWith('new-') === true)).toBe(true);
     expect(simulated.leastShare).toBeCloseTo(2 / 7, 10);
     expect(simulated.workers.filter((it) => it.change === 'joins').map((it) => it.shareBefore)).toEqual([0, 0]);
@@ -123,7 +144,7 @@ describe('simulatePlacement', () => {
   it('of another policy moves jobs and no key: as the next plan would place them', () => {
     const cluster = clusterOf(4);
     cluster.submit(40);
-    const simulated = simulatePlacement(cluster.machine, { ...change, placement: { policy: 'binPack' } });
+    const simulated = simulate(cluster, { ...change, placement: { policy: 'binPack' } });
     expect(simulated).toMatchObject({
       keys: 0,
       movedKeys: 0,
@@ -149,9 +170,9 @@ describe('simulatePlacement', () => {
     cluster.assign(plan);
     cluster.submit(2, keyed(2));
     const [owner = ''] = plan.map(({ workerId }) => workerId);
-    const simulated = simulatePlacement(cluster.machine, { ...change, remove: new Set([owner]) });
+    const simulated = simulate(cluster, { ...change, remove: new Set([owner]) });
     expect(simulated).toMatchObject({ jobs: 2, placedBefore: 2, placedAfter: 2, attemptsLeaving: 3 });
     cluster.submit(9, { queue: 'other' });
-    expect(simulatePlacement(cluster.machine, { ...change, remove: new Set([owner]) }).jobs).toBe(2);
+    expect(simulate(cluster, { ...change, remove: new Set([owner]) }).jobs).toBe(2);
   });
 });

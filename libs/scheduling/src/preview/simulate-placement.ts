@@ -76,6 +76,8 @@ export const MAX_SIMULATED_JOBS = 10_000;
 export const MAX_SHOWN_MOVES = 1_000;
 /** How many sample keys are hashed to estimate which fraction of all placement keys each worker gets. */
 const SAMPLE_KEYS = 20_000;
+/** How many keys are looked up on the rings between two pauses. */
+const KEYS_PER_STEP = 1_000;
 
 type QueueView = Pick<
   JobsView,
@@ -85,28 +87,32 @@ type QueueView = Pick<
 /**
  * Previews a change to a queue's workers or placement policy: which placement keys and jobs would go to a different
  * worker. It runs the real job planner on a hypothetical state, and changes nothing.
+ *
+ * The generator yields where a caller can pause. It reads the view only before its first pause.
  */
-export function simulatePlacement(
+export function* simulatePlacement(
   view: QueueView,
   change: PlacementChange,
   ringOptions: Partial<RingOptions> = {},
-): SimulatedPlacement {
+): Generator<void, SimulatedPlacement> {
   const { queue, placement } = change;
   const classes = readyOf(view, queue);
   const before = view.workers();
   const after = changed(before, change);
   const active = activeOf(view, queue);
   const needs = needsOf(classes, active);
-  const owners = [before, after].map((workers) => ownersOf(workers, needs, ringOptions)) as [Owners, Owners];
-  const moves = keyMoves(keysOf(classes, active), owners);
+  const keys = keysOf(classes, active);
+  const activeByWorker = new Map(view.activeInQueue(queue));
+  const owners = [yield* ownersOf(before, needs, ringOptions), yield* ownersOf(after, needs, ringOptions)] as const;
+  const moves = yield* keyMoves(keys, owners);
   const plans = [
-    planOf(view, before, classes, ringOptions),
-    planOf(view, after, placement === undefined ? classes : placedBy(classes, placement), ringOptions),
+    yield* planOf(activeByWorker, before, classes, ringOptions),
+    yield* planOf(activeByWorker, after, placement === undefined ? classes : placedBy(classes, placement), ringOptions),
   ] as const;
   const movedJobs = [...plans[1]].filter(([jobId, workerId]) => (plans[0].get(jobId) ?? workerId) !== workerId).length;
-  const shares = sampleShares(owners);
+  const shares = yield* sampleShares(owners);
   return {
-    keys: keysOf(classes, active).size,
+    keys: keys.size,
     movedKeys: moves.length,
     moves: moves.slice(0, MAX_SHOWN_MOVES),
     movedShare: shares.moved,
@@ -115,7 +121,7 @@ export function simulatePlacement(
     placedBefore: plans[0].size,
     placedAfter: plans[1].size,
     movedJobs,
-    attemptsLeaving: sum([...change.remove].map((id) => view.activeInQueue(queue).get(id) ?? 0)),
+    attemptsLeaving: sum([...change.remove].map((id) => activeByWorker.get(id) ?? 0)),
     workers: effects(before, change, shares, plans),
   };
 }
@@ -190,11 +196,12 @@ interface Owners {
   readonly fitting: ReadonlyMap<string, WorkerRecord>;
 }
 
-function ownersOf(
+function* ownersOf(
   workers: readonly WorkerRecord[],
   needs: readonly WorkerNeeds[],
   ringOptions: Partial<RingOptions>,
-): Owners {
+): Generator<void, Owners> {
+  yield;
   const open = workers.filter(isSchedulable);
   const fits = (worker: WorkerRecord) => needs.length === 0 || needs.some((it) => workerFits(worker, it));
   const fitting = new Map(open.filter(fits).map((worker) => [worker.workerId, worker]));
@@ -202,12 +209,15 @@ function ownersOf(
 }
 
 function ownerOf({ ring, fitting }: Owners, key: string): string | undefined {
+  // If few workers fit, comparing their positions is faster than walking past all the others.
+  if (fitting.size ** 2 <= ring.size) return ring.firstOf(key, fitting.keys());
   return ring.firstAccepted(key, (workerId) => fitting.has(workerId));
 }
 
-function keyMoves(keys: ReadonlySet<string>, [before, after]: readonly [Owners, Owners]): KeyMove[] {
+function* keyMoves(keys: ReadonlySet<string>, [before, after]: readonly [Owners, Owners]): Generator<void, KeyMove[]> {
   const moves: KeyMove[] = [];
-  for (const key of [...keys].sort()) {
+  for (const [at, key] of [...keys].sort().entries()) {
+    if (at % KEYS_PER_STEP === 0) yield;
     const from = ownerOf(before, key);
     const to = ownerOf(after, key);
     if (from !== to) moves.push({ key, from, to });
@@ -221,11 +231,12 @@ interface Shares {
   readonly after: ReadonlyMap<string, number>;
 }
 
-function sampleShares([one, other]: readonly [Owners, Owners]): Shares {
+function* sampleShares([one, other]: readonly [Owners, Owners]): Generator<void, Shares> {
   const before = new Map<string, number>();
   const after = new Map<string, number>();
   let moved = 0;
   for (let at = 0; at < SAMPLE_KEYS; at += 1) {
+    if (at % KEYS_PER_STEP === 0) yield;
     const key = `sample-${at}`;
     const from = ownerOf(one, key);
     const to = ownerOf(other, key);
@@ -270,13 +281,14 @@ function placedBy(classes: readonly HypotheticalClass[], { policy, options }: Pl
 }
 
 /** Plans these jobs as if no others were ready, and returns the chosen worker's id for each job id. */
-function planOf(
-  view: QueueView,
+function* planOf(
+  activeByWorker: ReadonlyMap<string, number>,
   workers: readonly WorkerRecord[],
   classes: readonly HypotheticalClass[],
   ring: Partial<RingOptions>,
-): ReadonlyMap<string, string> {
-  const hypothetical = hypotheticalView(workers, classes, (queue) => view.activeInQueue(queue));
+): Generator<void, ReadonlyMap<string, string>> {
+  yield;
+  const hypothetical = hypotheticalView(workers, classes, () => activeByWorker);
   const plan = new Planner({ ring }).plan(hypothetical, () => true, MAX_SIMULATED_JOBS);
   return new Map(plan.map(({ jobId, workerId }) => [jobId, workerId]));
 }

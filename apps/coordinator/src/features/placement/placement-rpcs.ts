@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   placementVerdicts,
   RequestRefusedError,
@@ -60,12 +61,15 @@ export function placementRpcs({ view, reads }: Pick<RpcContext, 'view' | 'reads'
       handler: unary(async (request, call) => {
         const query = simulatePlacementFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        const { workers, moves, ...figures } = simulatePlacement(view, {
+        const simulation = simulatePlacement(view, {
           queue: query.queue,
           add: joining(view, query),
           remove: leaving(view, query),
           placement: query.placement,
         });
+        let step = simulation.next();
+        for (; !step.done; step = simulation.next()) await nextTurn();
+        const { workers, moves, ...figures } = step.value;
         return {
           ...figures,
           moves: moves.map(({ key, from, to }) => ({ key, from: from ?? '', to: to ?? '' })),

@@ -13,7 +13,7 @@ import {
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { PreviewQuery } from '@synod/contracts';
-import { previewTimes, WorkingDays } from '@synod/cron';
+import { WorkingDays } from '@synod/cron';
 import { estimateBytes } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
@@ -33,6 +33,7 @@ import { downstreamModules } from './downstream-modules.js';
 import type { DownstreamSources } from './downstream-modules.js';
 import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
+import { nextTimes } from './next-times.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { runArchive } from './run-archive.js';
 import type { RunArchiveSources } from './run-archive.js';
@@ -314,7 +315,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const query = previewScheduleFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
         if ('scheduleId' in query.of) checkSpec(call, requireSchedule(modules, query.of.scheduleId).spec.job);
-        return { nominalMs: preview(modules, query) };
+        return { nominalMs: await preview(modules, query) };
       }),
     },
 
@@ -357,15 +358,15 @@ async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): 
   return schedules;
 }
 
-function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number[] {
+function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): Promise<number[]> {
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) {
     const times = timesOfRequest(of.when);
-    if (of.workdays === undefined) return previewTimes(times, after, count);
+    if (of.workdays === undefined) return nextTimes(times, after, count);
     const days = new WorkingDays(requireWorkdays(modules.view, of.workdays).days);
-    return previewTimes(days.runsOf(times, of.onDayOff), after, count);
+    return nextTimes(days.runsOf(times, of.onDayOff), after, count);
   }
   const record = requireSchedule(modules, of.scheduleId);
   requireTiming(record, 'preview');
-  return previewTimes(modules.times.of(record), after, count);
+  return nextTimes(modules.times.of(record), after, count);
 }

@@ -9,6 +9,7 @@ import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { runInSlices } from '../../kernel/slices.js';
 import type { Keyring } from './keyring.js';
 import type { MemberKeys } from './keys/member-keys.js';
 import { scheduleWarnings, valueWarnings, withdrawalWarnings } from './secret-warnings.js';
@@ -69,7 +70,7 @@ export function secretRpcs(modules: SecretRpcModules) {
       handler: unary(async (request, call) => {
         const name = secretNameFromWire(request);
         await proposeChange(modules, { type: 'deleteSecret', name }, call);
-        return { warnings: scheduleWarnings(view, name, call) };
+        return { warnings: await runInSlices(scheduleWarnings(view, name, call)) };
       }),
     },
   });
@@ -98,7 +99,7 @@ async function setSecret(
     ...(modules.makesPlainBackups ? [PLAIN_BACKUPS_WARNING] : []),
     ...(value === undefined ? [] : valueWarnings(value)),
     ...withdrawalWarnings(formerQueues, queues ?? formerQueues),
-    ...scheduleWarnings(view, name, call),
+    ...(await runInSlices(scheduleWarnings(view, name, call))),
   ];
   return { change, warnings };
 }

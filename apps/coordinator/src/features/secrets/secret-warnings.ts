@@ -2,6 +2,7 @@ import type { JobsView } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { MASKED_VALUE_MIN_BYTES } from '@synod/wire';
 import { maySeeSpec } from '../../api/access/caller.js';
+import type { SlicedWork } from '../../kernel/slices.js';
 
 const MAX_NAMED_SCHEDULES = 10;
 
@@ -29,11 +30,14 @@ export function withdrawalWarnings(before: readonly string[], after: readonly st
 }
 
 /** Names the schedules that refer to a secret, and can no longer have it. */
-export function scheduleWarnings(view: JobsView, name: string, call: CallContext): string[] {
-  const scheduleIds = [...view.scheduleIds()].sort().filter((scheduleId) => {
+export function* scheduleWarnings(view: JobsView, name: string, call: CallContext): SlicedWork<string[]> {
+  const scheduleIds: string[] = [];
+  for (const scheduleId of [...view.scheduleIds()].sort()) {
     const job = view.schedule(scheduleId)?.spec.job;
-    return job !== undefined && view.secrets.refusalOf(job)?.name === name && maySeeSpec(call, job);
-  });
+    if (job === undefined) continue;
+    if (view.secrets.refusalOf(job)?.name === name && maySeeSpec(call, job)) scheduleIds.push(scheduleId);
+    yield job.task.kind === 'workflow' ? job.task.steps.length : 1;
+  }
   if (scheduleIds.length === 0) return [];
   const listed = scheduleIds.slice(0, MAX_NAMED_SCHEDULES).join(', ');
   const more = scheduleIds.length > MAX_NAMED_SCHEDULES ? ` and ${scheduleIds.length - MAX_NAMED_SCHEDULES} more` : '';

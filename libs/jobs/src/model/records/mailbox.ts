@@ -24,9 +24,23 @@ export function withMailbox({ mailbox: _, ...journal }: Journal, mailbox: readon
   return mailbox.length === 0 ? journal : { ...journal, mailbox };
 }
 
+/** Each new message needs the size of its mailbox, which would otherwise mean reading all unread messages again. */
+const rememberedBytes = new WeakMap<readonly MailboxMessage[], number>();
+
 /** Returns the size that counts towards {@link MAX_MAILBOX_BYTES}. */
 export function mailboxBytes(mailbox: readonly MailboxMessage[]): number {
-  return mailbox.reduce((sum, message) => sum + messageBytes(message), 0);
+  if (mailbox.length === 0) return 0;
+  const bytes = rememberedBytes.get(mailbox) ?? mailbox.reduce((sum, message) => sum + messageBytes(message), 0);
+  rememberedBytes.set(mailbox, bytes);
+  return bytes;
+}
+
+/** Returns the journal with one more unread message. */
+export function withMessage(journal: Journal, message: MailboxMessage): Journal {
+  const earlier = journal.mailbox ?? [];
+  const mailbox = [...earlier, message];
+  rememberedBytes.set(mailbox, mailboxBytes(earlier) + messageBytes(message));
+  return withMailbox(journal, mailbox);
 }
 
 /** Returns a journal with nothing but the unread messages of this one, or undefined if there are none. */

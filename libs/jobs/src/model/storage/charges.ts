@@ -13,6 +13,7 @@ import {
   VALUE_REF_BYTES,
 } from '../records/journal-sizes.js';
 import type { Journal, MailboxMessage } from '../records/journal.js';
+import { mailboxBytes } from '../records/mailbox.js';
 import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
 import { isParent } from '../records/is-parent.js';
@@ -111,7 +112,7 @@ function measureJournal({
   payloadRef,
 }: Journal): number {
   let bytes = keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
-  for (const message of mailbox) bytes += messageCharge(message);
+  bytes += mailbox.length * JOURNAL_ITEM_BYTES + mailboxBytes(mailbox);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0) + (entry.messages?.length ?? 0);
     bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + fingerprintBytes(entry) + signalCharge(entry.signal);

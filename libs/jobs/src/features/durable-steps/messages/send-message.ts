@@ -17,7 +17,7 @@ import {
   MAX_MAILBOX_MESSAGES,
   obstacleToMessages,
   takesTopic,
-  withMailbox,
+  withMessage,
 } from '../../../model/records/mailbox.js';
 import type { CommandCaller } from '../../../model/records/tokens.js';
 import { messageCharge, specCharge } from '../../../model/storage/charges.js';
@@ -56,7 +56,7 @@ export function sendMessage(
   const { topic, data } = command;
   // The state machine's time stands still while a restored cluster is held, so the command's timestamp may be later.
   const message = { topic, data, sentAtMs: Math.max(entry.timeMs, stampMs), order: lastOrder(journal) + 1 };
-  replaceJournal(state, job, withMailbox(journal, [...(journal.mailbox ?? []), message]));
+  replaceJournal(state, job, withMessage(journal, message));
   const wait = awaitedEntry(journal);
   if (created) beginJob(state, entry, job);
   else if (wait?.kind === 'receive' && takesTopic(wait, topic)) wakeJob(state, entry, job);
