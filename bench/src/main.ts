@@ -131,6 +131,13 @@ const OPTIONS = defineOptions({
       max: 10,
       unit: 'times',
     }),
+    statePercent: option.integer({
+      summary: 'holds: the share of the full state to build',
+      default: 100,
+      min: 1,
+      max: 100,
+      unit: 'percent',
+    }),
     by: option.choice({ summary: 'counts: also lists where the calls are', choices: GROUPINGS }),
     record: option.boolean({ summary: 'counts: records the counts that later runs must not exceed by much' }),
     markdown: option.boolean({ summary: 'Also prints the comparisons as Markdown tables' }),

@@ -9,6 +9,7 @@ import { measureDurable } from './durable/durable.js';
 import { measureSleepers } from './durable/sleepers.js';
 import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
+import { measureHolds } from './holds/holds.js';
 import { measureLarge } from './large.js';
 import { measureLargeWorkflow } from './large-workflow/large-workflow.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
@@ -44,6 +45,7 @@ export interface BenchOptions {
   readonly files: number;
   readonly case: StallCaseName | undefined;
   readonly scale: number | undefined;
+  readonly statePercent: number;
   readonly by: Grouping | undefined;
   readonly record: boolean;
 }
@@ -121,6 +123,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a workflow of 10,000 steps through every call that carries it: the longest turn of the event loop',
     byDefault: false,
     measure: measureLargeWorkflow,
+  },
+  holds: {
+    summary: 'every RPC on one large state: the longest time for which each holds the main thread',
+    byDefault: false,
+    measure: measureHolds,
   },
   stalls: {
     summary:
