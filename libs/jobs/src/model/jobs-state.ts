@@ -31,6 +31,7 @@ import { AUDIT_ROWS, AuditTable } from './tables/audit-table.js';
 import { BACKLOG_ROWS, BacklogAccount } from './tables/backlog/backlog-account.js';
 import { ARCHIVE_ROWS, BundleTable, CHUNK_ROWS } from './tables/bundle-table.js';
 import { ClientSessions, SESSION_ROWS } from './tables/client-sessions.js';
+import { IncidentTable } from './tables/incident-table.js';
 import { HOLD_ROWS, HoldRow } from './tables/hold-row.js';
 import type { Hold } from './tables/hold-row.js';
 import { keyDrops, keyDropsId } from './records/idempotency-key.js';
@@ -168,7 +169,7 @@ export class JobsState {
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
   readonly secrets = new KeyedRows(this.rows.secrets, ({ name }) => name);
-  readonly incidents = new SharedRows(
+  readonly incidents = new IncidentTable(
     this.rows.incidents,
     (incident) => placeOfIncident(incident),
     (incident) => userOfIncident(incident),

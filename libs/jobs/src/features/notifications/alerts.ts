@@ -269,6 +269,7 @@ function resultsOfSuccess({ featureLevel, timeMs }: JobsState, finished: Finishe
 }
 
 function openIncidentsFor(state: JobsState, subject: Subject): readonly IncidentRecord[] {
+  if (!state.incidents.hasSubjectId(subject.id)) return [];
   return state.notifications.all().flatMap(({ name }) => openIncident(state, name, subject) ?? []);
 }
 
