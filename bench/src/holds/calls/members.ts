@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { until } from '@synod/e2e';
 import { untilTrue } from '../../stalls/waiting.js';
 import { Api } from '../api.js';
 import { submit, submitMany } from '../large-state.js';
@@ -65,14 +66,14 @@ export const MEMBER_CALLS = {
   },
 
   async Forward({ api, cluster, meter, sizes, keep }) {
-    await api.call('TransferLeadership', { targetId: MEASURED });
+    await transferLead(api, MEASURED);
     const follower = keep(new Api(cluster.addressOf(JOINER)));
     await meter.measure('many jobs from a follower', () => submitMany(follower, sizes.batchJobs, UNSERVED, 'backlog'));
   },
 
-  async TransferLeadership({ send }) {
-    await send('giving up the lead', { targetId: JOINER });
-    await send('taking the lead', { targetId: MEASURED });
+  async TransferLeadership({ api, meter }) {
+    await meter.measure('giving up the lead', () => transferLead(api, JOINER));
+    await meter.measure('taking the lead', () => transferLead(api, MEASURED));
   },
 
   async RemoveMember({ send, cluster }) {
@@ -83,6 +84,11 @@ export const MEMBER_CALLS = {
     }
   },
 } satisfies Partial<Calls>;
+
+/** Repeats the request, because a member refuses the lead for a while after a busy machine has delayed it. */
+function transferLead(api: Api, targetId: string): Promise<unknown> {
+  return until(`${targetId} to lead`, () => api.call('TransferLeadership', { targetId }));
+}
 
 /** Runs a job that prints, and returns its id when the archive offers the whole output. */
 async function archiveOutput(api: Api): Promise<string> {
