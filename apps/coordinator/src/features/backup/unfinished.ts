@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError } from '@synod/config';
 import { flushDirectory, lockDirectory, renameDurably } from '@synod/storage';
 import { DATA_FILES } from '../../kernel/storage/data-files.js';
+import { holdsData, moveAside, moveBack, removeData } from './move-files.js';
 
 // A restore or recovery creates a new group in several steps, which can take minutes with many jobs. Between the steps,
 // the data directory looks like a valid group without jobs. A marker file stays in the directory until the last step,
@@ -17,7 +18,7 @@ type Unfinished = { readonly what: 'restore' } | { readonly what: 'recovery'; re
 
 const MARKER_FILE = 'unfinished.json';
 /**
- * The files and folders that a coordinator keeps in its data directory. If any of them exists, a backup can't be
+ * The files and folders that a coordinator keeps in its data directory. If any of them holds data, a backup can't be
  * restored into that directory.
  */
 const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast'];
@@ -38,7 +39,7 @@ export function restoreAtomically<Result>(directory: string, work: () => Promise
 }
 
 export function checkEmpty(directory: string): void {
-  const left = MEMBER_FILES.filter((name) => existsSync(join(directory, name)));
+  const left = MEMBER_FILES.filter((name) => holdsData(join(directory, name)));
   if (left.length === 0) return;
   throw refused(
     `--data ${directory} has ${left.join(', ')} of an earlier coordinator: a backup is restored into an empty directory`,
@@ -62,7 +63,7 @@ export function recoverAtomically<Result>(
     // A rollback removes the new log by moving the old folder over it, so there has to be an old folder.
     if (!existsSync(join(directory, 'log'))) await mkdir(join(directory, 'log'));
     await mkdir(join(directory, aside));
-    await moveFiles(withHistory ? MOVED_FILES : GROUP_FILES, directory, join(directory, aside));
+    await moveFiles(withHistory ? MOVED_FILES : GROUP_FILES, directory, join(directory, aside), moveAside);
     return work(join(directory, aside));
   });
 }
@@ -125,20 +126,24 @@ async function runAtomically<Result>(
 
 async function undo(directory: string, marker: Unfinished): Promise<void> {
   if (marker.what === 'restore') {
-    for (const name of MEMBER_FILES) await rm(join(directory, name), { recursive: true, force: true });
+    for (const name of MEMBER_FILES) await removeData(join(directory, name));
     return;
   }
   const aside = join(directory, marker.aside);
   if (!existsSync(aside)) return;
-  await moveFiles(MOVED_FILES, aside, directory);
+  await moveFiles(MOVED_FILES, aside, directory, moveBack);
   await rm(aside, { recursive: true });
 }
 
-/** Moves those of the named files that exist from one directory to another, replacing files of the same name. */
-async function moveFiles(names: readonly string[], from: string, to: string): Promise<void> {
+/** Moves those of the named files that exist from one directory to another. */
+async function moveFiles(
+  names: readonly string[],
+  from: string,
+  to: string,
+  move: (from: string, to: string) => Promise<void>,
+): Promise<void> {
   for (const name of names.filter((it) => existsSync(join(from, it)))) {
-    await rm(join(to, name), { recursive: true, force: true });
-    await rename(join(from, name), join(to, name));
+    await move(join(from, name), join(to, name));
   }
   await Promise.all([flushDirectory(to), flushDirectory(from)]);
 }
