@@ -6,7 +6,7 @@ import type { FileHandle } from 'node:fs/promises';
 /** An open file that the next start would not find whole at its path. */
 export interface FileLoss {
   readonly path: string;
-  readonly how: 'removed or moved' | 'replaced' | 'truncated';
+  readonly how: 'removed or moved' | 'replaced' | 'truncated' | 'overwritten';
 }
 
 const GONE_CODES = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);

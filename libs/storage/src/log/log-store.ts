@@ -143,7 +143,7 @@ export interface LogStore {
   stats(): LogStoreStats;
   /** The files that trimming can delete, oldest first. Only a log in segments has any. */
   filledSegments?(): readonly LogSegment[];
-  /** For a log in segments, returns a segment that has been removed, moved, replaced or truncated since it was opened. */
+  /** For a log in segments, returns a segment that has been removed, moved, replaced, truncated or overwritten. */
   findLostSegment?(): Promise<FileLoss | undefined>;
   /** Flushes queued appends, then releases the directory. Safe to call more than once. */
   close(): Promise<void>;

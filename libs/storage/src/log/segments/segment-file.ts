@@ -6,7 +6,15 @@ import { assert } from '@synod/base';
 import { flushDirectory, readAt, writeAll } from '../../durable-file.js';
 import { findFileLoss } from '../../file-presence.js';
 import type { FileLoss } from '../../file-presence.js';
-import { BLOCK_BYTES, CONTENT_BYTES, contentOf, contentOffsetOf, SECTOR_BYTES, sectorBytesFor } from './sectors.js';
+import {
+  BLOCK_BYTES,
+  CONTENT_BYTES,
+  contentOf,
+  contentOffsetOf,
+  isBlank,
+  SECTOR_BYTES,
+  sectorBytesFor,
+} from './sectors.js';
 
 /** With O_DSYNC, a write returns only when it is durable, so a commit is one system call. */
 const FLAGS = constants.O_RDWR | constants.O_DSYNC;
@@ -28,6 +36,10 @@ export async function listSegments(directory: string): Promise<number[]> {
 
 /** One open segment. Every write is durable when it resolves. */
 export class SegmentFile {
+  #lastCommitOffset: number | undefined;
+  /** The offset of the commit that the next `findLoss` looks for. */
+  #expectedCommitOffset: number | undefined;
+
   private constructor(
     readonly number: number,
     readonly path: string,
@@ -76,9 +88,11 @@ export class SegmentFile {
     }
   }
 
-  write(bytes: Buffer, offset: number): Promise<unknown> {
+  async write(bytes: Buffer, offset: number): Promise<void> {
     assert(offset + bytes.length <= this.sizeBytes, 'a commit is written into allocated space');
-    return writeAll(this.handle, bytes, offset);
+    await writeAll(this.handle, bytes, offset);
+    this.#lastCommitOffset = offset;
+    this.#expectedCommitOffset ??= offset;
   }
 
   /** Makes durable what a killed process has left in the page cache. */
@@ -110,8 +124,21 @@ export class SegmentFile {
     return contentOf(sectors).subarray(skippedBytes, skippedBytes + length);
   }
 
-  findLoss(): Promise<FileLoss | undefined> {
-    return findFileLoss(this.path, this.handle, this.sizeBytes);
+  /**
+   * Checks that the next start would find this segment. An older copy that is written over the file keeps the file's
+   * inode and size, but is blank where later commits were. The latest commit may have come after such a copy, so each
+   * call looks for the commit that was the latest at the previous call.
+   */
+  async findLoss(): Promise<FileLoss | undefined> {
+    const offset = this.#expectedCommitOffset;
+    this.#expectedCommitOffset = this.#lastCommitOffset;
+    const [loss, sector] = await Promise.all([
+      findFileLoss(this.path, this.handle, this.sizeBytes),
+      // A sector that can't be read is damage, which the log reports when it needs that sector.
+      offset === undefined ? undefined : readAt(this.handle, offset, SECTOR_BYTES).catch(() => undefined),
+    ]);
+    if (loss !== undefined) return loss;
+    return sector !== undefined && isBlank(sector, 0) ? { path: this.path, how: 'overwritten' } : undefined;
   }
 
   close(): Promise<void> {

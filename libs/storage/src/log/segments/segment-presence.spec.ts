@@ -23,6 +23,20 @@ test.each([
   await log.close();
 });
 
+test('an open log names a segment that was overwritten with an older copy, even after a further commit', async () => {
+  const directory = newDirectory();
+  const log = await openLog(directory);
+  const path = segmentPath(directory, 1);
+  copyFileSync(path, `${path}.older`);
+  await log.append([accept(1, 'overwritten')]);
+  expect(await log.findLostSegment?.()).toBeUndefined();
+
+  copyFileSync(`${path}.older`, path);
+  await log.append([accept(2, 'later')]);
+  expect(await log.findLostSegment?.()).toEqual({ path, how: 'overwritten' });
+  await log.close();
+});
+
 test('segments that the log itself adds and trims during a search are not lost', async () => {
   const directory = newDirectory();
   const log = await openLog(directory);
