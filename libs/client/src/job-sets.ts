@@ -16,7 +16,7 @@ export interface JobSelection {
    * be in this list and match the filter.
    */
   readonly jobIds?: readonly string[] | undefined;
-  /** A condition that is present but undefined or empty is refused, except for `labels`. Leave it out instead. */
+  /** A condition that is present but undefined or empty is refused, except for `labels: {}`. Leave it out instead. */
   readonly filter?: JobSetFilter;
   /**
    * If true, returns the jobs that would be changed, without changing them. To then change exactly those jobs, and none

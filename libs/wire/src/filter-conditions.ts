@@ -3,13 +3,13 @@
  * a bulk action select more jobs than its caller meant.
  */
 
-/** For these fields of a filter, an empty value is an ordinary choice. */
-const MAY_BE_EMPTY: ReadonlySet<string> = new Set(['labels', 'childJobs', 'awaitingSignal']);
+/** For these fields of a filter, an unset value means false. */
+const SWITCHES: ReadonlySet<string> = new Set(['childJobs', 'awaitingSignal']);
 
 /** Returns the names of the conditions that are undefined, null, an empty string or an empty list. */
 export function emptyConditionsOf(filter: object): string[] {
   return Object.entries(filter)
-    .filter(([name, value]) => !MAY_BE_EMPTY.has(name) && isEmpty(value))
+    .filter(([name, value]) => !SWITCHES.has(name) && isEmpty(value))
     .map(([name]) => name);
 }
 

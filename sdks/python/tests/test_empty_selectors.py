@@ -36,6 +36,8 @@ def test_a_bulk_action_refuses_an_empty_selector(any_client: synod.Client, actio
     for name, value in EMPTY_CONDITIONS:
         with pytest.raises(synod.InvalidArgumentError, match=f"{name}: is empty or None"):
             act(labels={"customer": "42"}, dry_run=dry_run, **{name: value})
+    with pytest.raises(synod.InvalidArgumentError, match="labels: is empty or None"):
+        act(queue="mail", labels=None, dry_run=dry_run)
     with pytest.raises(synod.InvalidArgumentError, match="job_ids: is None"):
         act(None, dry_run=dry_run)
     with pytest.raises(synod.InvalidArgumentError, match="job_ids: is None"):

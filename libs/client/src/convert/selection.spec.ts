@@ -10,6 +10,7 @@ const EMPTY_SELECTORS: [field: string, selection: object][] = [
   ['filter.schedule', { filter: { labels, schedule: undefined } }],
   ['filter.states', { filter: { labels, states: [] } }],
   ['filter.states', { filter: { states: undefined }, jobIds: ['j1'] }],
+  ['filter.labels', { filter: { queue: 'mail', labels: undefined } }],
   ['filter.worker', { filter: { labels, worker: '' } }],
   ['filter.text', { filter: { labels, text: '' } }],
   ['filter.date', { filter: { labels, date: undefined } }],

@@ -11,8 +11,8 @@ from synod.errors import InvalidArgumentError
 OMITTED: Any = ...
 """The default of `job_ids`, which tells ids that were left out from a variable that is None."""
 
-_MAY_BE_EMPTY = ("labels", "child_jobs", "awaiting_signal")
-"""For these fields of a filter, an empty value is an ordinary choice."""
+_SWITCHES = ("child_jobs", "awaiting_signal")
+"""For these fields of a filter, None means False."""
 
 
 def bulk_action(
@@ -30,7 +30,7 @@ def selected_ids(job_ids: Iterable[str] | None, conditions: Mapping[str, object]
 def _encode_selection(job_ids: Iterable[str] | None, conditions: Mapping[str, object]) -> dict[str, Any]:
     job_filter = encode("JobFilter", conditions)
     for name in conditions:
-        if name not in _MAY_BE_EMPTY and job_filter.get(FIELDS["JobFilter"][name].json_name) in (None, "", []):
+        if name not in _SWITCHES and job_filter.get(FIELDS["JobFilter"][name].json_name) in (None, "", []):
             problem = "is empty or None, which would select more jobs: give a value, or leave it out"
             raise InvalidArgumentError.for_field(name, problem)
 

@@ -331,8 +331,8 @@ class Client:
             cursor: The previous result's `next_cursor`, which is set if more jobs meet the conditions.
 
         Raises:
-            InvalidArgumentError: A condition other than `labels` is None or empty, or `job_ids` is None and there
-                is no condition.
+            InvalidArgumentError: A condition is None, an empty str or an empty list. Or `job_ids` is None, and
+                there is no condition.
         """
         request = bulk_action("delete", job_ids, conditions, dryRun=dry_run, cursor=cursor)
         return decode(models.BulkResult, self._calls.send_once(request))
