@@ -16,6 +16,7 @@ const BODIES: readonly Command[] = [
   { type: 'setValueStore', marker: 'm1', ...SETTINGS, adopt: ['f1'], traces: TRACES },
   { type: 'reviseAdoption', traces: TRACES },
   { type: 'reviseAdoption' },
+  { type: 'abortValueUpload', object: 'f2/7', isTaken: true },
 ];
 
 // Sample commands for the value store. Tests compare their encoding with the bytes recorded in testdata/commands.txt.

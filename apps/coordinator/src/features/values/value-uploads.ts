@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
-import { VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
+import { VALUE_RETENTION_LEVEL, VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
 import type { Command, ValueRef } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -45,6 +45,7 @@ export class ValueUploads {
       const options = { sheddable: upload.queue === undefined, timeoutMs: leaderWaitMs(call.remainingMs) };
       const begun = await proposeFor({ type: 'beginValueUpload', sizeBytes }, options, call);
       const { object } = expectReply(begun, 'valueUploadBegun');
+      await this.refuseIfTaken(store, object);
       const stopRenewing = this.modules.timers.every(RENEW_INTERVAL_MS, () => {
         void this.tryTo({ type: 'renewValueUpload', object });
       });
@@ -59,6 +60,19 @@ export class ValueUploads {
         stopRenewing();
       }
     });
+  }
+
+  /**
+   * A cluster that runs on a copy of the data directories issues the same object names as its original. An upload must
+   * then neither overwrite nor delete the other cluster's object.
+   */
+  private async refuseIfTaken(store: ValueStore, object: string): Promise<void> {
+    const { view, access, propose } = this.modules;
+    if (view.featureLevel < VALUE_RETENTION_LEVEL) return;
+    // A store that fails is reported by the write that follows.
+    if (!(await store.has(object).catch(() => false))) return;
+    await propose({ type: 'abortValueUpload', object, isTaken: true }, IN_PROGRESS);
+    throw access.unavailable(`a copy of this cluster has written ${object}, so the next upload goes to a new folder`);
   }
 
   /** Writes the object, and resolves with its hash. */

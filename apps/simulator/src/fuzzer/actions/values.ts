@@ -22,7 +22,7 @@ export const VALUE_ACTIONS: ActionTypes = {
       ...(situation.dice.pickIfAny(missingUploads(situation)) ?? situation.dice.pick(ALL_UPLOADS)),
       isRenewed: situation.dice.chance(0.1),
       isRepair: situation.dice.chance(0.2),
-      end: situation.dice.chance(0.85) ? 'commit' : situation.dice.pick(['abort', 'abandon']),
+      end: situation.dice.chance(0.85) ? 'commit' : situation.dice.pick(['abort', 'abandon', 'taken']),
     }),
     async run(cluster, { value, queue, isRenewed, isRepair, end }) {
       const { sha256, sizeBytes } = value;
@@ -31,6 +31,7 @@ export const VALUE_ACTIONS: ActionTypes = {
       const { object } = reply;
       if (isRenewed) await cluster.propose({ type: 'renewValueUpload', object });
       if (end === 'abort') await cluster.propose({ type: 'abortValueUpload', object });
+      if (end === 'taken') await cluster.propose({ type: 'abortValueUpload', object, isTaken: true });
       if (end !== 'commit') return;
       const replaces = isRepair ? cluster.machine.values.find(sha256)?.object : undefined;
       await cluster.propose({

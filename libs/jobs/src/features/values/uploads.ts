@@ -45,7 +45,15 @@ export function renewValueUpload(state: JobsState, command: RenewValueUpload, en
 export function abortValueUpload(state: JobsState, entry: EntryContext, command: AbortValueUpload): StoredReply {
   const upload = findUpload(state, command.object);
   if (upload !== undefined) dropUpload(state, entry, upload);
+  if (upload !== undefined && command.isTaken) leaveSharedFolder(state, entry);
   return { type: 'valueUploadAborted' };
+}
+
+/** From now on the cluster only reads the folder, as after a restore. The leader then chooses a new one. */
+function leaveSharedFolder(state: JobsState, entry: EntryContext): void {
+  for (const upload of state.valueUploads.all()) state.valueUploads.delete(upload);
+  state.valueStore.giveUpFolders();
+  entry.droppedObjects = [];
 }
 
 export function commitValue(

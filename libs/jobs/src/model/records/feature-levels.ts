@@ -147,7 +147,13 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a coordinator converts its log to segments at its next start',
     ],
   },
-  { level: 15, starts: ['values age only while the cluster runs, and adopting a value store starts their retention'] },
+  {
+    level: 15,
+    starts: [
+      'values age only while the cluster runs, and adopting a value store starts their retention',
+      'a cluster leaves a folder of the value store that a copy of the cluster writes to',
+    ],
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */

@@ -104,7 +104,12 @@ export type BeginValueUpload = ValueOf<typeof beginValueUploadCommand>;
 export const renewValueUploadCommand = record({ type: only('renewValueUpload'), object: text });
 export type RenewValueUpload = ValueOf<typeof renewValueUploadCommand>;
 
-export const abortValueUploadCommand = record({ type: only('abortValueUpload'), object: text });
+export const abortValueUploadCommand = record({
+  type: only('abortValueUpload'),
+  object: text,
+  /** The store already had this object, so another cluster writes to the folder. This cluster gives its folders up. */
+  isTaken: added(since(15, only(true)), 'isTaken'),
+});
 /** Drops an upload. It does nothing if the upload has already been committed or dropped. */
 export type AbortValueUpload = ValueOf<typeof abortValueUploadCommand>;
 
