@@ -32,6 +32,14 @@ describe('fatal exit of a coordinator', () => {
   });
 
   it('causes that need an operator have their own exit statuses', () => {
-    expect(EXIT_STATUS).toEqual({ removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 });
+    expect(EXIT_STATUS).toEqual({
+      removed: 0,
+      fileLost: 1,
+      logLost: 3,
+      storageIdRefused: 3,
+      oldCopy: 3,
+      superseded: 3,
+      stateDiffers: 4,
+    });
   });
 });
