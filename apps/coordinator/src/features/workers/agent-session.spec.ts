@@ -542,6 +542,17 @@ describe('session messages', () => {
     expect(order).toEqual(attempts.map(({ attempt: of }) => of));
   });
 
+  it('small reports are split into chunks of a thousand', () => {
+    const attempt = { jobId: 'j', attempt: 1, fencingToken: { generation: 0, counter: 1 } };
+    const reports = Array.from({ length: 2_500 }, () => ({
+      ...attempt,
+      startedAtMs: 1,
+      finishedAtMs: 2,
+      end: anEnd(),
+    }));
+    expect(reportChunks(reports).map((chunk) => chunk.length)).toEqual([1_000, 1_000, 500]);
+  });
+
   it('an oversized report gets its own chunk, and no reports give no chunks', () => {
     const report = { jobId: 'j', attempt: 1, fencingToken: { generation: 0, counter: 1 } };
     const large = { ...report, startedAtMs: 1, finishedAtMs: 2, end: anEnd({ result: 'x'.repeat(3 * 1024 * 1024) }) };

@@ -14,6 +14,8 @@ const ASSIGNMENTS_BYTES = 2 * 1024 * 1024;
 const ASSIGNMENT_FRAME_BYTES = 5;
 /** The most bytes of attempt reports that go into one log command: half of a log entry's size limit. */
 const MAX_REPORT_BYTES = 2 * 1024 * 1024;
+/** The most attempt reports in one log command: half of the gateway's `maxReportsInFlight`. */
+const MAX_REPORTS_PER_COMMAND = 1_000;
 /**
  * Reports are split into commands that each decode about this many bytes of calling jobs: a quarter of the gateway's
  * `maxDecodedBytesInFlight`.
@@ -131,7 +133,8 @@ function sizeOf(assignment: WireAssignmentInput): number {
 
 /** Splits reports into chunks that each fit one command, keeping their order. */
 export function reportChunks(reports: readonly AttemptReport[]): (readonly AttemptReport[])[] {
-  return [...splitBySize(reports, MAX_REPORT_BYTES, reportBytesBound)];
+  const batches = [...splitBySize(reports, MAX_REPORTS_PER_COMMAND, () => 1)];
+  return batches.flatMap((batch) => [...splitBySize(batch, MAX_REPORT_BYTES, reportBytesBound)]);
 }
 
 function reportBytesBound({ end, retryAdvice, restartPayload = '', restartPayloadRef }: AttemptReport): number {

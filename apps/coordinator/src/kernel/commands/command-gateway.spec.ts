@@ -1,6 +1,6 @@
 import { RequestRefusedError } from '@synod/contracts';
 import { CLIENT_SESSION_WINDOW, JOINED_COMMANDS_LEVEL } from '@synod/jobs';
-import type { Command, CommandEnvelope, CommandReply, JobSpec } from '@synod/jobs';
+import type { AttemptReport, Command, CommandEnvelope, CommandReply, JobSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { codeOf, quiet, settled, stateOf, watched } from '../../testing/basics.spec-support.js';
 import { CommandGateway } from './command-gateway.js';
@@ -284,6 +284,21 @@ describe('command gateway', () => {
     expect(route.sequences).toEqual([[1, 2], [3]]);
     gateway.settled(3, reply);
     await settled();
+    expect(route.sequences).toEqual([[1, 2], [3], [4]]);
+  });
+
+  it('the reports in flight are limited, and a command above the limit is sent alone', async () => {
+    const gateway = gatewayWith({ maxReportsInFlight: 5 });
+    for (const count of [3, 2, 9, 1]) {
+      const reports = new Array<AttemptReport>(count);
+      watched(gateway.propose({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports }, unsheddable));
+    }
+    gateway.routeChanged(route);
+    await settled();
+    for (const sequence of [1, 2, 3]) {
+      gateway.settled(sequence, reply);
+      await settled();
+    }
     expect(route.sequences).toEqual([[1, 2], [3], [4]]);
   });
 

@@ -19,6 +19,8 @@ interface Pending {
   readonly sizeBytes: number;
   /** How many jobs the command submits. */
   readonly jobs: number;
+  /** How many attempts the command reports on. */
+  readonly reports: number;
   /** The estimated bytes of stored jobs that applying the command decodes. */
   readonly decodedBytes: number;
   readonly options: ProposeOptions;
@@ -71,6 +73,7 @@ export class CommandGateway {
   /** The size of the batches on the current route that have no outcome yet. A resent command counts each time. */
   private unanswered = { bytes: 0 };
   private jobsInFlight = 0;
+  private reportsInFlight = 0;
   private decodedBytesInFlight = 0;
   private nextSequence = 1;
   /** A lower bound on the sequence numbers of all pending commands. */
@@ -129,6 +132,7 @@ export class CommandGateway {
         command,
         sizeBytes,
         jobs,
+        reports: body.type === 'reportAttempts' ? body.reports.length : 0,
         decodedBytes: this.modules.view.memory.decodedBytesOf(body),
         options,
         resolve,
@@ -281,6 +285,7 @@ export class CommandGateway {
     this.pendingBytes -= pending.sizeBytes;
     if (pending.sequence < this.nextToSend) {
       this.jobsInFlight -= pending.jobs;
+      this.reportsInFlight -= pending.reports;
       this.decodedBytesInFlight -= pending.decodedBytes;
     }
     pending.cancelTimeout();
@@ -316,8 +321,9 @@ export class CommandGateway {
       const pending = this.pending.get(this.nextToSend);
       if (pending === undefined) continue;
       if (this.jobsInFlight > 0 && this.jobsInFlight + pending.jobs > this.options.maxJobsInFlight) break;
-      if (this.decodesTooMuchWith(pending)) break;
+      if (this.reportsTooMuchWith(pending) || this.decodesTooMuchWith(pending)) break;
       this.jobsInFlight += pending.jobs;
+      this.reportsInFlight += pending.reports;
       this.decodedBytesInFlight += pending.decodedBytes;
       sendable.push(pending);
     }
@@ -329,6 +335,11 @@ export class CommandGateway {
     const resends = [...this.toResend].sort((a, b) => a.sequence - b.sequence);
     this.toResend.clear();
     return resends;
+  }
+
+  private reportsTooMuchWith({ reports }: Pending): boolean {
+    if (reports === 0 || this.reportsInFlight === 0) return false;
+    return this.reportsInFlight + reports > this.options.maxReportsInFlight;
   }
 
   private decodesTooMuchWith({ decodedBytes }: Pending): boolean {

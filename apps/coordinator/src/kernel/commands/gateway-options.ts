@@ -15,6 +15,11 @@ export interface GatewayLimits {
    */
   readonly maxJobsInFlight: number;
   /**
+   * The most reports of attempts in the commands in flight. Those commands may all be applied in one turn of the event
+   * loop, and a report takes up to 50 µs. A single command above the limit is still sent.
+   */
+  readonly maxReportsInFlight: number;
+  /**
    * The most bytes of stored jobs that the commands in flight may have to decode. A cancellation or a report takes a
    * few hundred bytes, but can change a job whose journal has 256 KiB. A single command above the limit is still sent.
    */
@@ -58,6 +63,7 @@ const MIB = 1024 * 1024;
 export const DEFAULT_GATEWAY_LIMITS: GatewayLimits = {
   maxInFlight: 2_048,
   maxJobsInFlight: 20_000,
+  maxReportsInFlight: 2_000,
   maxDecodedBytesInFlight: 4 * MIB,
   maxPending: 20_000,
   maxPendingBytes: 64 * MIB,
