@@ -53,6 +53,13 @@ describe('what is due', () => {
     expect(due.take(view, 100_000, 1).map(({ nominalMs }) => nominalMs.length)).toEqual([1]);
   });
 
+  it('schedules that fall due together are taken 250 at a time', () => {
+    const { due, view } = setUp(...Array.from({ length: 300 }, (_, index) => record(`s${index}`)));
+    due.settle(view, 300);
+    expect(due.take(view, SECOND, 1_000)).toHaveLength(250);
+    expect(due.take(view, SECOND, 1_000)).toHaveLength(50);
+  });
+
   it('leaves room for others beside a schedule with a long past', () => {
     const { due, view } = setUp(record('a'), record('b', { decidedThroughMs: 999_000 }));
     due.settle(view, 10);

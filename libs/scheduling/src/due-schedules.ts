@@ -22,6 +22,11 @@ interface Upcoming {
  * fill the command and delay the other schedules.
  */
 const MAX_PER_SCHEDULE = 250;
+/**
+ * The most schedules in one command. A further schedule costs far more than a further run, because its timing may have
+ * to be parsed, and its record is stored again.
+ */
+const MAX_SCHEDULES = 250;
 
 /**
  * Tells the leader which schedules are due. It caches each schedule's next run, and recomputes that run only when the
@@ -104,7 +109,7 @@ export class DueSchedules {
   take(view: ScheduleView, nowMs: number, limit: number): DueSchedule[] {
     const due: DueSchedule[] = [];
     let room = limit;
-    while (room > 0) {
+    while (room > 0 && due.length < MAX_SCHEDULES) {
       const fireMs = this.nextFireMs;
       if (fireMs === undefined || fireMs > nowMs) break;
       const upcoming = this.heap.pop() as Upcoming;

@@ -19,7 +19,7 @@ export function* backfillCommands<Time extends BackfillTime>(
   terms: BackfillTerms,
 ): Generator<{ readonly command: BackfillSchedule; readonly batch: readonly Time[] }> {
   const { scheduleId, revision, spec } = record;
-  const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
+  const perCommand = Math.max(1, Math.floor(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job)));
   for (let start = 0; start < wanted.length; start += perCommand) {
     const batch = wanted.slice(start, start + perCommand);
     const nominalMs = batch.map((time) => time.nominalMs);

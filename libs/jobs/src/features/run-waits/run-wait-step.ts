@@ -6,6 +6,7 @@ import { mayResumeAtOnce } from '../../life-cycle/turns.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { MAX_RANGES_PER_ENTRY } from '../../model/records/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/awaited-run.js';
 import { addDays } from '../../model/records/dates.js';
 import { lacksTurn } from '../../model/records/run-lanes.js';
@@ -18,9 +19,6 @@ import { chargeDays, checkWait } from '../run-days/day-ranges.js';
 import { outcomeOfWait } from '../run-days/schedule-day.js';
 import { deliverSignal } from '../signals/wait-step.js';
 import { recordOutcome } from '../used-days/take-uses.js';
-
-/** The most ranges that one log entry searches for steps that it wakes. Changing it needs a new feature level. */
-const MAX_RANGES_PER_ENTRY = 100;
 
 /** Starts the new job of a step that waits for a run of `scheduleId`. A kept signal ends it at once. */
 export function beginRunWait(

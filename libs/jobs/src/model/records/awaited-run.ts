@@ -49,3 +49,6 @@ export function resultOfWait(awaited: AwaitedRun, signalData = ''): string {
   // The data is added as text, so that its numbers keep all their digits.
   return signalData === '' ? json : `${json.slice(0, -1)},"data":${signalData}}`;
 }
+
+/** The most ranges that one log entry searches for steps that it wakes. Changing it needs a new feature level. */
+export const MAX_RANGES_PER_ENTRY = 100;
