@@ -119,3 +119,14 @@ describe.each([32, 2])('a ring with %i points a node', (points) => {
     );
   });
 });
+
+it('a ring that is built in steps pauses, and equals one that has got its nodes one by one', () => {
+  const nodes = Array.from({ length: 120 }, (_, index) => ({ nodeId: `w${index}`, weight: 1 + (index % 3) }));
+  const expected = new Ring();
+  for (const { nodeId, weight } of nodes) expected.set(nodeId, weight);
+  const steps = Ring.inSteps({}, nodes);
+  let step = steps.next();
+  expect(step.done).toBe(false);
+  while (!step.done) step = steps.next();
+  expect(step.value.shares()).toEqual(expected.shares());
+});

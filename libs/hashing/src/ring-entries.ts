@@ -1,6 +1,8 @@
 // Operations on a ring's sorted array of points; see `Ring`.
 
-import { assert } from '@synod/base';
+/** How many bits of a point one pass of the radix sort orders by. */
+const DIGIT_BITS = 8;
+const DIGIT_MASK = 2 ** DIGIT_BITS - 1;
 
 /** The positions (points) that one node has on the hash ring. */
 export interface PlacedPoints {
@@ -16,24 +18,48 @@ export interface PlacedPoints {
  */
 export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   const total = nodes.reduce((sum, node) => sum + node.points.length, 0);
-  // Pack each point and its node's position in `nodes` into a single number. One numeric sort then orders by point
-  // first and by node second. The numbers stay below 2^53, so a float holds them exactly.
-  const rankRange = nodes.length + 1;
-  assert(rankRange < 2 ** 21, 'a ring has fewer than 2^21 nodes');
-  const keys = new Float64Array(total);
+  let entries = new Uint32Array(2 * total);
   let size = 0;
-  for (const [rank, node] of nodes.entries()) {
-    for (const point of node.points) keys[size++] = point * rankRange + rank;
+  for (const { at, points } of nodes) {
+    for (const point of points) {
+      entries[size++] = point;
+      entries[size++] = at;
+    }
   }
-  keys.sort();
-  const entries = new Uint32Array(2 * total);
-  for (let at = 0; at < total; at += 1) {
-    const key = keys[at] as number;
-    const rank = key % rankRange;
-    entries[2 * at] = (key - rank) / rankRange;
-    entries[2 * at + 1] = (nodes[rank] as PlacedPoints).at;
+  // A radix sort is stable, and several times as fast as a comparison sort for the points of a thousand nodes.
+  let spare = new Uint32Array(entries.length);
+  for (let shift = 0; shift < 32; shift += DIGIT_BITS) {
+    sortByDigit(entries, spare, shift);
+    [entries, spare] = [spare, entries];
   }
   return entries;
+}
+
+/** Copies the pairs to `target`, ordered by the digit of their points that starts at the bit `shift`. */
+function sortByDigit(source: Uint32Array, target: Uint32Array, shift: number): void {
+  const offsets = offsetsOfDigits(source, shift);
+  for (let at = 0; at < source.length; at += 2) {
+    const point = source[at] as number;
+    const digit = (point >>> shift) & DIGIT_MASK;
+    const offset = offsets[digit] as number;
+    target[offset] = point;
+    target[offset + 1] = source[at + 1] as number;
+    offsets[digit] = offset + 2;
+  }
+}
+
+/** Returns, for each value of a digit, where its first pair belongs once the pairs are ordered by that digit. */
+function offsetsOfDigits(entries: Uint32Array, shift: number): Uint32Array {
+  const lengths = new Uint32Array(DIGIT_MASK + 1);
+  for (let at = 0; at < entries.length; at += 2) {
+    const digit = ((entries[at] as number) >>> shift) & DIGIT_MASK;
+    lengths[digit] = (lengths[digit] as number) + 2;
+  }
+  let end = 0;
+  return lengths.map((length) => {
+    end += length;
+    return end - length;
+  });
 }
 
 /**

@@ -13,6 +13,8 @@ export interface WeightedNode {
 }
 
 const MAX_WEIGHT = 1_000;
+/** How many nodes get their points between two pauses of `Ring.inSteps`. */
+const NODES_PER_STEP = 50;
 
 export interface RingOptions {
   /**
@@ -103,7 +105,19 @@ export class Ring {
     assert(Number.isInteger(virtualNodes) && virtualNodes >= 1 && virtualNodes <= 4_096, 'virtualNodes in range');
     assert(Number.isInteger(this.options.seed), 'seed is an integer');
     this.keySeed = this.options.seed ^ KEY_SEED;
-    this.build(nodes);
+    this.build(nodes.map(({ nodeId, weight }) => this.admit(nodeId, weight)));
+  }
+
+  /** Builds the same ring as the constructor, but yields where the caller can pause. */
+  static *inSteps(options: Partial<RingOptions>, nodes: readonly WeightedNode[]): Generator<void, Ring> {
+    const ring = new Ring(options);
+    const admitted: RingNode[] = [];
+    for (const { nodeId, weight } of nodes) {
+      admitted.push(ring.admit(nodeId, weight));
+      if (admitted.length % NODES_PER_STEP === 0) yield;
+    }
+    ring.build(admitted);
+    return ring;
   }
 
   /** Number of nodes. */
@@ -314,8 +328,7 @@ export class Ring {
   }
 
   /** Adds all initial nodes at once, because one sort is faster than merging them one by one. */
-  private build(nodes: readonly WeightedNode[]): void {
-    const admitted = nodes.map(({ nodeId, weight }) => this.admit(nodeId, weight));
+  private build(admitted: RingNode[]): void {
     admitted.sort((left, right) => compareIds(left.nodeId, right.nodeId));
     this.take(sortedEntries(admitted));
   }

@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import type { RingOptions } from '@synod/hashing';
+import type { Ring, RingOptions } from '@synod/hashing';
 import { isSchedulable, placementOf, specToPlace, VALUES_LABEL, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { futureJobClass, mayStartAtOnce } from './future-job.js';
@@ -35,6 +35,8 @@ export interface PlannerOptions {
    * worker.
    */
   readonly ring: Partial<RingOptions>;
+  /** The finished ring, for a simulation whose workers never change. By default, the planner builds its own. */
+  readonly fixedRing?: Ring;
   /** The leader's measurements of which workers are slow. By default, no worker counts as slow. */
   readonly speeds: SpeedView;
   /** The leader's measurements of which jobs are short enough to be prefetched. By default, none is. */
@@ -273,7 +275,7 @@ export class Planner {
     }
     assert(this.indexById.size === workers.length, 'workers come and go with a new workersRevision');
     const accepts = memoize(workers.length, (workerIndex) => eligible((workers[workerIndex] as WorkerRecord).workerId));
-    const ring = () => this.ring.current(workers, workersRevision);
+    const ring = () => this.options.fixedRing ?? this.ring.current(workers, workersRevision);
     const { roundNumber, indexById, tieBreakIndex } = this;
     const { loads, capacities, weights, trials } = loadsOf(workers, indexById, this.reservations, this.options.speeds);
     const queueLoads = new QueueLoads(view, indexById, this.reservations);

@@ -85,7 +85,7 @@ export function showPlacement(
   };
   const classes = [{ classKey: '', ...needs, jobs: [job] }];
   const hypothetical = hypotheticalView(workers, classes, (name) => view.activeInQueue(name));
-  const [proposed] = new Planner({ ring: ringOptions }).plan(hypothetical, () => true, 1);
+  const [proposed] = new Planner({ fixedRing: ring }).plan(hypothetical, () => true, 1);
   const ringOwners = Array.from({ length: ringPlaces }, (_, at) => ring.ownerAt(at / ringPlaces) ?? []).flat();
   return { owner, chosen: proposed?.workerId, preferred, keyPlace: ring.placeOf(key), ringOwners };
 }

@@ -1,9 +1,10 @@
 import { assert } from '@synod/base';
-import type { Ring, RingOptions } from '@synod/hashing';
+import { Ring } from '@synod/hashing';
+import type { RingOptions } from '@synod/hashing';
 import type { JobsView, Placement, ReadyClass, ReadyJob, WorkerNeeds, WorkerRecord } from '@synod/jobs';
 import { isSchedulable, workerFits } from '@synod/jobs';
 import { Planner } from '../planner.js';
-import { ringWeight, WorkerRing } from '../worker-ring.js';
+import { ringWeight } from '../worker-ring.js';
 import { hypotheticalView } from './hypothetical-view.js';
 import type { HypotheticalClass } from './hypothetical-view.js';
 
@@ -106,8 +107,13 @@ export function* simulatePlacement(
   const owners = [yield* ownersOf(before, needs, ringOptions), yield* ownersOf(after, needs, ringOptions)] as const;
   const moves = yield* keyMoves(keys, owners);
   const plans = [
-    yield* planOf(activeByWorker, before, classes, ringOptions),
-    yield* planOf(activeByWorker, after, placement === undefined ? classes : placedBy(classes, placement), ringOptions),
+    yield* planOf(activeByWorker, before, classes, owners[0].ring),
+    yield* planOf(
+      activeByWorker,
+      after,
+      placement === undefined ? classes : placedBy(classes, placement),
+      owners[1].ring,
+    ),
   ] as const;
   const movedJobs = [...plans[1]].filter(([jobId, workerId]) => (plans[0].get(jobId) ?? workerId) !== workerId).length;
   const shares = yield* sampleShares(owners);
@@ -205,7 +211,10 @@ function* ownersOf(
   const open = workers.filter(isSchedulable);
   const fits = (worker: WorkerRecord) => needs.length === 0 || needs.some((it) => workerFits(worker, it));
   const fitting = new Map(open.filter(fits).map((worker) => [worker.workerId, worker]));
-  return { ring: new WorkerRing(ringOptions).current(workers, 0), fitting };
+  const nodes = workers
+    .filter(({ state }) => state === 'online')
+    .map(({ workerId, capacity }) => ({ nodeId: workerId, weight: ringWeight(capacity) }));
+  return { ring: yield* Ring.inSteps(ringOptions, nodes), fitting };
 }
 
 function ownerOf({ ring, fitting }: Owners, key: string): string | undefined {
@@ -285,11 +294,11 @@ function* planOf(
   activeByWorker: ReadonlyMap<string, number>,
   workers: readonly WorkerRecord[],
   classes: readonly HypotheticalClass[],
-  ring: Partial<RingOptions>,
+  fixedRing: Ring,
 ): Generator<void, ReadonlyMap<string, string>> {
   yield;
   const hypothetical = hypotheticalView(workers, classes, () => activeByWorker);
-  const plan = new Planner({ ring }).plan(hypothetical, () => true, MAX_SIMULATED_JOBS);
+  const plan = new Planner({ fixedRing }).plan(hypothetical, () => true, MAX_SIMULATED_JOBS);
   return new Map(plan.map(({ jobId, workerId }) => [jobId, workerId]));
 }
 
