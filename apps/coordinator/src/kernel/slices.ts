@@ -30,3 +30,17 @@ export class Slicer {
 export function runInSlices<Result>(work: SlicedWork<Result>): Promise<Result> {
   return new Slicer().run(work);
 }
+
+/** Like `items.map(convert)`, but lets the event loop turn after each slice. An item counts as one unit of work. */
+export function mapInSlices<Item, Result>(items: readonly Item[], convert: (item: Item) => Result): Promise<Result[]> {
+  return runInSlices(convertEach(items, convert));
+}
+
+function* convertEach<Item, Result>(items: readonly Item[], convert: (item: Item) => Result): SlicedWork<Result[]> {
+  const results: Result[] = [];
+  for (const item of items) {
+    results.push(convert(item));
+    yield 1;
+  }
+  return results;
+}

@@ -30,6 +30,7 @@ import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { CountLoaded, ReadMemory } from '../../kernel/memory/read-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import { mapInSlices } from '../../kernel/slices.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { copyWarnings, explainingViewOfCaller, withNotCounted } from '../schedules/index.js';
 import type { LivenessReader } from '../workers/index.js';
@@ -275,7 +276,7 @@ async function listHere(
   if (query.outdated) {
     const outdated = await listOutdated(modules, query, call, memory.count);
     memory.keepOnly(estimateBytes(outdated.jobs));
-    return { ...outdated, jobs: outdated.jobs.map(jobToWire) };
+    return { ...outdated, jobs: await mapInSlices(outdated.jobs, jobToWire) };
   }
   const filter = matchingChildDates(modules, query.filter);
   const page = await pageOf(modules, { ...query, filter }, call, memory.count);
@@ -283,7 +284,11 @@ async function listHere(
   memory.keepOnly(estimateBytes(jobs));
   // A list of child jobs has an entry for each child, whether or not its record is kept.
   const notKept = query.filter.parent === undefined ? notKeptOf(modules.history, query.filter, call) : undefined;
-  return { jobs: jobs.map(jobToWire), nextPageToken, notKept: ofPage(notKept, jobs, nextPageToken === '') };
+  return {
+    jobs: await mapInSlices(jobs, jobToWire),
+    nextPageToken,
+    notKept: ofPage(notKept, jobs, nextPageToken === ''),
+  };
 }
 
 async function pageOf(

@@ -3,6 +3,7 @@ import type { ListJobsQuery } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { FoundJobs, JobRecord, JobsView } from '@synod/jobs';
 import type { CountLoaded } from '../memory/read-memory.js';
+import { mapInSlices } from '../slices.js';
 import type { History } from './history.js';
 import { MAX_HELD_BYTES } from './read-sizes.js';
 
@@ -55,7 +56,7 @@ export async function listJobs(
   // out of date.
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
   const found = merged(active.jobs, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
-  const annotated = annotate === undefined ? found : found.map(annotate);
+  const annotated = annotate === undefined ? found : await mapInSlices(found, annotate);
   const all = summary ? annotated.map(summaryOf) : annotated;
   const jobs = leadingPage(all.slice(0, limit), estimateShownJob);
   const isCut = jobs.length === limit || jobs.length < all.length;
