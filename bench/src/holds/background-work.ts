@@ -1,23 +1,26 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { PAGE_MAX_JOBS } from '@synod/wire';
 import { timed } from '../report.js';
 import { untilTrue } from '../stalls/waiting.js';
 import type { Testbed } from './calls/context.js';
 import { forEachIndex } from './large-state.js';
 import type { Meter } from './meter.js';
-import { DAY_MS, ordinarySchedule, scheduleIdAt } from './specs.js';
+import { DAY_MS, HOURLY, ordinarySchedule, scheduleIdAt } from './specs.js';
 import { MEASURED } from './testbed.js';
 
 /** How many changes of schedules are timed, to estimate when all schedules can be ready to fall due. */
 const TIMED_CHANGES = 500;
 
-/** What a coordinator does without an RPC. */
+/** What a coordinator does without a gRPC call. */
 export const BACKGROUND_WORK: Record<string, (testbed: Testbed, meter: Meter) => Promise<unknown>> = {
-  '/metrics': ({ cluster }, meter) =>
-    meter.measure('a scrape', async () => {
-      const response = await fetch(`${cluster.httpOf(MEASURED)}/metrics`);
-      await response.arrayBuffer();
-      if (!response.ok) throw new Error(`the status is ${response.status}`);
-    }),
+  '/metrics': (testbed, meter) => meter.measure('a scrape', () => httpGet(testbed, '/metrics')),
+
+  async '/v1/jobs'(testbed, meter) {
+    for (const filter of ['queue=history', 'queue=workflows', `schedule=${HOURLY}`]) {
+      const path = `/v1/jobs?${filter}&pageSize=${PAGE_MAX_JOBS}&view=full`;
+      await meter.measure(`a full page with ${filter}`, () => httpGet(testbed, path));
+    }
+  },
 
   async 'background loops'({ api, sizes }, meter) {
     const moveSchedules = (count: number, atMs: number) =>
@@ -41,3 +44,9 @@ export const BACKGROUND_WORK: Record<string, (testbed: Testbed, meter: Meter) =>
     });
   },
 };
+
+async function httpGet({ cluster }: Testbed, path: string): Promise<void> {
+  const response = await fetch(cluster.httpOf(MEASURED) + path);
+  await response.arrayBuffer();
+  if (!response.ok) throw new Error(`the status is ${response.status}`);
+}

@@ -53,7 +53,7 @@ export const SCHEDULE_CALLS = {
     });
     await send('the repair of a day', { scheduleId: DAILY, from: day, through: day, downstream: true, overlap });
     await untilFinished(api, { schedule: HOURLY });
-    await send('hourly runs', { scheduleId: HOURLY, from: day, through: daysAgo(1), overlap });
+    await send('a year of hourly runs', { scheduleId: HOURLY, ...lastYear(context), overlap });
     await untilFinished(api, { schedule: HOURLY });
   },
 
