@@ -164,7 +164,7 @@ describe('an upload', () => {
     await eventually(() => expect(objectsIn(store).filter(isNew)).toHaveLength(1));
     await once(call.destroy(), 'error');
     await eventually(() => expect(objectsIn(store).filter(isNew)).toEqual([]));
-    expect(await usedBytes()).toBe(before.usedBytes);
+    await eventually(async () => expect(await usedBytes()).toBe(before.usedBytes));
   });
 });
 
