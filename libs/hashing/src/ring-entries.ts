@@ -30,7 +30,9 @@ export function sortedEntries(nodes: readonly PlacedPoints[]): Uint32Array {
   let spare = new Uint32Array(entries.length);
   for (let shift = 0; shift < 32; shift += DIGIT_BITS) {
     sortByDigit(entries, spare, shift);
-    [entries, spare] = [spare, entries];
+    const sorted = spare;
+    spare = entries;
+    entries = sorted;
   }
   return entries;
 }
