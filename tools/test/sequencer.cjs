@@ -16,6 +16,7 @@ const LONGEST = [
   'e2e/src/workers/worker-loss.spec.ts',
   'e2e/src/upgrades/from-level-13.release.spec.ts',
   'e2e/src/upgrades/from-level-14.spec.ts',
+  'e2e/src/recovery/each-file-removed.release.spec.ts',
   'e2e/src/recovery/removed-files.spec.ts',
 ].map((name) => join(__dirname, '../..', name));
 
