@@ -2,6 +2,7 @@ import type { JobState } from '../model/records/job.js';
 import { hasEntries, isEmptyJournal, withoutWaitsFor } from '../model/records/journal.js';
 import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../model/records/kept-journals.js';
 import { onlyMailbox } from '../model/records/mailbox.js';
+import { withoutBeginning } from '../model/records/rounds.js';
 import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -25,7 +26,7 @@ export function rememberJournal(
     return;
   }
   if (child.journal === undefined) return;
-  const { scope: _, ...journal } = withoutWaitsFor(child.journal);
+  const { scope: _, ...journal } = withoutBeginning(withoutWaitsFor(child.journal));
   const isWanted = final !== 'succeeded' && !isEmptyJournal(journal);
   const kept = isWanted ? journal : onlyMailbox(journal);
   const fits = kept !== undefined && parts.journalBytes + keptJournalBytes(kept) <= MAX_KEPT_JOURNAL_BYTES;

@@ -1,6 +1,7 @@
 import { aHandlerJob, base64, handlerJobs } from '../features/durable-steps/calls/calls.spec-support.js';
 import { RetryDriver } from '../features/durable-steps/retry/journal-retry.spec-support.js';
 import type { AttemptRef } from '../model/commands/commands.js';
+import { submittedSpec } from '../model/records/rounds.js';
 import { anEnd } from '../testing/machine.spec-support.js';
 
 let driver: RetryDriver;
@@ -38,8 +39,20 @@ describe('restart', () => {
     driver.command({ type: 'changeJob', jobId: array, ifRevision: undefined, priority: 5, queue: undefined });
     const task = driver.child(array, 0);
     expect(driver.job(task).spec).toMatchObject({ priority: 5, task: { payload: base64('2') } });
+    expect(submittedSpec(driver.job(task)).task).toEqual(driver.job(array).spec.task);
     expect(driver.scopeOf(task)).toBe(scope);
     expect(driver.restarted().job(task)).toEqual(driver.job(task));
+  });
+
+  it('a job keeps its submitted payload through restarts, a fresh retry and a checkpoint', () => {
+    const jobId = driver.submitOne(aHandlerJob());
+    const { spec } = driver.job(jobId);
+    for (const page of ['2', '3']) restart(driver.assign(jobId, 'w'), page);
+    driver.attempt(jobId, 'failed');
+    driver.command({ type: 'retryJob', jobId, ifRevision: undefined, fresh: true });
+    expect(driver.job(jobId).spec.task).toMatchObject({ payload: base64('3') });
+    expect(submittedSpec(driver.job(jobId))).toEqual(spec);
+    expect(driver.restarted().job(jobId)).toEqual(driver.job(jobId));
   });
 
   it('a cancelled job does not restart', () => {

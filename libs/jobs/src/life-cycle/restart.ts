@@ -1,10 +1,12 @@
 import type { AttemptReport } from '../model/commands/commands.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
+import { ROUNDS_LEVEL } from '../model/records/feature-levels.js';
 import type { AttemptEnd, Base64 } from '../model/records/job.js';
 import { EMPTY_JOURNAL } from '../model/records/journal.js';
 import type { Journal } from '../model/records/journal.js';
-import { withValuesNeeded } from '../model/records/journal-needs.js';
+import { onlyPayload, withHandlerPayload } from '../model/records/rounds.js';
+import { durableRunStartMs } from '../model/records/run-times.js';
 import type { ValueRef } from '../model/records/value-ref.js';
 import { hasMessageFor } from '../model/records/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -53,13 +55,24 @@ export function restartAttempt(
   resetTries(job);
   const journal = job.journal ?? EMPTY_JOURNAL;
   const payload = end.restarted && restartPayload;
-  const emptied = { ...journal, entries: [], restarts: (journal.restarts ?? 0) + 1 };
+  const remembered = state.featureLevel >= ROUNDS_LEVEL ? rememberedOfRound(job, journal) : undefined;
+  const emptied = { ...journal, ...remembered, entries: [], restarts: (journal.restarts ?? 0) + 1 };
   const keepsPayload = job.part !== undefined && payload !== undefined;
   replaceJournal(state, job, keepsPayload ? withKeptPayload(emptied, payload, payloadRef) : emptied);
   (entry.abandonedCalls ??= []).push({ caller: job, journal });
   state.parents.childMoved(job, 'ready');
   endWait(state, entry, job);
   if (payload !== undefined) replacePayload(state, job, payload, payloadRef);
+}
+
+/** Returns what the job's later rounds need to know about the round that is ending. */
+function rememberedOfRound(job: JobEntry, journal: Journal): Partial<Journal> {
+  const { task } = job.spec;
+  const startedAtMs = journal.startedAtMs ?? durableRunStartMs(job.toRecord());
+  return {
+    ...(journal.restarts === undefined && task.kind === 'handler' && { submitted: onlyPayload(task) }),
+    ...(startedAtMs !== undefined && { startedAtMs }),
+  };
 }
 
 function withKeptPayload({ payloadRef: _, ...journal }: Journal, payload: Base64, payloadRef?: ValueRef): Journal {
@@ -69,13 +82,9 @@ function withKeptPayload({ payloadRef: _, ...journal }: Journal, payload: Base64
 /** Gives a handler job another payload. With `payloadRef`, `payload` is empty. */
 export function replacePayload(state: JobsState, job: JobEntry, payload: Base64, payloadRef?: ValueRef): void {
   const { spec: before } = job;
-  if (before.task.kind !== 'handler') return;
-  const { payloadRef: refBefore, ...task } = before.task;
-  if (payload === task.payload && payloadRef?.sha256 === refBefore?.sha256) return;
-  const spec = withValuesNeeded(
-    { ...before, task: { ...task, payload, ...(payloadRef && { payloadRef }) } },
-    payloadRef !== undefined || state.parents.hasStoredInputs(job),
-  );
+  const next = { payload, ...(payloadRef && { payloadRef }) };
+  const spec = withHandlerPayload(before, next, state.parents.hasStoredInputs(job));
+  if (spec === before) return;
   // A job that needs other workers than before belongs to another class, and so can't keep its place.
   redefineJob(state, job, { shared: state.specs.share(spec), keepsPlace: spec.workerLabels === before.workerLabels });
 }

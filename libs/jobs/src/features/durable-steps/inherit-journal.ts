@@ -3,8 +3,10 @@ import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { replacePayload } from '../../life-cycle/restart.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { ROUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { EMPTY_JOURNAL, isOpenCall } from '../../model/records/journal.js';
+import { onlyPayload } from '../../model/records/rounds.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
@@ -29,7 +31,13 @@ export function inheritJournal(
   const scope = note.journalScope;
   if (journal === undefined && scope === undefined) return;
   if (journal !== undefined) parts.replaceNote(index, note);
-  replaceJournal(state, job, { ...(journal ?? EMPTY_JOURNAL), ...(scope !== undefined && { scope }) });
+  const { task } = job.spec;
+  const keepsSubmitted = journal?.restarts !== undefined && state.featureLevel >= ROUNDS_LEVEL;
+  replaceJournal(state, job, {
+    ...(journal ?? EMPTY_JOURNAL),
+    ...(scope !== undefined && { scope }),
+    ...(keepsSubmitted && task.kind === 'handler' && { submitted: onlyPayload(task) }),
+  });
   adoptCalledJobs(state, job);
   if (journal?.payload !== undefined) replacePayload(state, job, journal.payload, journal.payloadRef);
   resumeCleanUp(state, entry, job);

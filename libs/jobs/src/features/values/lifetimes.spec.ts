@@ -81,12 +81,12 @@ describe('the values of jobs', () => {
     expect(survivors()).toEqual([FIRST]);
   });
 
-  it('a restart releases the former payload and the journal', () => {
+  it('a restart releases the journal, and keeps the submitted payload', () => {
     const attempt = driver.startJob(aHandlerJob(driver.upload(FIRST)));
     write(driver, attempt, aStoredStep('draft', driver.upload(SECOND, BY_ATTEMPT)));
     const restartPayloadRef = driver.upload(THIRD, BY_ATTEMPT);
     driver.report('w1', attempt, { end: anEnd('failed', { restarted: true }), restartPayload: '', restartPayloadRef });
-    expect(survivors()).toEqual([THIRD]);
+    expect(survivors()).toEqual([FIRST, THIRD]);
   });
 
   it('a duplicate that replaces a job releases the payload of that job', () => {

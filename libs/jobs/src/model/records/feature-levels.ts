@@ -152,6 +152,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts: [
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
+      'a restart keeps the submitted payload and the first start',
     ],
   },
 ];
@@ -299,6 +300,9 @@ export const ENTRY_BUDGET_LEVEL = 14;
 
 /** The feature level from which journals have messages, restarts, retries of steps and clean-ups. */
 export const JOURNALS_V2_LEVEL = 14;
+
+/** The feature level from which a restart remembers how its job began, and which signals the job has used. */
+export const ROUNDS_LEVEL = 15;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;

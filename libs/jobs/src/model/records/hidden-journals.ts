@@ -1,6 +1,7 @@
 import type { JobSpec } from './job.js';
 import type { CalledJob, Journal, JournalEntry, JournalError, MailboxMessage } from './journal.js';
 import { journalsOfNote } from './kept-journals.js';
+import { SECRET_MASK_BASE64 } from './secret-mask.js';
 import { withoutSecretResults } from './secret-results.js';
 import { stepsOf } from './step-graph.js';
 import type { ChildNote, ChildrenRecord } from './workflow.js';
@@ -16,6 +17,7 @@ export function journalWithoutValues({ payloadRef: _, ...journal }: Journal): Jo
     ...journal,
     ...(journal.mailbox && { mailbox: journal.mailbox.map(messageWithoutData) }),
     ...(journal.payload !== undefined && { payload: '' }),
+    ...(journal.submitted && { submitted: { payload: SECRET_MASK_BASE64 } }),
     entries: journal.entries.map(entryWithoutValues),
     keptSignals: journal.keptSignals.map((kept) => ({ ...kept, signal: { ...kept.signal, data: '' } })),
   };

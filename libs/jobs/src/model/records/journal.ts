@@ -1,4 +1,4 @@
-import { added, count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { added, count, integer, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceWords } from '../../record-declarations/since.js';
@@ -113,6 +113,14 @@ const cleanUp = record({
 export type CleanUp = ValueOf<typeof cleanUp>;
 export type CleanUpState = CleanUp['state'];
 
+const handlerPayload = record({
+  /** The payload in base64. Empty if `payloadRef` is set. */
+  payload: text,
+  payloadRef: optional(valueRef),
+});
+/** A handler's payload, which is either inline or in the value store. */
+export type HandlerPayload = ValueOf<typeof handlerPayload>;
+
 export const journal = record({
   /** The entries, in the order in which they were recorded. No two have the same name. */
   entries: list(journalEntry),
@@ -136,6 +144,10 @@ export const journal = record({
   checkedAttempt: added(since(14, count), 'checkedAttempt'),
   /** Set in place of `payload` if that payload is in the value store. */
   payloadRef: added(since(14, valueRef), 'payloadRef'),
+  /** The payload that the job had before its first restart. Absent if that restart was below feature level 15. */
+  submitted: added(since(15, handlerPayload), 'submitted'),
+  /** When a job that has restarted first started. A manual retry removes it. */
+  startedAtMs: added(since(15, integer), 'startedAtMs'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

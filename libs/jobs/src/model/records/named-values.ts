@@ -29,6 +29,7 @@ interface JobProgress {
 /** Like {@link valuesOfJob}, without the notes. It allocates nothing for a job without values. */
 export function ownValuesOf(spec: JobSpec, { attempts, journal }: JobProgress): readonly ValueRef[] {
   let values = joinValues(valuesOf(spec), valuesOfJournal(journal));
+  if (journal?.submitted?.payloadRef) values = joinValues(values, [journal.submitted.payloadRef]);
   for (const { end } of attempts) if (end !== undefined) values = joinValues(values, valuesOfEnd(end));
   return values;
 }

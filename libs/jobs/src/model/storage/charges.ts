@@ -110,8 +110,10 @@ function measureJournal({
   mailbox = [],
   payload = '',
   payloadRef,
+  submitted,
 }: Journal): number {
   let bytes = keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
+  if (submitted !== undefined) bytes += submitted.payloadRef ? VALUE_REF_BYTES : submitted.payload.length;
   bytes += mailbox.length * JOURNAL_ITEM_BYTES + mailboxBytes(mailbox);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0) + (entry.messages?.length ?? 0);

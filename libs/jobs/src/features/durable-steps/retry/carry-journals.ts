@@ -9,6 +9,7 @@ import { hasEntries, isEmptyJournal } from '../../../model/records/journal.js';
 import type { Journal } from '../../../model/records/journal.js';
 import { journalsOfNote, withoutJournalFields } from '../../../model/records/kept-journals.js';
 import { onlyMailbox } from '../../../model/records/mailbox.js';
+import { withoutBeginning } from '../../../model/records/rounds.js';
 import type { ChildNote, ChildrenRecord, TasksRecord } from '../../../model/records/workflow.js';
 import { ChildrenEntry, hasItems } from '../../../model/storage/children-entry.js';
 import { retriedSteps } from '../../../life-cycle/retry-children.js';
@@ -199,7 +200,7 @@ function carryChild({ retry, result }: Carrying, child: Child): void {
   const fromHistory = isNamed && (hadSucceeded || isLost) ? retry.childJournal : undefined;
   // The note of a child that has succeeded has at most its unread messages.
   const before = hadSucceeded ? (fromHistory ?? note.journal) : (note.journal ?? fromHistory);
-  const after = cutJournal(before, hadSucceeded, retry);
+  const after = withoutBeginning(cutJournal(before, hadSucceeded, retry));
   result.isCleanedUp ||= isCleanedUp(after, retry);
   if (isNamed) result.named = { before, after };
   if (isLost && before === undefined && !retry.fresh) result.isLost = true;

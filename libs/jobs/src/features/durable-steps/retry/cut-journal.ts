@@ -28,7 +28,15 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
   if (journal === undefined) return EMPTY_JOURNAL;
   const { fromEntry, fresh } = cut;
   // The signals' idempotency keys are always kept, so that a resent signal doesn't end a wait of the new run.
-  const { entries, keptSignals, cleanUp, scope: _scope, waitsFor: _waitsFor, ...lasting } = journal;
+  const {
+    entries,
+    keptSignals,
+    cleanUp,
+    scope: _scope,
+    waitsFor: _waitsFor,
+    startedAtMs: _start,
+    ...lasting
+  } = journal;
   const empty = { ...EMPTY_JOURNAL, ...lasting };
   if (fresh) return withMessagesOf(empty, entries);
   if (hadSucceeded && fromEntry === undefined) return empty;

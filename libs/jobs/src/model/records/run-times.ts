@@ -1,6 +1,6 @@
-import { ChildStates } from '../../model/records/child-states.js';
-import type { JobRecord } from '../../model/records/job.js';
-import { hasEntries } from '../../model/records/journal.js';
+import { ChildStates } from './child-states.js';
+import type { JobRecord } from './job.js';
+import { hasEntries } from './journal.js';
 
 /** The time from which the job was allowed to run: its submission, its delayed start time, or its manual retry. */
 export function dueAtMs({ spec, submittedAtMs, retriedAtMs }: JobRecord): number {
@@ -35,10 +35,11 @@ export interface RunTimes {
 
 /**
  * Returns the times that the API reports. A handler with durable steps continues in a new attempt after each wait, so
- * its times span all attempts and waits since its last manual retry.
+ * its times span all attempts, waits and rounds since its last manual retry.
  */
 export function runTimesOf(job: JobRecord): RunTimes {
-  if (!hasEntries(job.journal)) return { startedAtMs: startedAtMs(job), durationMs: durationMs(job) };
+  const isDurable = hasEntries(job.journal) || job.journal?.restarts !== undefined;
+  if (!isDurable) return { startedAtMs: startedAtMs(job), durationMs: durationMs(job) };
   const fromMs = durableRunStartMs(job);
   const toMs = job.finishedAtMs;
   const isOver = fromMs !== undefined && toMs !== undefined;
@@ -46,7 +47,8 @@ export function runTimesOf(job: JobRecord): RunTimes {
 }
 
 /** A job keeps only its latest attempts. If the first one is gone, the first entry of the journal stands in for it. */
-function durableRunStartMs({ attempts, journal, retriedAtMs, submittedAtMs }: JobRecord): number | undefined {
+export function durableRunStartMs({ attempts, journal, retriedAtMs, submittedAtMs }: JobRecord): number | undefined {
+  if (journal?.startedAtMs !== undefined) return journal.startedAtMs;
   // The retry of a workflow submits a new job for a step, which inherits the earlier attempts and entries.
   const sinceMs = retriedAtMs ?? submittedAtMs;
   const attempt = attempts.find((it) => it.assignedAtMs >= sinceMs && it.startedAtMs !== undefined);

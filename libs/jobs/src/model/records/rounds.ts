@@ -1,0 +1,34 @@
+// A restart ends a round of a job, and puts the next round's payload into the job's spec.
+import type { JobSpec } from './job.js';
+import { withValuesNeeded } from './journal-needs.js';
+import type { HandlerPayload, Journal } from './journal.js';
+
+/**
+ * Returns the job's spec with the payload that was submitted. A job that first restarted below feature level 15 has only
+ * its current payload. A stored payload may have expired if the job has been in the history.
+ */
+export function submittedSpec(job: { readonly spec: JobSpec; readonly journal?: Journal | undefined }): JobSpec {
+  const submitted = job.journal?.submitted;
+  return submitted === undefined ? job.spec : withHandlerPayload(job.spec, submitted);
+}
+
+/** Returns a handler job's spec with this payload. A spec that has the payload already is returned unchanged. */
+export function withHandlerPayload(spec: JobSpec, next: HandlerPayload, hasStoredInputs = false): JobSpec {
+  if (spec.task.kind !== 'handler' || isSamePayload(spec.task, next)) return spec;
+  const { payloadRef: _, ...task } = spec.task;
+  const needsValues = next.payloadRef !== undefined || hasStoredInputs;
+  return withValuesNeeded({ ...spec, task: { ...task, ...onlyPayload(next) } }, needsValues);
+}
+
+export function isSamePayload(left: HandlerPayload, right: HandlerPayload): boolean {
+  return left.payload === right.payload && left.payloadRef?.sha256 === right.payloadRef?.sha256;
+}
+
+export function onlyPayload({ payload, payloadRef }: HandlerPayload): HandlerPayload {
+  return { payload, ...(payloadRef && { payloadRef }) };
+}
+
+/** Returns a child job's journal as its parent keeps it. The submitted payload is in the parent's own spec. */
+export function withoutBeginning({ submitted: _submitted, startedAtMs: _startedAtMs, ...journal }: Journal): Journal {
+  return journal;
+}
