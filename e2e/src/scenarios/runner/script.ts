@@ -1,0 +1,155 @@
+// The handler that performs the scripts of scenarios. script.py is the same handler in Python.
+import { setTimeout } from 'node:timers/promises';
+import {
+  defineHandler,
+  JobCancelled,
+  StepFailed,
+  type DurableMethods,
+  type DurableStepOptions,
+  type HandlerJob,
+  type LoopMethods,
+  type ReceiveOptions,
+  type RetryMethods,
+  type TypedContext,
+} from '@synod/client';
+
+const POLL_INTERVAL_MS = 10;
+
+type Script = readonly Operation[];
+type Receive = ReceiveOptions & { receive: string; each?: string };
+type Cancellable = { cancellable: Script; cleanUp: Script; swallow?: boolean };
+type Operation =
+  | (DurableStepOptions & { step: string; tries?: Script })
+  | { note: string; tries?: Script }
+  | Receive
+  | { signal: string; timeoutMs?: number }
+  | { sleep: string; ms: number }
+  | { call: string; job: HandlerJob }
+  | { callAll: string; jobs: HandlerJob[] }
+  | { restart: Script | 'same' }
+  | { repeat: number; do: Script }
+  | { try: Script }
+  | Cancellable
+  | { fail: string }
+  | { retryAfterMs: number }
+  | { snoozeMs: number }
+  | { pause: string }
+  | { value: unknown }
+  | { read: keyof Context };
+
+interface Payload {
+  readonly own: string;
+  readonly script: Script;
+}
+
+type Context = TypedContext<Payload> & DurableMethods & LoopMethods & RetryMethods;
+
+/** What the scripts of one scenario have noted, and which of their pauses have ended. */
+interface Trace {
+  readonly notes: string[];
+  readonly resumed: Set<string>;
+}
+
+const traces = new Map<string, Trace>();
+
+export function traceOf(own: string): Trace {
+  const trace = traces.get(own) ?? { notes: [], resumed: new Set() };
+  traces.set(own, trace);
+  return trace;
+}
+
+class ScriptError extends Error {
+  override readonly name = 'ScriptError';
+}
+
+export const scriptHandler = defineHandler<Payload>('script').handler((context) =>
+  performAll(context, context.payload.script),
+);
+
+async function performAll(context: Context, script: Script): Promise<unknown[]> {
+  const outcomes: unknown[] = [];
+  for (const operation of script) outcomes.push((await perform(context, operation, context.signal)) ?? null);
+  return outcomes;
+}
+
+async function perform(context: Context, operation: Operation, signal: AbortSignal): Promise<unknown> {
+  if ('step' in operation) {
+    const { step: name, tries, ...options } = operation;
+    return context.step(name, (step) => note(context, name, step.signal, tries), options);
+  }
+  if ('restart' in operation) {
+    const { restart: script } = operation;
+    return script === 'same' ? context.restart() : context.restart({ own: context.payload.own, script });
+  }
+  if ('note' in operation) return note(context, operation.note, signal, operation.tries);
+  if ('receive' in operation) return receive(context, operation);
+  if ('signal' in operation) return context.waitForSignal(operation.signal, { timeoutMs: operation.timeoutMs });
+  if ('sleep' in operation) return context.sleep(operation.sleep, operation.ms);
+  if ('call' in operation) return context.call(operation.call, operation.job);
+  if ('callAll' in operation) return context.callAll(operation.callAll, operation.jobs);
+  if ('repeat' in operation) return repeat(context, operation.repeat, operation.do);
+  if ('try' in operation) return performAll(context, operation.try).catch(describeError);
+  if ('cancellable' in operation) return performCancellable(context, operation);
+  if ('fail' in operation) throw new ScriptError(operation.fail);
+  if ('retryAfterMs' in operation) return context.retry(operation.retryAfterMs);
+  if ('snoozeMs' in operation) return context.snooze(operation.snoozeMs);
+  if ('pause' in operation) return pause(context, operation.pause, signal);
+  if ('value' in operation) return operation.value;
+  if ('read' in operation) return context[operation.read];
+  throw new Error(`unknown operation: ${JSON.stringify(operation)}`);
+}
+
+async function note(context: Context, name: string, signal: AbortSignal, tries: Script = []): Promise<string> {
+  const { notes } = traceOf(context.payload.own);
+  const operation = tries[notes.filter((earlier) => earlier === name).length];
+  notes.push(name);
+  if (operation) await perform(context, operation, signal);
+  return name;
+}
+
+async function receive(context: Context, { receive: name, each, ...options }: Receive): Promise<unknown[]> {
+  const received = (await context.receive(name, options)).map(({ data }) => data);
+  if (each === undefined) return received;
+  for (const [index, data] of received.entries()) {
+    await context.step(`${name}-${each}-${index}`, ({ signal }) => note(context, `${each} ${String(data)}`, signal));
+  }
+  return received;
+}
+
+async function repeat(context: Context, count: number, script: Script): Promise<unknown[]> {
+  const outcomes: unknown[] = [];
+  for (let round = 1; round <= count; round++) {
+    for (const operation of JSON.parse(JSON.stringify(script).replaceAll('{i}', String(round))) as Script) {
+      const outcome = await perform(context, operation, context.signal);
+      if ('receive' in operation && (outcome as unknown[]).length === 0) return outcomes;
+      outcomes.push(outcome ?? null);
+    }
+  }
+  return outcomes;
+}
+
+async function performCancellable(context: Context, { cancellable, cleanUp, swallow }: Cancellable): Promise<unknown> {
+  try {
+    return await performAll(context, cancellable);
+  } catch (error) {
+    if (!(error instanceof JobCancelled)) throw error;
+    const outcomes = await performAll(context, cleanUp);
+    if (swallow) return outcomes;
+    throw error;
+  }
+}
+
+async function pause(context: Context, name: string, signal: AbortSignal): Promise<void> {
+  const { notes, resumed } = traceOf(context.payload.own);
+  notes.push(name);
+  while (!resumed.has(name)) {
+    signal.throwIfAborted();
+    await setTimeout(POLL_INTERVAL_MS, undefined, { ref: false });
+  }
+}
+
+function describeError(error: Error): object {
+  if (error instanceof JobCancelled) throw error;
+  const described = { error: error.name, message: error.message };
+  return error instanceof StepFailed ? { ...described, errorName: error.errorName, tries: error.tries } : described;
+}
