@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from synod.handlers import HandlerDefinition, HandlerJob
     from synod.models import JobSpec, RetryPolicy
     from synod.worker.durable.journal import Journal
+    from synod.worker.durable.running_steps import RunningStep
 
 Result = TypeVar("Result")
 
@@ -133,7 +134,7 @@ class Context:
         self._cancel_callbacks: list[Callable[[], object]] = []
         self._snoozed_for: datetime.timedelta | None = None
         self._retry_request: Retry | None = None
-        self._was_retry_refused = False
+        self._retry_refusal: str | None = None
         self._is_watched = False
         """Whether the handler has looked for its cancellation. The worker then doesn't interrupt it at a timeout."""
         self._journal: Journal | None = None
@@ -287,6 +288,11 @@ class Context:
         signal = current_try.get()
         return signal if signal is not None and signal.context is self else None
 
+    def _retried_step(self) -> RunningStep | None:
+        """The step with the option `retry` inside whose function the caller runs."""
+        step = self._journal.steps.enclosing() if self._journal else None
+        return step if step is not None and step.max_tries is not None and step.is_in_function else None
+
     def _perform(self, operation: str, name: str, *arguments: object) -> Any:
         # That module imports this one.
         from synod.worker.durable import operations
@@ -312,6 +318,10 @@ class Context:
         first call sets the delay. A job in the mode `atMostOnce` fails instead.
         """
         delay = _checked_delay(delay)
+        if (step := self._retried_step()) is not None:
+            if step.retry_request is not None:
+                raise step.retry_request
+            step.has_snoozed = True
         with self._lock:
             if self._retry_request is not None:
                 raise self._retry_request
@@ -324,13 +334,16 @@ class Context:
 
         This uses up a try. `error` is recorded as the failure, and defaults to the exception that is being handled.
         Raises `Retry` to leave the handler, and the job is retried even if the handler catches that exception. If the
-        job can't be retried, raises `error` instead, or `RetryRefused` if there is none.
+        job can't be retried, raises `error` instead, or `RetryRefused` if there is none. Inside a step with the option
+        `retry`, all of this applies to the step and its tries instead.
         """
         delay = None if delay is None else _checked_delay(delay)
         if error is None:
             error = sys.exc_info()[1]
         elif not isinstance(error, BaseException):
             raise TypeError(f"error must be an exception, not {error!r}")
+        if (step := self._retried_step()) is not None and not step.has_snoozed:
+            raise step.ask_for_retry(delay, error)
         with self._lock:
             if self._snoozed_for is not None:
                 raise Snoozed(self._snoozed_for)
@@ -340,7 +353,7 @@ class Context:
                 raise self._retry_request
             if error is None:
                 raise RetryRefused(f"the handler asked for a retry, but {refusal}")
-            self._was_retry_refused = True
+            self._retry_refusal = refusal
             raise error
 
     def will_retry(self, error: BaseException) -> bool:

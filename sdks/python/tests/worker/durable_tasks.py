@@ -138,3 +138,32 @@ async def async_booking() -> None:
     except synod.JobCancelled:
         await context.sleep("pause", timedelta(milliseconds=1))
         await context.step("undo", lambda: note("undo"))
+
+
+@synod.task(name="convert", retry_for=(OSError,))
+def convert(crashes: int) -> str:
+    context = synod.current_context()
+
+    def work() -> str:
+        if context.attempt <= crashes:
+            os._exit(1)
+        return f"converted in attempt {context.attempt}"
+
+    try:
+        return context.step("convert", work, retry={"max_attempts": 2, "initial": timedelta(0)})
+    except synod.StepFailed as error:
+        return f"{error.error_name} {error.tries}"
+
+
+@synod.task(name="crash_after_step")
+def crash_after_step() -> None:
+    synod.current_context().step("charge", pay, retry={})
+    os._exit(1)
+
+
+# On a slow machine, the first attempts may time out before their steps start.
+@synod.task(name="hang_twice", timeout=timedelta(seconds=1), retry={"max_attempts": 100, "backoff": "fixed"})
+async def hang_twice() -> None:
+    context = synod.current_async_context()
+    steps = [context.step(name, asyncio.Event().wait, retry={"initial": timedelta(hours=1)}) for name in ("a", "b")]
+    await asyncio.gather(*steps)

@@ -68,3 +68,24 @@ def test_a_job_that_is_cancelled_during_a_step_cleans_up_unless_that_is_forced(h
         job = harness.wait(job_id)
         assert job.clean_up and (job.state, job.clean_up.state) == ("cancelled", ending)
     assert (harness.directory / "ran").read_text().split() == ["undo", "undo"]
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_a_crash_during_a_step_with_retry_fails_only_that_try(harness: Harness, concurrency: int) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks", f"--concurrency={concurrency}")
+    assert harness.run(durable_tasks.convert.job(crashes=1)) == "converted in attempt 2"
+    if concurrency == 1:
+        assert harness.run(durable_tasks.convert.job(crashes=9)) == "ProcessCrashed 2"
+        assert harness.outcomes(harness.submit(durable_tasks.crash_after_step.job())) == ["failed"]
+
+
+def test_the_timeout_of_a_job_fails_the_running_tries_and_keeps_their_back_offs(harness: Harness) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks")
+    job_id = harness.submit(durable_tasks.hang_twice.job())
+    until(lambda: (job := harness.client.get(job_id)).wait_reason == "stepBackOff" or job.finished_at)
+    journal = harness.client.get(job_id).journal
+    assert journal is not None
+    tries = [(entry.state, entry.tries, entry.error and entry.error.type) for entry in journal.entries]
+    assert tries == [("waiting", 1, "timedOut")] * 2

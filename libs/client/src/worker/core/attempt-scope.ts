@@ -6,6 +6,10 @@ import type { GuardedAttempt } from './safeguard.js';
 /** A durable step that has started, and whose outcome is not yet stored or given up. */
 export interface RunningStep {
   readonly name: string;
+  /** When the step's function was called, on the monotonic clock. */
+  readonly startedAtMs: number;
+  /** Whether work that the step's function has started has stopped the attempt with an error that nobody caught. */
+  hasUncaughtError: boolean;
   /** Stops waiting for the step's function. Does nothing once that function has ended. */
   abandon(): void;
 }

@@ -307,15 +307,20 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   get snooze(): HandlerContext['snooze'] {
     return (delayMs) => {
-      if (this.retryRequest !== undefined) throw this.retryRequest;
+      const stepTry = this.durableRun?.openTries.current;
+      const request = stepTry?.request ?? this.retryRequest;
+      if (request !== undefined) throw request;
       // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
       this.snoozeMs ??= checkedSnoozeMs(delayMs);
+      if (stepTry !== undefined) stepTry.hasSnoozed = true;
       throw new Snoozed(this.snoozeMs);
     };
   }
 
   get retry(): RetryMethods['retry'] {
     return (delayMs, error) => {
+      const stepTry = this.durableRun?.openTries.current;
+      if (stepTry !== undefined && !stepTry.hasSnoozed) throw stepTry.ask(delayMs, error);
       // A `catch` block that retries after any error must not turn a snooze into a failure.
       if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
       throw this.retries.ask(delayMs, error);
@@ -325,6 +330,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   get willRetry(): RetryMethods['willRetry'] {
     return (error) => {
       const { endCause, uncaughtErrorEnd, retries } = this;
+      if (this.durableRun?.openTries.takesFailureOf(this)) return true;
       // Once the attempt has been told to stop, it no longer matters what the handler throws or asks for.
       if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
       if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });

@@ -188,7 +188,8 @@ export class AttemptRunner {
     // The handler has returned, so the job's timeout doesn't apply to this upload.
     const stored = storeEnd(end, inlineResultMaxBytes || RESULT_MAX_BYTES, attempt);
     if (stored !== undefined) end = await stored.catch((problem: StoreProblem) => endOfStoreProblem(attempt, problem));
-    this.end(attempt, end);
+    if (attempt.durableRun === undefined) this.end(attempt, end);
+    else this.endWithOpenTries(attempt, end);
   }
 
   /** Marks the attempt as started. Returns false if it has ended, or if a safeguard has had it given back. */
@@ -257,6 +258,13 @@ export class AttemptRunner {
     attempt.uncaughtErrorEnd = endOfError(attempt, error);
     this.askToEnd(attempt, 'uncaughtError');
     return true;
+  }
+
+  /** Ends an attempt whose failure may belong to a running step with a retry policy. */
+  private endWithOpenTries(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+    const replaced = attempt.durableRun?.openTries.replaceEnd(attempt, end);
+    if (replaced === undefined) this.end(attempt, end);
+    else void replaced.then((outcome) => this.end(attempt, outcome));
   }
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
@@ -421,7 +429,7 @@ export class AttemptRunner {
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
     if (isLoss(attempt.endCause)) return this.modules.events?.emit(attempt, endOfCause(attempt.endCause));
     const detail = 'the handler did not heed its signal within the grace time';
-    this.end(attempt, endOfCause(attempt.endCause, detail));
+    this.endWithOpenTries(attempt, endOfCause(attempt.endCause, detail));
   }
 
   /** Asks every handler to stop, and gives back the attempts that have not started or arrive later. */

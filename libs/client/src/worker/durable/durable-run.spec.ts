@@ -9,7 +9,9 @@ import type { Handler, HandlerContext, RetryMethods } from '../handlers/context.
 import { currentAttempt } from '../core/attempt-scope.js';
 import { AttemptRunner } from '../core/runner.js';
 import { HeldUpWaits } from '../safeguards/held-up-waits/held-up-waits.js';
-import type { DurableMethods, LoopMethods } from './methods.js';
+import { uncaughtErrors } from '../safeguards/uncaught-errors/uncaught-errors.js';
+import type { DurableMethods, LoopMethods, StepContext } from './methods.js';
+import { untilAborted } from './programs.spec-support.js';
 
 type Context = HandlerContext & RetryMethods & DurableMethods & LoopMethods;
 
@@ -36,7 +38,7 @@ class Bench {
   constructor(handler: (context: Context) => unknown, fields: object = {}, middleware?: DurableMiddleware[]) {
     this.runner = new AttemptRunner(withMiddleware(new Map([['work', handler as Handler]]), middleware), {
       clock: this.clock,
-      safeguards: [new HeldUpWaits(this.clock)],
+      safeguards: [new HeldUpWaits(this.clock), uncaughtErrors],
       logOutput: ({ message }) => void this.logLines.push(message),
       lease: { isSure: (leaseMs) => this.isSure || leaseMs === Infinity, hasLapsed: () => false },
       report: (_token, { end }) => {
@@ -422,4 +424,88 @@ it.each<[string, (context: Context) => unknown]>([
   await turns();
   expect(bench.end?.message).toContain('feature level 14');
   expect(bench.writes).toEqual([]);
+});
+
+describe('a step with retry', () => {
+  const options = { retry: { maxAttempts: 2, initialMs: 5_000, maxMs: 5_000, jitterPercent: 0 } };
+  const spec = { handler: { handler: 'work' }, startToCloseTimeoutMs: 100 };
+  const heedSignal = (context: StepContext) => untilAborted(context).then(decline);
+  const ignoreSignal = () => gate().opened;
+
+  it.each([
+    [60_000, 60_000],
+    [undefined, 5_000],
+  ])('context.retry(%s) delays the next try by %s ms, even if the step catches it', async (delayMs, retryInMs) => {
+    const bench = new Bench(({ step, retry }) => {
+      const ask = async () => retry(delayMs);
+      return step('ask', () => ask().catch(() => 'half'), options);
+    });
+    await bench.answer('ask');
+    expect(bench.writes).toMatchObject([{ step: { tries: 1, retryInMs, error: { type: 'Retry' } } }]);
+    expect(bench.end?.suspendedOn).toBe('ask');
+  });
+
+  it('a snooze costs its own step no try, while the failure of a parallel step counts', async () => {
+    const bench = new Bench(({ step, snooze }) =>
+      Promise.all([step('pay', () => turns().then(decline), options), step('poll', () => snooze(7), options)]),
+    );
+    await turns();
+    await bench.answer('pay');
+    expect(bench.writes).toMatchObject([{ name: 'pay', step: { tries: 1 } }]);
+    expect(bench.end?.snoozeMs).toBe(7);
+  });
+
+  it('a try that hangs past its timeout is named in the log', async () => {
+    const bench = new Bench(({ step }) => step('ask', ignoreSignal, { ...options, timeoutMs: 50 }));
+    await bench.pass(50);
+    expect(bench.logLines).toEqual([expect.stringContaining('"ask" has passed its timeout')]);
+  });
+
+  it.each([heedSignal, ignoreSignal])("the job's timeout fails each running try of %p", async (work) => {
+    const bench = new Bench(
+      ({ step }) => Promise.all([step('late', work, options), step('soon', work, { retry: {} })]),
+      { spec },
+    );
+    await bench.pass(100);
+    await bench.pass(KILL_GRACE_DEFAULT_MS);
+    await bench.answer('late');
+    expect(bench.end).toBeUndefined();
+    await bench.answer('soon');
+    const step = { tries: 1, error: { type: 'timedOut' } };
+    expect(bench.writes).toMatchObject([{ step: { ...step, retryInMs: 5_000 } }, { step }]);
+    expect(bench.end?.suspendedOn).toBe('soon');
+  });
+
+  it('the attempt times out if the journal refuses to count the try', async () => {
+    const bench = new Bench(({ step }) => step('ask', heedSignal, options), { spec });
+    await bench.pass(100);
+    await bench.answer('ask', { outcome: 'JOURNAL_OUTCOME_REFUSED' });
+    expect(bench.end?.outcome).toBe('ATTEMPT_STATE_TIMED_OUT');
+  });
+
+  it("a try that finishes after the job's timeout keeps its result, and the attempt times out", async () => {
+    const bench = new Bench(({ step }) => step('pay', (it) => untilAborted(it).then(() => 1), options), { spec });
+    await bench.pass(100);
+    expect(bench.writes).toMatchObject([{ step: { value: '1' } }]);
+    expect(bench.end?.outcome).toBe('ATTEMPT_STATE_TIMED_OUT');
+  });
+
+  it('a drain costs no try', async () => {
+    const bench = new Bench(({ step }) => step('ask', heedSignal, options));
+    await turns();
+    bench.runner.evict(REF);
+    await turns();
+    expect(bench.writes).toEqual([]);
+    expect(bench.end?.outcome).toBe('ATTEMPT_STATE_LOST');
+  });
+
+  it('an uncaught error fails only the try that caused it, even if that try then returns', async () => {
+    const crash = (): void => void process.emit('uncaughtExceptionMonitor', new RangeError('broken pipe'));
+    const bench = new Bench(({ step }) =>
+      Promise.all([step('other', heedSignal, options), step('copy', crash, options)]),
+    );
+    await bench.answer('copy');
+    expect(bench.writes).toMatchObject([{ name: 'copy', step: { retryInMs: 5_000, error: { type: 'RangeError' } } }]);
+    expect(bench.end?.suspendedOn).toBe('copy');
+  });
 });

@@ -9,6 +9,7 @@ import { EntryNames, isOver, listNames, type Method, type StoredEntry } from './
 import { JobCancelled } from './errors.js';
 import type { DurableHost } from './host.js';
 import type { Message, ReceiveOptions, SignalWaitOptions, DurableStepOptions } from './methods.js';
+import { OpenTries } from './open-tries.js';
 import { Halt, RunState } from './run-state.js';
 import { StartGate } from './start-gate.js';
 import { stepPolicyOf } from './step-policy.js';
@@ -28,6 +29,7 @@ type Work<Value> = (stored: StoredEntry | undefined) => Promise<Value>;
 export class DurableRun implements DurableProgress {
   readonly state: RunState;
   readonly cancellation: Cancellation;
+  readonly openTries: OpenTries;
   private readonly names: EntryNames;
   private readonly gate: StartGate;
   private readonly steps: StepRunner;
@@ -39,7 +41,8 @@ export class DurableRun implements DurableProgress {
     this.state = new RunState(host);
     this.gate = new StartGate(this.state);
     this.cancellation = new Cancellation(this.state, this.gate);
-    this.steps = new StepRunner(this.state, this.gate, this.cancellation);
+    this.openTries = new OpenTries(host);
+    this.steps = new StepRunner(this.state, this.gate, this.cancellation, this.openTries);
     this.waits = new WaitRunner(this.state, this.gate, () => this.warnOfUnusedEntries());
   }
 

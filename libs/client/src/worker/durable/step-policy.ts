@@ -22,11 +22,11 @@ const LIMITS = [
 
 /** The checked options of a step. */
 export interface StepPolicy {
-  readonly retry: RetryPolicy;
+  readonly retry?: RetryPolicy;
   readonly timeoutMs?: number;
 }
 
-export const SINGLE_TRY: StepPolicy = { retry: { maxAttempts: 1 } };
+export const SINGLE_TRY: StepPolicy = {};
 
 /**
  * Returns undefined if the step has neither a retry policy nor a timeout.
@@ -38,7 +38,7 @@ export function stepPolicyOf(name: string, options: DurableStepOptions = {}): St
   if (options.timeoutMs === undefined) return policy;
   const timeoutMs = checkedDurationMs(`the timeout of the step "${name}"`, options.timeoutMs);
   if (timeoutMs === 0) throw new DurableStepError(`the timeout of the step "${name}" must be above 0, or left out`);
-  return { ...(policy ?? SINGLE_TRY), timeoutMs };
+  return { ...policy, timeoutMs };
 }
 
 function checkedRetry(name: string, given: RetryPolicy): RetryPolicy {
@@ -55,13 +55,15 @@ function checkedRetry(name: string, given: RetryPolicy): RetryPolicy {
   }
 }
 
+export function maxTriesOf({ retry }: StepPolicy): number {
+  return retry === undefined ? 1 : retry.maxAttempts || RETRY_ATTEMPTS_DEFAULT;
+}
+
 /**
- * Returns the delay after a step's try with the number `tries` has failed, or undefined if that try was the last. The
- * jitter comes from the step's key, so that it differs between jobs, and a simulation can be repeated.
+ * Returns the delay after a step's try with the number `tries` has failed. The jitter comes from the step's key, so
+ * that it differs between jobs, and a simulation can be repeated.
  */
-export function retryDelayMs({ retry }: StepPolicy, key: string, tries: number, errorType: string): number | undefined {
-  if (tries >= (retry.maxAttempts || RETRY_ATTEMPTS_DEFAULT)) return undefined;
-  if (retry.notRetriedErrors?.includes(errorType)) return undefined;
+export function backOffMs({ retry = {} }: StepPolicy, key: string, tries: number): number {
   const factors = { fixed: 1, linear: tries, exponential: 2 ** (tries - 1) };
   const grownMs = (retry.initialMs ?? DEFAULT_INITIAL_MS) * factors[retry.backoff ?? 'exponential'];
   const fraction = createHash('sha256').update(`${key} ${tries}`).digest().readUInt32BE() / 2 ** 32;

@@ -88,3 +88,48 @@ it.each([
   const job = await finish(clientOf(({ step }) => step('charge', () => 1, options as never)));
   expect(job.attempts).toMatchObject([{ errorType: 'DurableStepError' }]);
 });
+
+it.each([undefined, { maxAttempts: 1 }, { maxAttempts: 9 }])(
+  "context.retry uses up the tries of its step, and none of the job's policy %j",
+  async (jobPolicy) => {
+    let tries = 0;
+    const client = clientOf(({ step, retry }) => {
+      const request = (): never => retry(60_000, new RangeError(`busy ${(tries += 1)}`));
+      return step('ask', request, { retry: { maxAttempts: 5, notRetriedErrors: ['RangeError'] } });
+    });
+    const job = await finish(client, program.job(undefined, jobPolicy && { retry: jobPolicy }));
+    expect(tries).toBe(5);
+    expect(job.journal?.entries).toMatchObject([{ state: 'failed', tries: 5, error: { type: 'RangeError' } }]);
+    expect(job.attempts.at(-1)).toMatchObject({ errorType: 'StepFailed', message: 'busy 5' });
+  },
+);
+
+it('context.retry in a step that has only a timeout retries the job', async () => {
+  const job = await finish(
+    clientOf(({ step, retry, attempt }) => step('ask', () => attempt > 1 || retry(), { timeoutMs: 60_000 })),
+  );
+  expect(job.attempts).toMatchObject([{ state: 'failed' }, { state: 'succeeded' }]);
+});
+
+it('a refused retry adds no note to a failure after a step has renewed the tries', async () => {
+  const client = clientOf(async ({ step, retry, isLastTry }) => {
+    try {
+      retry(0, new Error('busy'));
+    } finally {
+      if (isLastTry) await step('notify', () => 1);
+    }
+  });
+  const job = await finish(client, program.job(undefined, { retry: { maxAttempts: 2 } }));
+  expect(job.attempts[1]?.message).toBe('busy');
+});
+
+it("the job's timeout uses up the tries of a step, and then the handler gets StepFailed", async () => {
+  const hang = jest.fn((context: StepContext) => untilAborted(context).then(unavailable));
+  const client = clientOf(({ step }) =>
+    step('ask', hang, { retry: { maxAttempts: 2, initialMs: 60_000 } }).catch((error: StepFailed) => error.errorName),
+  );
+  expect(await client.run(program.job(undefined, { startToCloseTimeoutMs: 50, retry: { maxAttempts: 100 } }))).toBe(
+    'timedOut',
+  );
+  expect(hang).toHaveBeenCalledTimes(2);
+});

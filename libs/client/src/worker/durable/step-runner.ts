@@ -3,18 +3,18 @@ import type { ValueName } from '@synod/rpc';
 import type { WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
 import { runInStep, type RunningStep } from '../core/attempt-scope.js';
-import { isUnrecoverable } from '../handlers/retries.js';
-import { describeThrown } from '../handlers/thrown.js';
 import { backOff } from './back-off.js';
 import type { Cancellation } from './cancellation.js';
 import { isOver, type StoredEntry } from './entry-names.js';
 import { DurableStepError } from './errors.js';
 import { nextTurn } from './next-turn.js';
+import type { OpenTries } from './open-tries.js';
 import { Halt, type RunState } from './run-state.js';
 import type { StartGate } from './start-gate.js';
-import { replayedError, stepFailure, storedError, storedTryError } from './step-errors.js';
-import { retryDelayMs, SINGLE_TRY, type StepPolicy } from './step-policy.js';
+import { replayedError, stepFailure, storedError } from './step-errors.js';
+import { SINGLE_TRY, type StepPolicy } from './step-policy.js';
 import { withTimeout, type StepFunction } from './step-timeout.js';
+import { StepTry } from './step-try.js';
 import { decodeValue, encodeStepValue } from './step-values.js';
 
 const KEY_DIGITS = 32;
@@ -31,6 +31,7 @@ export class StepRunner {
     private readonly run: RunState,
     private readonly gate: StartGate,
     private readonly cancellation: Cancellation,
+    private readonly openTries: OpenTries,
   ) {}
 
   perform(
@@ -74,7 +75,7 @@ export class StepRunner {
   /** Runs a step without options, whose error reaches the handler unchanged. */
   private runOnce(name: string, work: StepFunction): Promise<unknown> {
     const { run } = this;
-    return this.execute(name, work, (ending, durationMs) => {
+    return this.execute(name, work, undefined, (ending, durationMs) => {
       if ('result' in ending) return this.storeResult(name, ending.result, { durationMs });
       const { thrown } = ending;
       if (!run.host.isStopping()) {
@@ -94,12 +95,13 @@ export class StepRunner {
     policy: StepPolicy,
   ): Promise<unknown> {
     const { run, gate } = this;
-    const limited = policy.timeoutMs === undefined ? work : withTimeout(work, policy.timeoutMs, run.host.timers);
+    const limited = policy.timeoutMs === undefined ? work : withTimeout(name, work, policy.timeoutMs, run.host);
     if (waiting?.untilMs !== undefined)
       await backOff(run, gate, name, Number(waiting.untilMs) - run.host.clusterTimeMs());
     for (let tries = (waiting?.tries ?? 0) + 1; ; tries += 1) {
-      const outcome = await this.execute(name, limited, (ending, durationMs) =>
-        this.storeTry(name, ending, policy, { durationMs, tries }),
+      const stepTry = new StepTry(run.host, name, this.keyOf(name), policy, tries);
+      const outcome = await this.execute(name, limited, stepTry, (ending, durationMs, step) =>
+        this.storeTry(step, stepTry, ending, durationMs),
       );
       if ('result' in outcome) return outcome.result;
       await backOff(run, gate, name, outcome.retryInMs);
@@ -107,36 +109,23 @@ export class StepRunner {
   }
 
   /** @throws StepFailed after the last try */
-  private async storeTry(
-    name: string,
-    ending: Ending,
-    policy: StepPolicy,
-    facts: { readonly durationMs: number; readonly tries: number },
-  ): Promise<TryOutcome> {
+  private async storeTry(step: RunningStep, stepTry: StepTry, ending: Ending, durationMs: number): Promise<TryOutcome> {
     const { run } = this;
-    if ('result' in ending) return { result: await this.storeResult(name, ending.result, facts) };
-    // A try that was interrupted doesn't count.
-    if (run.host.isStopping()) run.halt({ kind: 'stopped' });
-    const error = storedTryError(ending.thrown);
-    const retryInMs = isUnrecoverable(ending.thrown)
-      ? undefined
-      : retryDelayMs(policy, this.keyOf(name), facts.tries, error.type);
-    this.logFailedTry(name, facts.tries, ending.thrown, retryInMs);
-    const { entry } = run.checkAccepted(await run.send({ name, step: { ...facts, error, retryInMs } }));
+    const { name, number: tries, request } = stepTry;
+    const hasCrashed = step.hasUncaughtError && stepTry.hasRetryPolicy;
+    const hasSucceeded = 'result' in ending && request === undefined && !hasCrashed;
+    // A try that was interrupted stays open, because the attempt's outcome decides whether it counts.
+    if (!hasSucceeded && run.host.signal().aborted) run.halt({ kind: 'stopped' });
+    this.openTries.close(step);
+    if (hasSucceeded) return { result: await this.storeResult(name, ending.result, { durationMs, tries }) };
+    const thrown = 'thrown' in ending ? ending.thrown : request;
+    if (run.host.isStopping() && stepTry.isPostponedBy(thrown)) run.halt({ kind: 'stopped' });
+    const { error, retryInMs } = stepTry.fail(thrown);
+    const { entry } = run.checkAccepted(await run.send({ name, step: { durationMs, tries, error, retryInMs } }));
     if (entry?.cancelled) run.halt({ kind: 'suspended', waitName: name });
     if (retryInMs !== undefined) return { retryInMs };
     this.gate.failureThrown({ name });
-    throw stepFailure(name, entry?.error ?? error, facts.tries);
-  }
-
-  /** `StepFailed` must be equal in every replay, so only the log has the stack and the causes of the last error. */
-  private logFailedTry(name: string, tries: number, thrown: unknown, retryInMs: number | undefined): void {
-    const { host } = this.run;
-    const { name: errorName = 'Error', message, stack } = describeThrown(thrown);
-    const isLast = retryInMs === undefined;
-    const sequel = isLast ? 'was its last' : `the next is in ${retryInMs / 1_000} s`;
-    const details = isLast && stack !== undefined ? stack : `${errorName}: ${message}`;
-    host.log(`try ${tries} of step "${name}" failed, and ${sequel}: ${host.hasSecretPayload ? errorName : details}`);
+    throw stepFailure(name, entry?.error ?? error, tries);
   }
 
   private async storeResult(name: string, result: unknown, facts: WireStepOutcomeInput): Promise<unknown> {
@@ -159,7 +148,8 @@ export class StepRunner {
   private async execute<Value>(
     name: string,
     work: StepFunction,
-    record: (ending: Ending, durationMs: number) => Promise<Value>,
+    stepTry: StepTry | undefined,
+    record: (ending: Ending, durationMs: number, step: RunningStep) => Promise<Value>,
   ): Promise<Value> {
     const { run } = this;
     run.deferredSteps += 1;
@@ -177,13 +167,14 @@ export class StepRunner {
       run.deferredSteps -= 1;
     }
 
-    const step: RunningStep = { name, abandon: () => undefined };
     const startedAtMs = run.host.monotonicMs();
+    const step: RunningStep = { name, startedAtMs, hasUncaughtError: false, abandon: () => undefined };
     run.steps.add(step);
+    if (stepTry?.hasRetryPolicy) this.openTries.open(step, stepTry);
     try {
       const ending = await this.call(step, work);
       if (this.cancellation.hasHitSteps) throw new Halt();
-      return await record(ending, Math.round(run.host.monotonicMs() - startedAtMs));
+      return await record(ending, Math.round(run.host.monotonicMs() - startedAtMs), step);
     } finally {
       run.steps.delete(step);
       run.wake();

@@ -102,6 +102,7 @@ export interface RetryMethods {
    * Fails the attempt with `error`, and runs the job again after `delayMs`, or else after the retry policy's wait. This
    * uses up a try, and a job without a policy has four. It throws {@link Retry} to leave the handler, and the job is
    * retried even if the handler catches that. If the job can't be retried, it throws `error`, or {@link RetryRefused}.
+   * Inside a step with the option `retry`, all of this applies to the step and its tries instead.
    */
   readonly retry: (delayMs?: number, error?: unknown) => never;
   /** Whether the job runs again if the handler throws `error`. Middleware can use it to report only final failures. */

@@ -38,7 +38,8 @@ export class UnrecoverableError extends Error {
 export class AttemptRetries {
   /** Set once the handler has asked for a retry that the job can have. */
   request: Retry | undefined;
-  private wasRefused = false;
+  /** Why a request was refused, if its error doesn't say so. A stored step may have renewed the job's tries since. */
+  private lastRefusal: string | undefined;
 
   constructor(private readonly assignment: WireAssignment) {}
 
@@ -51,7 +52,7 @@ export class AttemptRetries {
       this.request = request;
       return request;
     }
-    this.wasRefused = error !== undefined;
+    this.lastRefusal = error === undefined ? undefined : refusal;
     return error ?? new RetryRefused(`the handler asked for a retry, but ${refusal}`);
   }
 
@@ -83,8 +84,8 @@ export class AttemptRetries {
       end.retryAdvice = { isFinal: true };
     } else if (isUnrecoverable(error) && triesLeft !== 1) {
       addNote(end, `the error should end the job, but ${NEEDS_UPGRADE}`);
-    } else if (this.wasRefused && this.refusal() !== NO_TRY_LEFT) {
-      addNote(end, `the handler asked for a retry, but ${this.refusal()}`);
+    } else if (this.lastRefusal !== undefined && this.lastRefusal !== NO_TRY_LEFT) {
+      addNote(end, `the handler asked for a retry, but ${this.lastRefusal}`);
     }
   }
 
@@ -99,7 +100,7 @@ export class AttemptRetries {
 }
 
 /** Rounds a delay up to whole milliseconds. A negative delay, a time in the past, is 0. */
-function checkedDelayMs(delayMs: number): number {
+export function checkedDelayMs(delayMs: number): number {
   if (!Number.isFinite(delayMs) || delayMs > DELAY_MAX_MS) {
     throw new RangeError(`retry takes a number of milliseconds from now, up to 366 days, not ${inspect(delayMs)}`);
   }

@@ -32,6 +32,7 @@ from synod.worker.durable.entries import (
     CancelledWrite,
     CaughtWrite,
     Entry,
+    OpenTry,
     ReceiveWrite,
     SignalWrite,
     SleepWrite,
@@ -80,6 +81,9 @@ class _Store:
 
     def confirm_ownership(self) -> bool:
         return True
+
+    def announce_try(self, started: OpenTry) -> None:
+        """Only a worker outlives the process of a try."""
 
     def write(self, write: Write) -> Future[Answer]:
         return answered(self.answer(write))

@@ -1,4 +1,4 @@
-import { attemptAbortedWith, currentAttempt, runOutsideAttempts } from '../../core/attempt-scope.js';
+import { attemptAbortedWith, currentAttempt, currentStep, runOutsideAttempts } from '../../core/attempt-scope.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import { describeThrown } from '../../handlers/thrown.js';
 import { warnAs } from '../warning.js';
@@ -30,6 +30,8 @@ function monitor(error: unknown): void {
   if (!process.hasUncaughtExceptionCaptureCallback()) process.once('uncaughtException', () => undefined);
   if (owner === undefined) return;
   const hasFailed = runOutsideAttempts(() => owner.failWithUncaught(error));
+  const step = currentStep();
+  if (hasFailed && step !== undefined) step.hasUncaughtError = true;
   if (!hasFailed && aborted === undefined) warnOfLateError(owner, error);
 }
 

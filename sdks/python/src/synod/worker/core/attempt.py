@@ -16,6 +16,7 @@ from synod.worker.core.output.secret_mask import SecretMask
 from synod.worker.core.session.lease import lease_seconds
 from synod.worker.core.shared_state import SharedState
 from synod.worker.core.values.value import Value
+from synod.worker.durable.entries import OpenTry
 from synod.worker.generated import wire
 
 StopCause = CancelReason | Literal["evicted"]
@@ -46,6 +47,8 @@ class Attempt:
         self.kill_at = math.inf
         self.stop_cause: StopCause | None = None
         self.has_cleaned_up = False
+        self.open_tries: dict[str, OpenTry] = {}
+        """The tries of steps with `retry` that have started and have no outcome, by the steps' names."""
         self.deferred_end: wire.AttemptEnd | None = None
         """The handler's outcome, if it may be reported only when the work that the handler has left is gone."""
         self.has_certain_leftovers = True

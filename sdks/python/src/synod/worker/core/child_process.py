@@ -28,7 +28,7 @@ from synod.worker.core.system import host, process_tree
 from synod.worker.core.system.poller import poller
 from synod.worker.core.values.transfers import Transfers
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import ValueProblem, ValueRef
+from synod.worker.durable.entries import OpenTry, ValueProblem, ValueRef
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -303,6 +303,9 @@ class ChildProcess:
                     self._finished(message)
                 case messages.JournalWrite():
                     self._write_journal(message)
+                case messages.TryStarted() if message.key in self.attempts:
+                    started = OpenTry(*message.fields)
+                    self.attempts[message.key].open_tries[started.name] = started
                 case messages.Chunk():
                     self._chunks[message.number].append(message.data)
                 case messages.Download():

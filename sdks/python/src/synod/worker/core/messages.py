@@ -114,6 +114,14 @@ class JournalWrite(NamedTuple):
     """An encoded `JournalWrite` of the cluster's protocol."""
 
 
+class TryStarted(NamedTuple):
+    """The try is open until the next `JournalWrite` for its step."""
+
+    key: int
+    fields: tuple[Any, ...]
+    """The fields of `OpenTry`."""
+
+
 class JournalAnswer(NamedTuple):
     """The cluster's answer to a `JournalWrite`. It uses the same socket as `Stop`."""
 
@@ -234,6 +242,7 @@ Message = (
     | Notify
     | Notified
     | JournalWrite
+    | TryStarted
     | JournalAnswer
     | Chunk
     | Download

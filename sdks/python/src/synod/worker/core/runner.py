@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Generator, Sequence
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.core.events import Events
+from synod.worker.core.open_tries import fail_open_tries
 from synod.worker.core.output.attempt_log import AttemptLog, RecentLogs
 from synod.worker.core.pool import Pool
 from synod.worker.core.safeguard import SupervisorSafeguard
@@ -81,6 +82,11 @@ class Runner:
                 yield
             end = decided
 
+        if attempt.open_tries and (writes := fail_open_tries(attempt, end)):
+            self._record_tries(attempt, writes, end)
+            end = yield
+            assert end is not None, "the last answer resumes its attempt with an end"
+
         if attempt.large_value is not None and outcome.names_large_value(end):
             self._store(attempt, attempt.large_value, end)
             end = yield
@@ -102,6 +108,22 @@ class Runner:
             self._close_log(attempt, attempt.log, report)
         if attempt.stop_cause != "outdated":
             self._outbox.add(report)
+
+    def _record_tries(self, attempt: Attempt, writes: Sequence[wire.JournalWrite], end: wire.AttemptEnd) -> None:
+        """Suspends the job if the journal accepts all writes. A try that it has not counted could repeat for ever."""
+        due_first = min(writes, key=lambda write: write.step.retry_in_ms)
+        suspension = wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=due_first.name)
+        accepted: list[bool] = []
+
+        def answered(answer: wire.JournalAnswer) -> None:
+            accepted.append(answer.outcome == wire.JOURNAL_OUTCOME_ACCEPTED)
+            if len(accepted) == len(writes):
+                self._resume(attempt, suspension if all(accepted) else end)
+                self._outbox.flush()
+
+        for write in writes:
+            _logger.warning("A try of step %r failed in %s: %s", write.name, attempt, write.step.error.message)
+            self.write_journal(attempt, write, answered)
 
     def _store(self, attempt: Attempt, value: Value, end: wire.AttemptEnd) -> None:
         def uploaded(stored: Value | ValueProblem) -> None:
@@ -235,6 +257,7 @@ class Runner:
         assignment = attempt.assignment
         ref = attempt.ref()
         write.attempt.CopyFrom(ref)
+        attempt.open_tries.pop(write.name, None)
 
         def answered(answer: wire.JournalAnswer) -> None:
             if answer.outcome == wire.JOURNAL_OUTCOME_STALE:

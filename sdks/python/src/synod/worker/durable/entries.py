@@ -122,6 +122,21 @@ class StepWrite(NamedTuple):
     """A store sets this in place of `value`, once it has uploaded that."""
 
 
+class OpenTry(NamedTuple):
+    """What the supervisor needs to record a running try of a step with `retry` as failed."""
+
+    name: str
+    number: int
+    started_at: float
+    """When the step started, in seconds of `time.monotonic`."""
+    back_off_ms: int | None
+    """None for the step's last try."""
+    not_retried_errors: tuple[str, ...]
+
+    def delay_ms_after(self, error_type: str) -> int | None:
+        return None if error_type in self.not_retried_errors else self.back_off_ms
+
+
 class SleepWrite(NamedTuple):
     name: str
     duration_ms: int
@@ -201,6 +216,9 @@ class Store(Protocol):
 
     def confirm_ownership(self) -> bool:
         """Whether the attempt certainly still owns its job. If in doubt, asks the cluster and returns False for now."""
+
+    def announce_try(self, started: OpenTry) -> None:
+        """Called before a try's function, so that the try counts even if its process dies."""
 
     def write(self, write: Write) -> Future[Answer]:
         """Any thread may call this, and any thread may complete the future."""

@@ -14,7 +14,7 @@ from functools import partial
 from typing import Any, NoReturn
 
 from synod._clock import monotonic_seconds
-from synod._retries import Retry, is_group
+from synod._retries import Retry, SoftTimeout, is_group
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context, Restarted, Snoozed, Suspended
 from synod.durable.errors import DurableStepError, HandlerEnded, ValueLost
@@ -86,6 +86,8 @@ class Journal:
         self._wait_name: str | None = None
         self._held_errors: list[StepWrite] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
+        self.soft_timeout_tries: dict[str, Callable[[], StepWrite]] = {}
+        """For each step with `retry` that has raised SoftTimeout, a function that fails its try."""
         self._thrown_failures: list[str] = []
         """The failed entries whose errors the handler has got, and that are not marked as caught yet."""
         self._error_writes: list[Future[Answer]] = []
@@ -356,10 +358,10 @@ class Journal:
             self.raise_if_left()
         return answer
 
-    def suspend(self, name: str) -> None:
+    def suspend(self, name: str, *, after_end: bool = False) -> None:
         """Suspends the job, unless the attempt is already ending in another way."""
         with self._lock, self.context._lock:
-            if self._exit() is None:
+            if (ending := self._exit()) is None or (after_end and isinstance(ending, HandlerEnded)):
                 self.suspended_on = str.__str__(name)
                 self.context._snoozed_for = timedelta(0)
 
@@ -430,6 +432,8 @@ class Journal:
             self._has_ended = True
         try:
             await self.steps.settle(runtime)
+            if isinstance(error, SoftTimeout):
+                await self._fail_soft_timeout_try(runtime)
         finally:
             if self.held_log is not None:
                 self.held_log.release()
@@ -455,6 +459,16 @@ class Journal:
             raise self.clean_up.begin()
         if has_succeeded:
             self.warn_of_unused_entries()
+
+    async def _fail_soft_timeout_try(self, runtime: Runtime) -> None:
+        """A SoftTimeout that the handler has not handled fails the try that it has hit, instead of the attempt."""
+        held = next((it for it in self._held_errors if it.name in self.soft_timeout_tries), None)
+        if held is None or not isinstance(self._exit(), HandlerEnded):
+            return
+        self._held_errors.remove(held)
+        await runtime.wait(self.write(self.soft_timeout_tries[held.name]()))
+        self.suspend(held.name, after_end=True)
+        self.raise_if_left()
 
     def _record_going_on(self) -> None:
         names, self._thrown_failures = self._thrown_failures, []

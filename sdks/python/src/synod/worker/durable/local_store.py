@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 
 from synod._warnings import warn_once
-from synod.worker.durable.entries import Answer, CaughtWrite, Entry, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.entries import Answer, CaughtWrite, Entry, OpenTry, SleepWrite, StepWrite, Write, answered
 from synod.worker.durable.stored_results import StoredResults
 
 
@@ -28,6 +28,9 @@ class LocalStore:
 
     def confirm_ownership(self) -> bool:
         return True
+
+    def announce_try(self, started: OpenTry) -> None:
+        """Only a worker outlives the process of a try."""
 
     def write(self, write: Write) -> Future[Answer]:
         if isinstance(write, StepWrite | CaughtWrite):

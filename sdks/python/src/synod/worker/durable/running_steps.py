@@ -8,7 +8,9 @@ import time
 from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from datetime import timedelta
 
+from synod._retries import Retry, RetryRefused
 from synod._try_signal import TrySignal
 from synod.worker.durable.runtimes import Runtime
 
@@ -25,12 +27,24 @@ class RunningStep:
     is_in_function: bool = False
     signal: TrySignal | None = None
     failed_tries: int = 0
+    max_tries: int | None = None
+    """None for a step without the option `retry`, which leaves `Context.retry` and crashes to its job."""
+    retry_request: Retry | None = None
+    """Set once the current try has asked for a retry that the step can have."""
+    has_snoozed: bool = False
     next_try_at: float | None = None
     """During a back-off, the `monotonic_seconds` at which it ends."""
 
     @property
     def duration_ms(self) -> int:
         return round((time.monotonic() - self.started_at) * 1000)
+
+    def ask_for_retry(self, delay: timedelta | None, error: BaseException | None) -> BaseException:
+        """Returns what `Context.retry` raises inside the step's function. The first request counts."""
+        if self.failed_tries + 1 >= (self.max_tries or 1):
+            return RetryRefused("the step asked for a retry, but it has no try left") if error is None else error
+        self.retry_request = self.retry_request or Retry(delay, error)
+        return self.retry_request
 
 
 current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=None)

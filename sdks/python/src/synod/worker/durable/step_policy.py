@@ -63,10 +63,15 @@ class StepPolicy:
             not_retried_errors=fields.get("notRetriedErrors", ()),
         )
 
-    def delay_ms_after(self, tries: int, error_type: str) -> int | None:
+    def delay_ms_after(self, tries: int, error_type: str | None = None) -> int | None:
         """Returns the back-off after that many failed tries, or None if the failure is final."""
         if tries >= self.max_attempts or error_type in self.not_retried_errors:
             return None
         factor: int = {"fixed": 1, "linear": tries, "exponential": 2 ** (tries - 1)}[self.backoff]
         delay_ms = min(self.initial_ms * factor, self.max_ms)
         return delay_ms - _random.randint(0, delay_ms * self.jitter_percent // 100)
+
+
+def describe_failed_try(name: str, number: int, delay_ms: int | None) -> str:
+    sequel = "was its last" if delay_ms is None else f"the next is in {delay_ms / 1000:g} s"
+    return f"try {number} of step {name!r} failed, and {sequel}"

@@ -63,8 +63,18 @@ async def _call_with_timeout(
     signal = running.signal = TrySignal(journal.context)
     if journal.context._cancel_reason is not None:
         journal.raise_if_left()
+
+    def time_out() -> None:
+        try:
+            journal.context.log(
+                f"the step {running.name!r} has passed its timeout of {timeout.total_seconds():g} s: "
+                "waiting for its function to heed its cancellation"
+            )
+        finally:
+            signal.abort()
+
     # A timer of the event loop would not fire while a plain function blocks that loop.
-    timer = threading.Timer(min(timeout.total_seconds(), threading.TIMEOUT_MAX), signal.abort)
+    timer = threading.Timer(min(timeout.total_seconds(), threading.TIMEOUT_MAX), time_out)
     timer.name = "synod-worker-step-timeout"
     timer.daemon = True
     timer.start()

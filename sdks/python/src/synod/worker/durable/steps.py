@@ -8,18 +8,20 @@ import traceback
 from collections.abc import Callable
 from concurrent.futures import Future
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 from synod._clock import monotonic_seconds
-from synod._retries import SoftTimeout
+from synod._retries import Retry, SoftTimeout
 from synod._value_limits import result_size_problem
 from synod.context import Cancelled
 from synod.durable.errors import StepFailed
-from synod.worker.durable import stored_errors
+from synod.worker.durable import limits, stored_errors
 from synod.worker.durable.back_off import back_off
 from synod.worker.durable.entries import (
     Answer,
     Entry,
+    OpenTry,
     StepWrite,
     StoredError,
 )
@@ -27,7 +29,7 @@ from synod.worker.durable.journal import Journal, Thrown
 from synod.worker.durable.running_steps import RunningStep
 from synod.worker.durable.runtimes import Runtime
 from synod.worker.durable.step_function import StepFunction
-from synod.worker.durable.step_policy import StepPolicy
+from synod.worker.durable.step_policy import StepPolicy, describe_failed_try
 from synod.worker.durable.step_try import TryTimedOut, run_try
 
 # How much longer than the first time a replayed step waits for the handler to cancel it.
@@ -71,6 +73,7 @@ async def _step(
         raise journal.fail(f"the step {name!r} can't run, because {error}") from None
     if policy is not None:
         journal.require_version_2(f"the option retry or timeout of step {name!r}")
+        running.max_tries = None if retry is None else policy.max_attempts
     if outcome := await journal.outcome_of(name, "step", entry, runtime):
         return await _replay_step(outcome, function, journal, runtime)
     if entry is not None:
@@ -120,19 +123,31 @@ async def _next_try(
 ) -> StepWrite | Thrown:
     """Returns the write that records the try, or an error that goes straight to the handler."""
     tries = 0 if policy is None else running.failed_tries + 1
+    running.retry_request = None
+    is_announced = False
     try:
         if running.next_try_at is not None:
             await back_off(running, journal, runtime)
+        if policy is not None and running.max_tries is not None:
+            _announce_try(running, policy, journal)
+            is_announced = True
         value = await run_try(running, function, policy.timeout if policy else None, journal, runtime)
         if isinstance(value, Thrown):
             raise value.error
-    except (Exception, asyncio.CancelledError) as error:
+        if running.retry_request is not None:
+            raise running.retry_request
+    except BaseException as error:
+        fails_try = is_announced and (running.retry_request is not None or isinstance(error, Retry | SystemExit))
+        if not fails_try and not isinstance(error, Exception | asyncio.CancelledError):
+            raise
         # These two exceptions are meant for the handler, so they end the step without using its tries.
         if policy is None or isinstance(error, asyncio.CancelledError | SoftTimeout):
             journal.hold_error(running, error)
+            if policy is not None and is_announced and isinstance(error, SoftTimeout):
+                journal.soft_timeout_tries[running.name] = partial(_failed_try, running, error, policy, journal)
             return Thrown(error)
-        if journal.context._cancel_reason is not None or running.has_nested_call:
-            # A try that was asked to stop doesn't count.
+        if journal.context._cancel_reason is not None or running.has_nested_call or running.has_snoozed:
+            # A try that was interrupted counts only after the job's timeout, and the supervisor records that.
             journal.raise_if_left()
         return _failed_try(running, error, policy, journal)
     if running.has_nested_call:
@@ -141,14 +156,27 @@ async def _next_try(
     return StepWrite(running.name, running.duration_ms, data.decode(), tries=tries)
 
 
-def _failed_try(running: RunningStep, error: Exception, policy: StepPolicy, journal: Journal) -> StepWrite:
+def _announce_try(running: RunningStep, policy: StepPolicy, journal: Journal) -> None:
+    number = running.failed_tries + 1
+    # Members of string enums can't be sent to the supervisor.
+    name = str.__str__(running.name)
+    not_retried = tuple(map(str.__str__, policy.not_retried_errors))
+    journal.store.announce_try(OpenTry(name, number, running.started_at, policy.delay_ms_after(number), not_retried))
+
+
+def _failed_try(running: RunningStep, error: BaseException, policy: StepPolicy, journal: Journal) -> StepWrite:
     tries = running.failed_tries + 1
+    # A thread that the function has started doesn't know its step, so its request arrives only as an exception.
+    request = error if isinstance(error, Retry) else running.retry_request
+    if request is not None:
+        error = request if request.error is None else request.error
     is_timeout = isinstance(error, TryTimedOut)
     stored = StoredError("timedOut", str(error)) if is_timeout else stored_errors.store_try(error)
-    delay_ms = policy.delay_ms_after(tries, stored.type)
-    sequel = "was its last" if delay_ms is None else f"the next is in {delay_ms / 1000:g} s"
+    delay_ms = policy.delay_ms_after(tries, stored.type if request is None else None)
+    if delay_ms is not None and request is not None and request.delay is not None:
+        delay_ms = limits.milliseconds(request.delay)
     detail = "" if journal.store.is_secret else f": {stored.message}"
-    journal.context.log(f"try {tries} of step {running.name!r} failed, and {sequel}: {stored.type}{detail}")
+    journal.context.log(f"{describe_failed_try(running.name, tries, delay_ms)}: {stored.type}{detail}")
     if delay_ms is None and not is_timeout and not journal.store.is_secret:
         # StepFailed has no cause, because a replay would lack it. So only the log has this traceback.
         journal.context.log("".join(traceback.format_exception(error)).rstrip())

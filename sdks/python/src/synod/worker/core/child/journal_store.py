@@ -12,9 +12,9 @@ from synod._value_limits import payload_size_problem
 from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
-from synod.worker.core.messages import JournalAnswer, JournalWrite, Run
+from synod.worker.core.messages import JournalAnswer, JournalWrite, Run, TryStarted
 from synod.worker.core.shared_state import SharedState
-from synod.worker.durable.entries import Answer, Entry, StepWrite, ValueRef, Write
+from synod.worker.durable.entries import Answer, Entry, OpenTry, StepWrite, ValueRef, Write
 from synod.worker.durable.limits import AT_MOST_ONCE
 from synod.worker.durable.stored_results import StoredResults
 
@@ -81,6 +81,9 @@ class ClusterStore:
             return self._shared.is_session_current and not self._shared.has_pending_stop
         self._shared.needs_new_session = True
         return False
+
+    def announce_try(self, started: OpenTry) -> None:
+        self._writes.link.send(TryStarted(self._key, tuple(started)))
 
     def write(self, write: Write) -> Future[Answer]:
         answer: Future[Answer] = Future()

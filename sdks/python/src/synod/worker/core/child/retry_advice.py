@@ -24,8 +24,8 @@ def with_retry_advice(failure: Finished, context: Context, error: BaseException)
     """Adds the advice to a failure, or a note on why the cluster can't do as the handler says."""
     rules, request = context.retry_rules, context.retry_request
     assert rules is not None, "the worker gives every context its rules"
-    if context._was_retry_refused and rules.refusal != NO_TRY_LEFT:
-        return with_note(failure, f"the handler asked for a retry, but {rules.refusal}")
+    if context._retry_refusal not in (None, NO_TRY_LEFT):
+        return with_note(failure, f"the handler asked for a retry, but {context._retry_refusal}")
     if request is None and rules.retry_for is None:
         return failure
     if request is None and not (rules.job.accepts_advice and rules.retries(error)):
