@@ -61,7 +61,7 @@ async function awaitReady(dev) {
 async function demoPictures() {
   const failed = (await finishedRuns()).find(({ state }) => state === 'failed');
   return [
-    { name: 'runs', path: `/schedules/${SCHEDULE}`, showing: 'typically takes', colorScheme: 'light', height: 1_000 },
+    { name: 'runs', path: `/schedules/${SCHEDULE}`, showing: 'typically takes', colorScheme: 'light', height: 1_200 },
     { name: 'overview', path: '/', showing: 'sync-inventory', colorScheme: 'light' },
     { name: 'job', path: `/jobs/${failed.jobId}.transform`, showing: 'at toEuros', colorScheme: 'dark' },
   ];
@@ -70,7 +70,13 @@ async function demoPictures() {
 async function pipelinePictures() {
   const badDay = await createSamplePipelines(url, `127.0.0.1:${Number(basePort) + 1}`);
   return [
-    { name: 'calendar', path: `/schedules/orders?day=${badDay}`, showing: '13:00', colorScheme: 'light' },
+    {
+      name: 'calendar',
+      path: `/schedules/orders?day=${badDay}`,
+      showing: '13:00',
+      colorScheme: 'light',
+      height: 1_120,
+    },
     { name: 'graph', path: '/schedules?view=graph', showing: 'board-report', colorScheme: 'light', height: 1_240 },
   ];
 }

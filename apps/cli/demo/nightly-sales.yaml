@@ -49,3 +49,18 @@ schedules:
           needs: [load, check-totals]
           handler: send-email
           payload: { template: daily-sales, to: finance@example.org }
+
+  # Waits for the sales of the same day. After a failed night, the forecast is stuck until its wait times out.
+  # To forecast without that night, mark the wait as succeeded.
+  sales-forecast:
+    cron: 0 6 * * *
+    timeZone: Europe/Berlin
+    overlap: allowAll
+    job:
+      queue: warehouse
+      jobs:
+        sales:
+          wait: { schedule: nightly-sales, timeout: 10m }
+        forecast:
+          needs: [sales]
+          exec: echo "Forecasting the week after $SYNOD_DATE"

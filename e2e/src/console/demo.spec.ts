@@ -133,6 +133,12 @@ describe('synod dev --demo (from the package, 1 coordinator, tokens)', () => {
     }
   });
 
+  it('the forecast of a night runs after that night has succeeded', async () => {
+    const { date = '', finishedAtMs } = await firstJob({ schedule: 'sales-forecast', states: ['succeeded'] });
+    const night = await firstJob({ schedule: 'nightly-sales', date, states: ['succeeded'] });
+    expect(finishedAtMs).toBeGreaterThan(night.finishedAtMs ?? Infinity);
+  });
+
   it('an approved order calls its label job and finishes', async () => {
     const { jobId } = await firstJob({ awaitingSignal: true, queue: 'orders' });
     await client.signal(`${jobId}.approve`);

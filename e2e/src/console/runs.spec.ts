@@ -1,6 +1,6 @@
 import type { JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { confirm, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
+import { confirm, follow, launchChromium, openLedger, press, see, Visitor } from '../harness/browser.js';
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
 import { pageFlaws } from '../harness/page-flaws.js';
 import { tokenCluster } from '../harness/token-cluster.js';
@@ -91,13 +91,13 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
     await follow(page, 'load, 2025-01-02 02:00: failed');
     await see(page.getByRole('log'), 'loading 2025-01-02', MARKUP);
     await see(page.getByRole('region', { name: 'load · 2025-01-02 02:00' }), 'status 3', `note=${MARKUP}`);
-    await see(page.getByRole('table', { name: 'Ledger' }), 'failed at load', 'succeeded', `note=${MARKUP}`);
     await see(page.getByRole('group', { name: 'Steps' }), 'extract', 'load');
     expect(await page.locator('img, b').count()).toBe(0);
     expect(await pageFlaws(page)).toEqual([]);
 
     for (const key of ['ArrowUp', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
     await see(page.getByRole('log'), 'extracted 2025-01-03');
+    await see(await openLedger(page), 'failed at load', 'succeeded', `note=${MARKUP}`);
 
     await follow(page, /^Schedules/, /^2025-01-02 02:00: failed at load/);
     await see(page.getByRole('log'), 'loading 2025-01-02');
@@ -146,6 +146,7 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
 
     beforeAll(async () => {
       expect(await cluster.cli(['submit', '-f', '-'], { stdin: PIPELINE })).toMatchObject({ status: 0 });
+      await runOnce('older-failure', sh('false'));
       const { schedules } = cluster.client;
       const period = { from: '2025-02-27', through: '2025-02-28', overlap: 'allowAll' } as const;
       await schedules.backfill('ingest', period);
@@ -194,6 +195,12 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
       expect(await cluster.client.wait(await newestReport())).toMatchObject({ state: 'succeeded' });
     });
 
+    it('the overview shows an older failure in place of the hour that was repaired', async () => {
+      await page.goto(base);
+      const failure = card('Needs attention').getByRole('link', { name: /^Newest failure/ });
+      expect(await failure.textContent()).toContain('older-failure');
+    });
+
     it('an hour that runs again outdates the report, whose repair starts with the day between them', async () => {
       const outdatedId = await newestReport();
       await page.goto(`${base}/schedules/ingest?month=2025-02&day=2025-02-28`);
@@ -201,7 +208,9 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
       await press(page, 'Backfill 1 time');
       await confirm(page, 'Start 1 run');
 
-      await page.goto(`${base}/schedules/report`);
+      await page.goto(base);
+      await see(card('Needs attention'), 'Schedule roll-up has 1 run to repair');
+      await follow(card('Needs attention'), 'report');
       await card('Runs')
         .getByRole('link', { name: /outdated: .*roll-up/ })
         .waitFor();
@@ -269,7 +278,7 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/schedules`);
     await see(page, 'Finish the upgrade to see the run history');
     await follow(page, 'old');
-    await see(page.getByRole('table', { name: 'Ledger' }), 'submitted');
+    await see(await openLedger(page), 'submitted');
     await see(page, 'Finish the upgrade to see the run history');
   });
 });

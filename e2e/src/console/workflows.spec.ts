@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineHandler, SynodWorker } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { confirm, fill, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
+import { confirm, fill, follow, launchChromium, openLedger, press, see, Visitor } from '../harness/browser.js';
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
 import { pageFlaws } from '../harness/page-flaws.js';
 import { tokenCluster } from '../harness/token-cluster.js';
@@ -112,6 +112,17 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await press(page, 'Mark s0 as succeeded');
     await confirm(page, 'Mark it and go on');
     await see(card('Progress'), '2 succeeded', 'was marked as succeeded by hand');
+  });
+
+  it('a failed step is not offered for marking if a later step needs its result', async () => {
+    const { steps } = chain(['false', 'cat "$SYNOD_RESULTS/s0"']).workflow;
+    const { jobId } = await cluster.client.submit({
+      workflow: { steps: [...steps, { name: 'lone', job: sh('false') }] },
+    });
+    await cluster.client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}`);
+    await see(card('Progress'), '2 failed', 'Did you do a step by hand?');
+    expect(await page.getByRole('button', { name: /^Mark/ }).allTextContents()).toEqual(['Mark lone as succeeded']);
   });
 
   it("a handler's journal follows its run, takes an approval, links to a called job and retries from an entry", async () => {
@@ -287,7 +298,7 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     const { jobId: reportId = '' } = await client.schedules.trigger('report', { date: '2025-03-03' });
     await client.schedules.backfill('feeds', { from: '2025-03-01', through: '2025-03-03' });
     await page.goto(`${base}/schedules/report`);
-    await see(page.getByRole('table', { name: 'Ledger' }), 'awaits run');
+    await see(await openLedger(page), 'awaits run');
     await page.goto(`${base}/jobs/${reportId}`);
     await see(card('Runs that it needs'), 'waits for the run of feeds', 'given up its turn');
 
@@ -298,13 +309,9 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await press(page, 'Run now');
     expect(await client.wait(reportId)).toMatchObject({ state: 'succeeded' });
 
-    // The week shows the days around the browser's today.
-    const then = await Visitor.of(browser);
-    await then.context.clock.setFixedTime('2025-03-03T12:00Z');
-    const tab = await then.open(`${base}/schedules/feeds`, cluster.token);
-    await see(card('Week', tab), '02:00 succeeded with failures, moved from 2025-03-01');
-    await see(tab.getByRole('table', { name: 'Ledger' }), 'moved from the day off 2025-03-01');
-    await then.context.close();
+    const tab = await visitor.open(`${base}/schedules/feeds`);
+    await see(await openLedger(tab), 'succeeded with failures', 'moved from the day off 2025-03-01');
+    await tab.close();
 
     await page.goBack();
     await see(card('Progress'), '1 succeeded with failures', '"tram"');

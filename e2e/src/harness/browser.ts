@@ -94,3 +94,9 @@ export async function fill(within: Page | Locator, values: Readonly<Record<strin
 export async function see(within: Page | Locator, ...texts: readonly (string | RegExp)[]): Promise<void> {
   for (const text of texts) await within.getByText(text).filter({ visible: true }).first().waitFor();
 }
+
+/** Unfolds the ledger on a schedule's page, and returns its table. */
+export async function openLedger(page: Page): Promise<Locator> {
+  await page.getByRole('region', { name: 'Ledger' }).locator('summary').click();
+  return page.getByRole('table', { name: 'Ledger' });
+}

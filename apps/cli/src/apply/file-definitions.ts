@@ -24,6 +24,8 @@ export interface ReadOptions {
   readonly set?: string | undefined;
   /** If true, folders may be empty, and the files need not define anything. */
   readonly allowEmpty?: boolean | undefined;
+  /** True for files that come with Synod, which the user's git repository may well ignore. */
+  readonly isBuiltIn?: boolean | undefined;
 }
 
 /**
@@ -33,10 +35,10 @@ export interface ReadOptions {
 export async function readDefinitions(
   session: CliSession,
   given: readonly string[],
-  { set, allowEmpty = false }: ReadOptions,
+  { set, allowEmpty = false, isBuiltIn = false }: ReadOptions,
 ): Promise<ReadDefinitions> {
   const paths = findJobFiles(given, { allowEmpty });
-  await noteIgnoredJobFiles(session, paths);
+  if (!isBuiltIn) await noteIgnoredJobFiles(session, paths);
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkLocalFiles } = await import('../validation/check-local-files.js');
   const { files, problems, duplicates, notices, reminders } = await checkLocalFiles(session.io, paths);

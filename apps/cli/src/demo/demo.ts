@@ -22,7 +22,7 @@ export class Demo {
 
   /** Resolves when the first jobs are submitted. */
   async start(connection: DevConnection): Promise<void> {
-    const { definitions } = await readDefinitions(this.session, [this.folder], { set: DEMO_SET });
+    const { definitions } = await readDefinitions(this.session, [this.folder], { set: DEMO_SET, isBuiltIn: true });
     if (this.stopped) return;
     // The session's client is not used, because a saved login or SYNOD_ADDRESS may point it at another cluster.
     this.client = new SynodClient({ ...connection, submitter: 'demo' });

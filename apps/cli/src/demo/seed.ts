@@ -10,6 +10,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 /** How far back these schedules are backfilled. Every other schedule is triggered once. */
 const BACKFILL_MS: Readonly<Record<string, number>> = {
   'nightly-sales': 14 * DAY_MS,
+  'sales-forecast': 6 * DAY_MS,
   'sync-inventory': 10 * MINUTE_MS,
 };
 

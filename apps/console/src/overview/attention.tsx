@@ -1,9 +1,9 @@
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import { read } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, JobList, NotificationList, Queue, QueueList, Schedule, Stats } from '../api/types.js';
+import { dayLink } from '../calendar/use-days.js';
 import { useLive, type Live } from '../live/use-live.js';
 import { Card, Failure } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
@@ -14,29 +14,36 @@ import { jobTitle } from '../text/job-title.js';
 import { outcomeOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 import { StuckJob, useStuckJobs } from '../workflow/stuck-jobs.js';
+import { newestFailure } from './newest-failure.js';
 
 /** A queue is listed as backlogged once its oldest ready job has waited this long. */
 const BACKLOG_MS = 5 * MINUTE_MS;
 const MOST_LISTED = 5;
 const APPROVALS_PATH = '/v1/jobs?awaitingSignal=true&view=summary&pageSize=20';
+const OUTDATED_PATH = '/v1/jobs?outdated=true&view=summary&pageSize=100';
 
 type Alert = readonly [word: string, text: Children];
 
 /**
  * The overview card that lists the newest failure, pending approvals, stuck workflows, late or failing schedules,
- * unsent notifications and stuck queues.
+ * outdated runs, unsent notifications and stuck queues.
  */
 export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
   const failedId = stats.data?.lastFailedJobId;
-  const failure = useLive(stats.data && `failure ${failedId}`, [], { load: (stop) => newestFailure(failedId, stop) });
+  const failure = useLive(stats.data && `failure ${failedId}`, ['schedules'], {
+    busyMs: 15_000,
+    load: (stop) => newestFailure(failedId, stop),
+  });
   const schedules = useSchedules({ busyMs: 15_000 });
   const notified = useLive<NotificationList>(may('listNotifications') ? '/v1/notifications' : undefined, []);
   const stuck = useStuckJobs();
   const approvals = useLive<JobList>(APPROVALS_PATH, ['jobs'], { busyMs: 15_000 });
+  const outdated = useLive<JobList>(OUTDATED_PATH, ['schedules'], { busyMs: 15_000 });
   const alerts = [
     ...approvalAlerts(approvals.data),
     ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
     ...(schedules.data ?? []).flatMap(scheduleAlerts),
+    ...outdatedAlerts(outdated.data),
     ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
     ...(queues.data?.queues ?? []).flatMap(queueAlerts),
   ];
@@ -68,17 +75,6 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
       {stuck.error && !queues.error && <small>{stuck.error}</small>}
     </Card>
   );
-}
-
-/**
- * Finds the newest failed job. `jobId` is that job's id according to the cluster's statistics. If there is no such id,
- * or the job has since been retried, the job list is searched instead.
- */
-async function newestFailure(jobId: string | undefined, stop: AbortSignal): Promise<Job | undefined> {
-  const named = jobId ? await read<Job>(path`/v1/jobs/${jobId}`, stop) : undefined;
-  if (toneOf(named?.state) === 'bad') return named;
-  const { jobs } = await read<JobList>('/v1/jobs?states=failed&states=expired&view=summary&pageSize=20', stop);
-  return jobs.toSorted((left, right) => Number(right.finishedAtMs) - Number(left.finishedAtMs))[0];
 }
 
 function NewestFailure({ job }: { job: Job }) {
@@ -118,6 +114,25 @@ function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: 
       </>,
     ],
   ];
+}
+
+/** One alert for each schedule with outdated runs. It leads to the earliest of their days, where a repair starts. */
+function outdatedAlerts(outdated: JobList | undefined): Alert[] {
+  if (outdated === undefined) return [];
+  const { jobs, nextPageToken } = outdated;
+  const alerts = [...new Set(jobs.map(({ scheduleId }) => scheduleId))].map((scheduleId): Alert => {
+    const dates = jobs.filter((job) => job.scheduleId === scheduleId).map(({ date }) => date ?? '');
+    return [
+      'outdated',
+      <>
+        Schedule <a href={dayLink(scheduleId, dates.toSorted()[0] ?? '')}>{scheduleId}</a> has{' '}
+        {nextPageToken && 'at least '}
+        {counted(dates.length, 'run')} to repair
+      </>,
+    ];
+  });
+  if (nextPageToken) alerts.push(['outdated', <a href={withBase('/jobs?outdated=true')}>Further outdated runs</a>]);
+  return alerts;
 }
 
 function queueAlerts({ queue, paused, ready, oldestReadyMs = '0' }: Queue): Alert[] {

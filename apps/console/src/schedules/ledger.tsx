@@ -1,4 +1,3 @@
-import { useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Decision, Run, RunList, Schedule } from '../api/types.js';
@@ -13,7 +12,6 @@ import { dayOf, timeOf } from '../text/times.js';
 import { reasonOf } from './schedule-text.js';
 
 const ORIGINS = { timer: '', trigger: 'run by hand', backfill: 'backfill', webhook: 'webhook' };
-const ROWS_AT_FIRST = 12;
 
 interface Row extends Decision {
   /** Undefined if the decision submitted no job, or if the job is no longer kept. */
@@ -54,21 +52,19 @@ const COLUMNS: readonly Column<Row>[] = [
 /** What happened at each of a schedule's last times, including those at which nothing ran. */
 export function Ledger({ schedule, page }: { schedule: Schedule; page: RunList | undefined }) {
   const { scheduleId, ledger, spec } = schedule;
-  const [shown, setShown] = useState(ROWS_AT_FIRST);
-  const rows = ledger
-    .toReversed()
-    .slice(0, shown)
-    .map((decision) => rowOf(decision, page));
+  const rows = ledger.toReversed().map((decision) => rowOf(decision, page));
   return (
     <Card title="Ledger" actions={<a href={withBase(withQuery('/jobs', { schedule: scheduleId }))}>All its jobs</a>}>
-      <Table
-        label="Ledger"
-        rows={rows}
-        columns={COLUMNS}
-        keyOf={(_, index) => index}
-        empty={spec?.timing?.onRequest ? 'It has not run yet.' : 'No time has come yet.'}
-      />
-      {ledger.length > shown && <button onClick={() => setShown(Infinity)}>Show all {ledger.length}</button>}
+      <details>
+        <summary>Why each time ran or didn’t</summary>
+        <Table
+          label="Ledger"
+          rows={rows}
+          columns={COLUMNS}
+          keyOf={(_, index) => index}
+          empty={spec?.timing?.onRequest ? 'It has not run yet.' : 'No time has come yet.'}
+        />
+      </details>
     </Card>
   );
 }

@@ -77,21 +77,16 @@ export interface CalendarTime {
   readonly throughMs: number;
   readonly word: string;
   readonly count: number;
-  readonly jobId: string;
-  /** The day off from which a past run was moved. */
-  readonly movedFrom?: string | undefined;
 }
 
 export function timesOf({ past, comingMs }: CalendarRow): CalendarTime[] {
   const decided = past.flatMap(({ decision, jobState, allowedFailures, turn }) => {
     if (decision === undefined || decision.outcome === 'notTaken') return [];
-    const { fromMs, throughMs, outcome = '', count, jobId, movedFrom } = decision;
+    const { fromMs, throughMs, outcome = '', count } = decision;
     const word = detailedState({ state: jobState, allowedFailures, turn }) ?? outcome;
-    return [{ fromMs: Number(fromMs), throughMs: Number(throughMs), word, count: Number(count), jobId, movedFrom }];
+    return [{ fromMs: Number(fromMs), throughMs: Number(throughMs), word, count: Number(count) }];
   });
-  const coming = comingMs
-    .map(Number)
-    .map((ms) => ({ fromMs: ms, throughMs: ms, word: 'upcoming', count: 1, jobId: '' }));
+  const coming = comingMs.map(Number).map((ms) => ({ fromMs: ms, throughMs: ms, word: 'upcoming', count: 1 }));
   return [...decided, ...coming].sort((left, right) => left.fromMs - right.fromMs);
 }
 

@@ -1,6 +1,5 @@
-import { HOUR_MS } from './durations.js';
 import { chosenZone } from './time-zone.js';
-import { parseTimeField, startOfDay, timeField, timeOf } from './times.js';
+import { parseTimeField, timeField, timeOf } from './times.js';
 
 describe("times in the page's time zone", () => {
   it.each([
@@ -18,7 +17,6 @@ describe("times in the page's time zone", () => {
     chosenZone.value = 'Europe/Berlin';
     const skippedMs = parseTimeField('2026-03-29T02:30');
     expect(timeOf(skippedMs)).toBe('2026-03-29 03:30:00');
-    expect(startOfDay(skippedMs, 1) - startOfDay(skippedMs)).toBe(23 * HOUR_MS);
     expect(parseTimeField('2026-10-25T02:30')).toBe(Date.parse('2026-10-25T00:30Z'));
     expect(parseTimeField('2026-10-25T03:30')).toBe(Date.parse('2026-10-25T02:30Z'));
   });

@@ -28,21 +28,6 @@ export function dayOf(timeMs: TimeMs): string {
   return `${date.getUTCFullYear()}-${two(date.getUTCMonth() + 1)}-${two(date.getUTCDate())}`;
 }
 
-/** Formats a day as in `Mon 28 Dec`. */
-export function shortDayOf(timeMs: TimeMs): string {
-  return wallClock(timeMs).toLocaleDateString('en-GB', {
-    timeZone: 'UTC',
-    weekday: 'short',
-    day: 'numeric',
-    month: 'short',
-  });
-}
-
-/** The start of the day that is `daysLater` calendar days after the given time. */
-export function startOfDay(timeMs: TimeMs, daysLater = 0): number {
-  return fromWallClock((Math.floor(wallClock(timeMs).getTime() / DAY_MS) + daysLater) * DAY_MS);
-}
-
 export function clockOf(timeMs: TimeMs): string {
   const date = wallClock(timeMs);
   return [date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds()].map(two).join(':');
