@@ -461,10 +461,20 @@ describe('a step with retry', () => {
     expect(bench.logLines).toEqual([expect.stringContaining('"ask" has passed its timeout')]);
   });
 
-  it.each([heedSignal, ignoreSignal])("the job's timeout fails each running try of %p", async (work) => {
+  it("the job's final timeout still ends a job whose try never returns", async () => {
+    const bench = new Bench(({ step }) => step('ask', ignoreSignal, options), { spec });
+    await bench.pass(100);
+    await bench.pass(KILL_GRACE_DEFAULT_MS);
+    expect(bench.end?.outcome).toBe('ATTEMPT_STATE_TIMED_OUT');
+  });
+
+  it.each([
+    [heedSignal, 1],
+    [ignoreSignal, 2],
+  ])("the job's timeout fails each running try of %p, if the job has %i tries", async (work, triesLeft) => {
     const bench = new Bench(
       ({ step }) => Promise.all([step('late', work, options), step('soon', work, { retry: {} })]),
-      { spec },
+      { spec, triesLeft },
     );
     await bench.pass(100);
     await bench.pass(KILL_GRACE_DEFAULT_MS);

@@ -11,6 +11,7 @@ interface StoppingAttempt {
   readonly endCause: string | undefined;
   readonly error: unknown;
   readonly ended: boolean;
+  readonly handlerState: string;
   readonly retries: AttemptRetries;
 }
 
@@ -51,15 +52,16 @@ export class OpenTries {
     return this.replacedEnd;
   }
 
-  private failedBy({ endCause, retries }: StoppingAttempt): [RunningStep, StepTry][] {
+  private failedBy({ endCause, handlerState, retries }: StoppingAttempt): [RunningStep, StepTry][] {
     const open = [...this.tries];
     if (endCause === 'uncaughtError') return open.filter(([step]) => step.hasUncaughtError);
     if (endCause !== 'timedOut') return [];
+    if (retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' })) return open;
+    // No try can follow one that never ends, so the job would wait for ever in spite of its timeout.
+    if (handlerState === 'overdue') return [];
     // If neither a step nor the job has a try left, the timeout is the job's final one, which starts its clean-up.
     const startsCleanUp =
-      this.host.leavesCleanUpToNextAttempt() &&
-      !retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' }) &&
-      open.some(([, stepTry]) => !stepTry.isRetriedAfter('timedOut'));
+      this.host.leavesCleanUpToNextAttempt() && open.some(([, stepTry]) => !stepTry.isRetriedAfter('timedOut'));
     return startsCleanUp ? [] : open;
   }
 
