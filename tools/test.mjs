@@ -37,7 +37,7 @@ const TIERS = {
   release: [
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
     { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
-    { name: 'the longest simulations', targets: ['test-release'] },
+    { name: 'the longest simulations', targets: ['test-release', 'simulate-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },
   ],

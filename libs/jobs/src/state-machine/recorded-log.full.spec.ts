@@ -45,7 +45,7 @@ function replay(machine: CheckedJobsStateMachine, entries: readonly (readonly Co
 }
 
 describe.each([
-  ['a log of all basic commands', 'recorded-log.json', 1],
+  ['a log of all basic commands', 'recorded-log.json', 5],
   // The first 0.2 release computed the hashes of this log, which submits, cancels, changes and retries workflows and
   // arrays.
   ['a log of workflows at feature level 9', 'recorded-log-0.2.json', 40],
