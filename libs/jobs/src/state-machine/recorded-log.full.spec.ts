@@ -53,6 +53,8 @@ describe.each([
   ['a log of all commands at feature level 12', 'recorded-log-level-12.json', 40],
   // Commit 9ffd00ed computed the hashes of this log, in which changes and lost workers exceed the budget of level 14.
   ['a crowded log at feature level 13', 'recorded-log-level-13.json', 40],
+  // Commit 4b0fa33f computed the hashes of this random log, which has messages, restarts and clean-ups.
+  ['a log of durable steps at feature level 14', 'recorded-log-level-14.json', 100],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
