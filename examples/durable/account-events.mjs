@@ -19,7 +19,7 @@ export function publish(client, account, event) {
 export function accountEventsHandler(ledger) {
   return accountEvents.handler(async ({ payload: { account }, receive, step, restart }) => {
     const messages = await receive('batch', { max: BATCH_SIZE, timeoutMs: IDLE_MS });
-    // If an event arrives just now, the job restarts instead of succeeding, because it has a unique key.
+    // If an event arrives just now, the `receive` still takes it, because the job has a unique key.
     if (messages.length === 0) return;
     const events = messages.map(({ data }) => data);
     await step('append', ({ signal }) => ledger.append({ account, events }, { signal }), PERSISTENT);

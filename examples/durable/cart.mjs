@@ -1,5 +1,5 @@
 // A shopping cart that takes the messages `add`, `remove` and `checkout`, and is abandoned after a day without any.
-// Send to it by id. With a unique key, a late message would run the job again with the items of its last restart.
+// Send to it by id. Sent by unique key, a message after the checkout would start a new cart.
 import { defineHandler } from '@synod/client';
 
 const DAY_MS = 86_400_000;

@@ -73,7 +73,12 @@ describe('messages on a cluster of three coordinators', () => {
 
   async function finishedJobs(): Promise<Job[]> {
     const jobs: Job[] = [];
-    for (const jobId of jobIds) jobs.push(await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS }));
+    for (const jobId of jobIds) {
+      const job = await cluster.client.wait(jobId, { timeoutMs: HANG_LIMIT_MS });
+      jobs.push(job);
+      // The loop also visits the ids that it adds.
+      if (job.journal?.passedOnTo) jobIds.add(job.journal.passedOnTo);
+    }
     return jobs;
   }
 
@@ -91,6 +96,9 @@ describe('messages on a cluster of three coordinators', () => {
 
     const jobs = await finishedJobs();
     expect(jobs.filter(({ state, journal }) => state !== 'succeeded' || journal?.unreadCount)).toEqual([]);
+    // Half of the consumers restart until a receive finds nothing. The others return after one batch.
+    expect(jobs.some(({ journal }) => journal?.restarts)).toBe(true);
+    expect(jobs.some(({ journal }) => journal?.passedOnTo)).toBe(true);
     const lines = readJsonLines<ConsumerLine>(traceFile);
     const allNumbers = range(faults.length * NUMBERS_PER_FAULT);
     const expected = SENDERS.flatMap((sender) => allNumbers.map((number) => ({ sender, number })));

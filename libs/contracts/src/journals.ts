@@ -31,9 +31,9 @@ export function journalToWire({
   readonly journal?: ShownJournal;
 }): WireJournalInput | undefined {
   if (journal === undefined) return undefined;
-  const { restarts } = journal;
+  const { restarts, passedOn } = journal;
   const unreadCount = countUnread(journal);
-  if (journal.entries.length + journal.keptSignals.length + unreadCount === 0 && restarts === undefined)
+  if (journal.entries.length + journal.keptSignals.length + unreadCount === 0 && (restarts ?? passedOn) === undefined)
     return undefined;
   const hidden = hidesJournal(spec);
   const { entries, keptSignals, waitsFor, mailbox } = hidden
@@ -44,6 +44,8 @@ export function journalToWire({
     waitsFor,
     hidden,
     unreadMessages: mailbox?.map(messageToWire),
+    passedOnTo: passedOn?.jobId,
+    passedOnCount: passedOn?.count,
     unreadCount: unreadCount > 0 ? unreadCount : undefined,
     restarts,
   };
@@ -55,12 +57,13 @@ export function cleanUpToWire({ state, deadlineMs }: CleanUp): WireCleanUpInput 
 
 /** Reduces a journal to what a table shows: its counts, its clean-up, and the awaited entry without its children. */
 export function journalSummary(journal: ShownJournal): ShownJournal {
-  const { restarts, cleanUp } = journal;
+  const { restarts, cleanUp, passedOn } = journal;
   const summary = {
     entries: [],
     keptSignals: [],
     unreadCount: countUnread(journal),
     ...(restarts !== undefined && { restarts }),
+    ...(passedOn && { passedOn }),
     ...(cleanUp && { cleanUp }),
   };
   const awaited = awaitedEntry(journal);

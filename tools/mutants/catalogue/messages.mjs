@@ -4,6 +4,8 @@ import { DURABLE_STEPS, FUZZER, tests } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const RECEIVE = jobs('features/durable-steps/messages/receive-messages.ts');
+const RETURN = jobs('features/durable-steps/messages/unread-at-return.ts');
+const PASS_ON = jobs('features/durable-steps/messages/pass-messages-on.ts');
 const RESTART = jobs('life-cycle/restart.ts');
 
 const quiet = [tests('libs/jobs', 'snooze.spec')];
@@ -27,8 +29,32 @@ export const MESSAGE_MUTANTS = [
     id: 'p33-late-message-lost',
     title: 'a consumer succeeds although a message has come since its last receive',
     quietBecause: 'no message arrives while its consumer ends',
-    edits: [edit(RESTART, 'return receive !== undefined && hasMessageFor(journal, receive);', 'return false;')],
+    edits: [edit(RETURN, 'journal?.mailbox !== undefined &&', 'false &&')],
     dies: [DURABLE_STEPS],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-return-restarts',
+    title: 'a job that returns with an unread message runs again from the top',
+    quietBecause: 'no message comes twice',
+    edits: [edit(RETURN, 'if (!predatesFinalReturns(state, job)) return false;', '')],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-passed-message-lost',
+    title: 'the first message that a job passes on is dropped',
+    quietBecause: 'consumers return only with an empty mailbox',
+    edits: [edit(PASS_ON, '[...passed, ...own]', '[...passed.slice(1), ...own]')],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p33-passed-message-kept',
+    title: 'a job keeps the messages that it passes on, so its retry receives them again',
+    quietBecause: 'consumers return only with an empty mailbox',
+    edits: [edit(PASS_ON, 'withMailbox(journal, kept)', 'journal')],
+    dies: [FUZZER],
     quiet,
   }),
   mutant({

@@ -80,6 +80,14 @@ describe('job show, for a job with a journal', () => {
     expect(text).toMatch(/a message with the topic add or pay, in second\n +synod job send j1 add /);
   });
 
+  it('a job that has succeeded shows the messages that it has left, and where the others went', async () => {
+    const journal = { unreadMessages: [{ topic: 'paid' }], unreadCount: 1, passedOnTo: 'j2', passedOnCount: 2 };
+    const text = await printed({ state: 'JOB_STATE_SUCCEEDED', finishedAtMs: NOON_MS, journal });
+    expect(text).toMatch(
+      /1 unread message, left when the handler returned:\n.* paid\n2 unread messages passed on to j2/,
+    );
+  });
+
   it('shows the restarts and the oldest unread messages of a job without entries', async () => {
     const unreadMessages = Array.from({ length: 1_000 }, (_, index) => ({ topic: 'add', data: String(index) }));
     const text = await printed({ finishedAtMs: NOON_MS, journal: { unreadMessages, unreadCount: 1_000, restarts: 3 } });

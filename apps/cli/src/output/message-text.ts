@@ -8,11 +8,22 @@ type Messages = NonNullable<Job['journal']>['unreadMessages'];
 const MAX_MESSAGES = 5;
 const MAX_DATA_CHARACTERS = 100;
 
-/** Formats a job's unread messages for `job show`. Empty if there are none. */
-export function mailboxText({ journal, finishedAtMs }: Job): string {
+/** Formats a job's unread and passed-on messages for `job show`. Empty if there are none. */
+export function mailboxText(job: Job): string {
+  return unreadText(job) + passedOnText(job);
+}
+
+function passedOnText({ journal }: Job): string {
+  if (!journal?.passedOnTo) return '';
+  const count = counted(journal.passedOnCount ?? 0, 'unread message', 'unread messages');
+  return `${count} passed on to ${journal.passedOnTo}, the next job of its unique key\n`;
+}
+
+function unreadText({ journal, state, finishedAtMs }: Job): string {
   if (!journal?.unreadCount) return '';
   const count = counted(journal.unreadCount, 'unread message', 'unread messages');
-  const fate = finishedAtMs === undefined ? '' : ', kept for a retry';
+  const ending = state === 'succeeded' ? ', left when the handler returned' : ', kept for a retry';
+  const fate = finishedAtMs === undefined ? '' : ending;
   const secrecy = journal.hidden ? ' (data is hidden, because the payload is secret)' : '';
   const lines = messageLines(journal.unreadMessages).map((line) => `  ${line}\n`);
   return `mailbox, ${count}${fate}${secrecy}:\n${lines.join('')}`;

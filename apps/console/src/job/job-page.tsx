@@ -180,6 +180,11 @@ function Origin({ job }: { job: Job }) {
           'Parent job': job.parent && (
             <a href={withBase(path`/jobs/${job.parent}`)}>{parent ? jobTitle(parent) : job.parent}</a>
           ),
+          'Unread messages': job.journal?.passedOnTo && (
+            <>
+              {job.journal.passedOnCount} passed on to <LinkTo section="jobs" id={job.journal.passedOnTo} />
+            </>
+          ),
           'Called by': job.calledBy && (
             <>
               <LinkTo section="jobs" id={job.calledBy.jobId} />, in its call <code>{job.calledBy.name}</code>

@@ -13,11 +13,12 @@ const SHOWN_PER_CLICK = 100;
 export function Mailbox({ job }: { job: Job }) {
   const { unreadMessages = [], hidden } = job.journal ?? {};
   if (unreadMessages.length === 0) return null;
+  const fate = job.state === 'succeeded' ? ', left when the handler returned' : ', kept for a retry';
   return (
     <Card title="Mailbox">
       <p class="muted">
         {counted(unreadMessages.length, 'unread message')}
-        {hasEnded(job) && ', kept for a retry'}.{hidden && ' The payload is secret, so no data is shown.'}
+        {hasEnded(job) && fate}.{hidden && ' The payload is secret, so no data is shown.'}
       </p>
       <div class="journal-outcome">
         <Messages messages={unreadMessages} />

@@ -34,7 +34,7 @@ const consumer = defineHandler<{ uniqueKey: string; restarts: boolean }>('consum
     await pause(BATCH_WORK_MS);
     trace({ event: 'ended', ...batch });
   });
-  // A handler that just returns relies on the cluster to restart its job if messages are left.
+  // A handler that just returns relies on the cluster to pass its unread messages on to a new job.
   if (payload.restarts) await context.restart(payload);
 });
 

@@ -928,6 +928,13 @@ export interface Job {
         readonly unreadMessages: readonly MailboxMessage[];
         /** How many messages the handler has not received. Unset if there are none. */
         readonly unreadCount: number | undefined;
+        /**
+         * The job that got the unread messages for this job's unique key when this job succeeded. Unset if none were
+         * passed on.
+         */
+        readonly passedOnTo: string | undefined;
+        /** How many messages were passed on. They no longer count as unread here. Unset if there were none. */
+        readonly passedOnCount: number | undefined;
         /** How many times the job has restarted with an empty journal. Unset if it never has. */
         readonly restarts: number | undefined;
       }

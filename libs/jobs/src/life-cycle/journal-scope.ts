@@ -52,3 +52,12 @@ export function setOnFailureScope(state: JobsState, job: JobEntry, failed: JobEn
   if (job.parts !== undefined) job.parts.journalScope = scope;
   else if (job.spec.task.kind === 'handler') replaceJournal(state, job, { ...EMPTY_JOURNAL, scope });
 }
+
+/**
+ * Returns the scope of the job that is created for this job's unread messages. The jobs of such a chain are numbered,
+ * so that their scopes don't grow.
+ */
+export function scopeOfSuccessor({ jobId, journal }: ScopedJob): string {
+  const [first = '', position = '0'] = (journal?.scope ?? jobId).split('>');
+  return `${first}>${Number(position) + 1}`;
+}

@@ -8,22 +8,13 @@ import type { Journal } from '../model/records/journal.js';
 import { onlyPayload, withHandlerPayload } from '../model/records/rounds.js';
 import { durableRunStartMs } from '../model/records/run-times.js';
 import type { ValueRef } from '../model/records/value-ref.js';
-import { hasMessageFor } from '../model/records/mailbox.js';
+import { summarizeReceives } from '../model/records/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { redefineJob } from './redefine-job.js';
 import { replaceJournal, resetTries } from './replace-journal.js';
+import { yieldKeyAfterRound } from './shared-keys.js';
 import { refuseAttemptEnd } from './suspend.js';
 import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
-
-/**
- * Whether a job that reports success must restart instead. A message for its unique key has arrived since its last
- * `receive`, and no other job would ever get that message.
- */
-export function hasMissedMessage({ journal, terms, cancelRequested }: JobEntry): boolean {
-  if (terms.uniqueKey === undefined || cancelRequested) return false;
-  const receive = journal?.entries.findLast(({ kind }) => kind === 'receive');
-  return receive !== undefined && hasMessageFor(journal, receive);
-}
 
 /** Ends the job's active attempt, and makes the job ready to run from the start, without its journal's entries. */
 export function restartAttempt(
@@ -63,13 +54,16 @@ export function restartAttempt(
   state.parents.childMoved(job, 'ready');
   endWait(state, entry, job);
   if (payload !== undefined) replacePayload(state, job, payload, payloadRef);
+  if (journal.sharesKey) yieldKeyAfterRound(state, entry, job, journal);
 }
 
 /** Returns what the job's later rounds need to know about the round that is ending. */
 function rememberedOfRound(job: JobEntry, journal: Journal): Partial<Journal> {
   const { task } = job.spec;
   const startedAtMs = journal.startedAtMs ?? durableRunStartMs(job.toRecord());
+  const earlierReceives = job.terms.uniqueKey === undefined ? undefined : summarizeReceives(journal);
   return {
+    ...(earlierReceives && { earlierReceives }),
     ...(journal.restarts === undefined && task.kind === 'handler' && { submitted: onlyPayload(task) }),
     ...(startedAtMs !== undefined && { startedAtMs }),
   };

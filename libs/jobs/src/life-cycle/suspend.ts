@@ -9,7 +9,7 @@ import { hasMessageFor } from '../model/records/mailbox.js';
 import type { WaitReason } from '../model/records/wait-reasons.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { finishWaitIfDue } from './journal-waits.js';
-import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
+import { closeActiveAttempt, endWait, finishAttempt, releaseUniqueKey } from './transitions.js';
 
 type SuspensionRequest = AttemptEnd & { readonly suspendedOn: string };
 
@@ -90,4 +90,5 @@ function suspendJob(
   state.parents.childSuspended(job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
   if (reason === 'signal') noteHandlerSignalWanted(state, job, wait);
+  if (job.journal?.sharesKey) releaseUniqueKey(state, entry, job.terms);
 }

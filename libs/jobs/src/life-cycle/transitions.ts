@@ -159,14 +159,14 @@ export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): v
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 
-function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry): void {
+export function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry): void {
   state.jobs.waitForUniqueKey(job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'uniqueKey', untilMs: 0 });
 }
 
-/** Ends the wait of the job that waits for this unique key, if the key no longer has a started job. */
+/** Ends the wait of the job that waits for this unique key, if no other job blocks it any more. */
 export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: KeyInQueue): void {
-  const next = state.jobs.unique.pending(key);
+  const next = state.jobs.unique.nextInLine(key);
   if (next === undefined || !waitProperties(next.waitReason).waitsOnlyForKey) return;
   if (!state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
 }

@@ -20,7 +20,7 @@ import {
 import { namedSecret } from './records/named-secret.js';
 import type { JobsOptions } from './records/options.js';
 import { Parents } from './tables/jobs/parents.js';
-import { count } from '../record-declarations/cells.js';
+import { added, count } from '../record-declarations/cells.js';
 import { record } from '../record-declarations/records.js';
 import { writeOne } from '../record-declarations/shape.js';
 import type { ValueOf } from '../record-declarations/shape.js';
@@ -91,6 +91,8 @@ export const stateCounters = record({
   /** How many succeeded jobs have been removed from the replicated state since the cluster reached feature level 4. */
   leftSucceeded: count,
   leftCancelled: count,
+  /** The slot in which the cluster left feature level 14. Absent if it never has. */
+  lastSlotOfLevel14: added(count),
 });
 export type StateCounters = ValueOf<typeof stateCounters>;
 
@@ -189,6 +191,8 @@ export class JobsState {
   timeMs = 0;
   /** The feature level in force. A command can raise it, and it never falls. */
   featureLevel = FIRST_FEATURE_LEVEL;
+  /** The jobs that were submitted up to this slot still restart if they return with unread messages. */
+  lastSlotOfLevel14: number | undefined = undefined;
   private tokenCounter: number;
   /**
    * A counter that only rises. It numbers events whose order matters: a job finishing, a worker leaving, a node
@@ -371,6 +375,7 @@ export class JobsState {
     this.tokenCounter = counters.tokenCounter;
     this.orderCounter = counters.orderCounter;
     this.jobs.left = { succeeded: counters.leftSucceeded, cancelled: counters.leftCancelled };
+    this.lastSlotOfLevel14 = counters.lastSlotOfLevel14;
     this.raiseLevel(counters.featureLevel);
   }
 
@@ -447,10 +452,10 @@ export class JobsState {
    */
   private counters(): Omit<StateCounters, 'slot'> {
     const { groupId, generation } = this.options;
-    const { timeMs, tokenCounter, orderCounter, featureLevel } = this;
+    const { timeMs, tokenCounter, orderCounter, featureLevel, lastSlotOfLevel14 } = this;
     const { succeeded: leftSucceeded, cancelled: leftCancelled } = this.jobs.left;
     const counters = { groupId, generation, timeMs, tokenCounter, orderCounter, featureLevel };
-    return { ...counters, leftSucceeded, leftCancelled };
+    return { ...counters, leftSucceeded, leftCancelled, ...(lastSlotOfLevel14 !== undefined && { lastSlotOfLevel14 }) };
   }
 
   private countersRecord(): StateRecord {

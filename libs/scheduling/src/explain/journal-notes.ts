@@ -10,7 +10,11 @@ const CLEAN_UP_TEXTS: Readonly<Record<CleanUpState, string>> = {
 
 /** Continues a job's summary with its clean-up and its unread messages. Empty if it has neither. */
 export function journalNotes(job: JobRecord): string {
-  return cleanUpNote(job) + unreadNote(job);
+  return cleanUpNote(job) + unreadNote(job) + passedOnNote(job);
+}
+
+function passedOnNote({ journal }: JobRecord): string {
+  return journal?.passedOn === undefined ? '' : `; it has passed unread messages on to ${journal.passedOn.jobId}`;
 }
 
 function cleanUpNote({ jobId, journal }: JobRecord): string {

@@ -323,6 +323,8 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JobSpec.wait",
   "Journal.entries",
   "Journal.hidden",
+  "Journal.passedOnCount",
+  "Journal.passedOnTo",
   "Journal.restarts",
   "Journal.unreadCount",
   "Journal.unreadMessages",

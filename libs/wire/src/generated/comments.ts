@@ -404,6 +404,8 @@ export const comments: Readonly<Record<string, string>> = {
   "Journal.hidden": "True if values, results and error messages are left out, because the job's payload is secret.",
   "Journal.unreadMessages": "The messages that the handler has not received, oldest first. Empty with JOB_VIEW_SUMMARY.",
   "Journal.unreadCount": "How many messages the handler has not received. Unset if there are none.",
+  "Journal.passedOnTo": "The job that got the unread messages for this job's unique key when this job succeeded. Unset if none were passed on.",
+  "Journal.passedOnCount": "How many messages were passed on. They no longer count as unread here. Unset if there were none.",
   "Journal.restarts": "How many times the job has restarted with an empty journal. Unset if it never has.",
   "MailboxMessage": "A message in a job's mailbox.",
   "MailboxMessage.data": "JSON text. Empty if the message has no data, or if the job's payload is secret.",

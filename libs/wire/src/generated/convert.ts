@@ -1406,6 +1406,8 @@ export interface ReadJournal {
   readonly hidden: boolean;
   readonly unreadMessages: readonly (ReadMailboxMessage)[];
   readonly unreadCount: number | undefined;
+  readonly passedOnTo: string | undefined;
+  readonly passedOnCount: number | undefined;
   readonly restarts: number | undefined;
 }
 
@@ -1416,6 +1418,8 @@ export function readJournal(wire: WireJournal): ReadJournal {
     hidden: wire.hidden,
     unreadMessages: wire.unreadMessages.map(readMailboxMessage),
     unreadCount: wire.unreadCount,
+    passedOnTo: wire.passedOnTo,
+    passedOnCount: wire.passedOnCount,
     restarts: wire.restarts === undefined ? undefined : Number(wire.restarts),
   };
 }
@@ -4092,6 +4096,8 @@ export interface GivenJournal {
   readonly hidden?: boolean | undefined;
   readonly unreadMessages?: readonly (GivenMailboxMessage)[] | undefined;
   readonly unreadCount?: number | undefined;
+  readonly passedOnTo?: string | undefined;
+  readonly passedOnCount?: number | undefined;
   readonly restarts?: number | string | undefined;
 }
 
@@ -4102,6 +4108,8 @@ export function writeJournal(given: GivenJournal): WireJournalInput {
     hidden: given.hidden,
     unreadMessages: given.unreadMessages?.map(writeMailboxMessage),
     unreadCount: given.unreadCount,
+    passedOnTo: given.passedOnTo,
+    passedOnCount: given.passedOnCount,
     restarts: given.restarts,
   };
 }

@@ -2704,6 +2704,16 @@ const schema: unknown = {
                     "unreadCount"
                   ]
                 },
+                "_passedOnTo": {
+                  "oneof": [
+                    "passedOnTo"
+                  ]
+                },
+                "_passedOnCount": {
+                  "oneof": [
+                    "passedOnCount"
+                  ]
+                },
                 "_restarts": {
                   "oneof": [
                     "restarts"
@@ -2735,6 +2745,20 @@ const schema: unknown = {
                 "unreadCount": {
                   "type": "uint32",
                   "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "passedOnTo": {
+                  "type": "string",
+                  "id": 185,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "passedOnCount": {
+                  "type": "uint32",
+                  "id": 186,
                   "options": {
                     "proto3_optional": true
                   }

@@ -1794,6 +1794,11 @@ class Journal:
     """The messages that the handler has not received, oldest first. Empty with JOB_VIEW_SUMMARY."""
     unread_count: int | None = None
     """How many messages the handler has not received. Unset if there are none."""
+    passed_on_to: str | None = None
+    """The job that got the unread messages for this job's unique key when this job succeeded. Unset if none
+    were passed on."""
+    passed_on_count: int | None = None
+    """How many messages were passed on. They no longer count as unread here. Unset if there were none."""
     restarts: int | None = None
     """How many times the job has restarted with an empty journal. Unset if it never has."""
 

@@ -1,13 +1,27 @@
 import { jobSpecToWire } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
+import { proposalFor, SUCCESS } from '../cluster/assignments.js';
+import type { Cluster } from '../cluster/cluster.js';
 import { drawMessage, editMessage } from '../drawing/draw-message.js';
 import type { Message } from '../drawing/draw-message.js';
-import { isFinished, someJob } from '../drawing/situation.js';
+import { idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { KEYS } from '../world.js';
-import { ifAnyJob, rpcAction } from './action-type.js';
+import { KEYS, WORKERS } from '../world.js';
+import { action, ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { hasUnfinishedHandlers, jobOrChild } from './jobs.js';
+
+const CONSUMER_ENDS = {
+  returns: SUCCESS,
+  fails: { ...SUCCESS, outcome: 'failed' },
+  restarts: { ...SUCCESS, outcome: 'failed', restarted: true },
+} as const;
+
+interface ConsumerRound {
+  readonly jobId: string;
+  readonly workerId: string;
+  readonly ending: keyof typeof CONSUMER_ENDS;
+}
 
 export const MESSAGE_ACTIONS: ActionTypes = {
   sendToJob: rpcAction('sendMessage', ifAnyJob(hasUnfinishedHandlers, 5), (situation) => ({
@@ -19,7 +33,40 @@ export const MESSAGE_ACTIONS: ActionTypes = {
     const isRepeated = job !== undefined && isConsumer(job) && situation.dice.chance(0.7);
     return { spec: isRepeated ? editMessage(situation, 'JobSpec', jobSpecToWire(job.spec)) : newConsumer(situation) };
   }),
+
+  consume: action({
+    weight: ifAnyJob(hasBacklog, 8),
+    draw: (situation): ConsumerRound => ({
+      jobId: idOf(someJob(situation, hasBacklog)),
+      workerId: situation.dice.pick(WORKERS),
+      ending: situation.dice.pick(['returns', 'returns', 'fails', 'restarts'] as const),
+    }),
+    run: consume,
+  }),
 };
+
+/** Runs an attempt that receives one message. Single random actions seldom add up to that. */
+async function consume(cluster: Cluster, { jobId, workerId: preferred, ending }: ConsumerRound): Promise<void> {
+  const job = cluster.machine.job(jobId);
+  const worker = cluster.machine.worker(preferred);
+  if (job === undefined || worker === undefined || !hasBacklog(job)) return;
+  await cluster.propose({
+    type: 'assignJobs',
+    assignments: [{ jobId, jobRevision: job.revision, ...proposalFor(worker) }],
+  });
+  const latest = cluster.machine.job(jobId)?.attempts.at(-1);
+  if (latest === undefined) return;
+  const { attempt, fencingToken, workerId, workerIncarnation: incarnation } = latest;
+  const ref = { jobId, attempt, fencingToken };
+  const entry = { kind: 'receive', name: 'next', topics: [], max: 1 } as const;
+  await cluster.propose({ type: 'writeJournal', workerId, incarnation, writes: [{ ...ref, entry }] });
+  const report = { ...ref, startedAtMs: undefined, finishedAtMs: undefined, end: CONSUMER_ENDS[ending] };
+  await cluster.propose({ type: 'reportAttempts', workerId, incarnation, reports: [report] });
+}
+
+function hasBacklog(job: JobRecord): boolean {
+  return isConsumer(job) && job.state !== 'waiting' && (job.journal?.mailbox?.length ?? 0) > 1;
+}
 
 function isConsumer(job: JobRecord): boolean {
   return !isFinished(job) && job.spec.task.kind === 'handler' && job.spec.uniqueKey !== undefined;

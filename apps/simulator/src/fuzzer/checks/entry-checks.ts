@@ -4,6 +4,7 @@ import type { AppliedEntry, CheckedJobsStateMachine, JobId, JobsOptions, JobsVie
 import { jobsInState } from '../world.js';
 import { checkBoundedWork } from './bounded-work.js';
 import { checkCleanUp } from './clean-ups.js';
+import { checkFinishedSteps } from './finished-steps.js';
 import type { JobChange, LogEntry } from './job-changes.js';
 import { checkMessages } from './messages.js';
 
@@ -12,6 +13,8 @@ export interface CheckedEntry extends LogEntry {
   readonly machine: CheckedJobsStateMachine;
   readonly options: Partial<JobsOptions>;
   readonly levelBefore: number;
+  /** The jobs that were submitted up to this slot may restart for an unread message. */
+  readonly lastSlotWithoutFinalReturns: number;
   /** Every job that `machine` has read, created or changed for the entry. */
   readonly usedJobIds: ReadonlySet<JobId>;
   readonly handlerJobs: readonly JobChange[];
@@ -39,6 +42,7 @@ function checkInvariants({ machine }: CheckedEntry): void {
 function checkHandlerJobs(entry: CheckedEntry): void {
   for (const change of entry.handlerJobs) {
     checkMessages(change, entry);
+    checkFinishedSteps(change, entry);
     checkCleanUp(change, entry.machine);
   }
 }

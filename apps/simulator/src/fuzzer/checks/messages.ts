@@ -1,24 +1,44 @@
 import { assert } from '@synod/base';
 import type { JobId, JobRecord, MailboxMessage } from '@synod/jobs';
+import type { CheckedEntry } from './entry-checks.js';
 import type { JobChange, LogEntry } from './job-changes.js';
 
 // The fuzzer gives each message its own data, by which these checks recognize it. They ignore messages without data.
 
 type Message = Pick<MailboxMessage, 'topic' | 'data'>;
 
+const ONCE_OR_UNREAD = 'each accepted message is received once or is shown as unread';
+
 /** Checks that an entry has neither repeated, lost nor reordered any message of a job. */
-export function checkMessages(change: JobChange, entry: LogEntry): void {
+export function checkMessages(change: JobChange, entry: CheckedEntry): void {
   const { before, after } = change;
   const offered = [...unreadBy(before), ...sentTo(after.jobId, entry)];
-  checkReceivedOnce(change);
-  checkNoneIsLost(change, offered, entry);
-  checkOrder(after, offered);
+  const heirs = heirsOf(after, entry);
+  const passedOn = heirs.flatMap(unreadBy).filter((message) => includes(offered, message));
+  checkReceivedOnce(change, passedOn);
+  checkNoneIsLost(
+    change,
+    offered.filter((message) => !includes(passedOn, message)),
+    entry,
+  );
+  for (const job of [after, ...heirs]) checkOrder(job, offered);
 }
 
-function checkReceivedOnce({ before, after, wasRetried }: JobChange): void {
-  const all = [...receivedBy(after), ...unreadBy(after)];
+/** Lists the jobs to which a job may have passed messages in this entry. */
+function heirsOf({ jobId, spec }: JobRecord, { applied, handlerJobs }: CheckedEntry): readonly JobRecord[] {
+  const hasSucceeded = applied.events.some(
+    (event) => event.type === 'jobFinished' && event.jobId === jobId && event.state === 'succeeded',
+  );
+  if (!hasSucceeded || spec.uniqueKey === undefined) return [];
+  return handlerJobs
+    .map(({ after }) => after)
+    .filter((job) => job.jobId !== jobId && job.spec.uniqueKey === spec.uniqueKey);
+}
+
+function checkReceivedOnce({ before, after, wasRetried }: JobChange, passedOn: readonly Message[]): void {
+  const all = [...receivedBy(after), ...unreadBy(after), ...passedOn];
   const distinct = new Set(all.map(({ data }) => data));
-  assert(distinct.size === all.length, 'each message is received once', () => describe(after, all));
+  assert(distinct.size === all.length, ONCE_OR_UNREAD, () => describe(after, all));
   const received = receivedBy(before);
   const returned = unreadBy(after).filter((message) => includes(received, message));
   assert(wasRetried || returned.length === 0, 'only a retry returns a message', () => describe(after, returned));
@@ -31,7 +51,7 @@ function checkNoneIsLost({ before, after, wasRetried }: JobChange, offered: read
   const expected = hasNewRound ? offered : [...receivedBy(before), ...offered];
   const kept = [...receivedBy(after), ...unreadBy(after)];
   const lost = expected.filter((message) => !includes(kept, message));
-  assert(lost.length === 0, 'no message is lost', () => describe(after, lost));
+  assert(lost.length === 0, ONCE_OR_UNREAD, () => describe(after, lost));
 }
 
 function checkOrder(job: JobRecord, offered: readonly Message[]): void {

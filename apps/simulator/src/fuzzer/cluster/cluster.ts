@@ -1,5 +1,11 @@
 import { decodeCommand, encodeCommand } from '@synod/contracts';
-import { ACCESS_LEVEL, ASSIGN_ON_SUBMISSION_LEVEL, COMMAND_VERSION, createJobsStateMachine } from '@synod/jobs';
+import {
+  ACCESS_LEVEL,
+  ASSIGN_ON_SUBMISSION_LEVEL,
+  COMMAND_VERSION,
+  createJobsStateMachine,
+  FINAL_RETURNS_LEVEL,
+} from '@synod/jobs';
 import type {
   AppliedEntry,
   CheckedJobsStateMachine,
@@ -56,6 +62,7 @@ export class Cluster {
   readonly rpcs: Rpcs;
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
+  private lastSlotWithoutFinalReturns = 0;
   /** The checks that run after each entry. Undefined skips them. */
   check: typeof checkEntry | undefined = checkEntry;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
@@ -179,6 +186,7 @@ export class Cluster {
     const slot = machine.appliedSlot + 1;
     const commands = entry.map(decodeCommand);
     const levelBefore = machine.featureLevel;
+    if (levelBefore < FINAL_RETURNS_LEVEL) this.lastSlotWithoutFinalReturns = slot;
     const { applied, jobIds: usedJobIds } = machine.measureWork(slot, commands);
     const twin = this.twin.machine;
     // The twin and the history have not seen the entry yet.
@@ -192,6 +200,7 @@ export class Cluster {
       isResent: proposals.map(({ isResent }) => isResent),
       applied,
       levelBefore,
+      lastSlotWithoutFinalReturns: this.lastSlotWithoutFinalReturns,
       usedJobIds,
       handlerJobs,
       twin,

@@ -25,7 +25,7 @@ export const DURABLE_MUST_REACH: Readonly<Record<string, string>> = {
   resentMessageReplayed: 'a message was sent again after the cluster had accepted it',
   consumerPendingBesideHolder: 'the unique key of a consumer had a started and a pending job',
   restartedWithNewPayload: 'a handler got the payload with which it had restarted',
-  restartedForLateMessage: 'a consumer restarted instead of succeeding, because a message had come',
+  resumedForLateMessage: 'a consumer went on instead of succeeding, because a message had come',
   'suspended stepBackOff': 'a job was suspended until the next try of a step',
   'replayed StepFailed': 'a step that had used up its tries threw its stored error',
   'replayed JobCancelled': 'a clean-up went on in a later attempt',

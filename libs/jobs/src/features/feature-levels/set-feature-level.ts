@@ -1,6 +1,11 @@
 import { assert } from '@synod/base';
 import type { SetFeatureLevel } from '../../model/commands/commands.js';
-import { REPLACED_RUNS_LEVEL, REVISIONS_RISE_LEVEL } from '../../model/records/feature-levels.js';
+import {
+  FINAL_RETURNS_LEVEL,
+  JOURNALS_V2_LEVEL,
+  REPLACED_RUNS_LEVEL,
+  REVISIONS_RISE_LEVEL,
+} from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -14,6 +19,7 @@ export function setFeatureLevel(state: JobsState, entry: EntryContext, { level }
   const levelBefore = state.featureLevel;
   raiseFeatureLevel(state, level);
   if (levelBefore < REPLACED_RUNS_LEVEL && level >= REPLACED_RUNS_LEVEL) resumeStrandedRuns(state, entry);
+  if (levelBefore === JOURNALS_V2_LEVEL && level >= FINAL_RETURNS_LEVEL) state.lastSlotOfLevel14 = entry.slot;
   return { type: 'featureLevelSet', level: state.featureLevel };
 }
 

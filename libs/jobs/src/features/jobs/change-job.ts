@@ -17,6 +17,7 @@ import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } fr
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import { endWait, releaseUniqueKey } from '../../life-cycle/transitions.js';
+import { mayShareKey } from '../../life-cycle/shared-keys.js';
 import { isRetryAwaitingTurn } from '../../life-cycle/turns.js';
 import { correctJob, isCorrectionOf } from '../workflows/correct-workflow.js';
 import { problemOfMarks, recordAuthorOfMarks } from '../workflows/mark-steps.js';
@@ -65,7 +66,7 @@ export function retryJob(
       refuseReopening(state, job.toRecord(), command.corrected) ??
       refuseByBundlesAndValues(state, job.spec, command, envelope) ??
       refuseBySecrets(state, job.spec, command) ??
-      refuseTakenKey(state, command.corrected ?? job.terms) ??
+      refuseRetryOnTakenKey(state, job, command) ??
       refuseOverCaps(state, [command.corrected ?? job.spec]);
     if (refused !== undefined) return refused;
     const prepared = prepareRetry(state, job.toRecord(), command);
@@ -100,7 +101,7 @@ function runAgain(
     refuseReopening(state, ended, command.corrected) ??
     refuseByBundlesAndValues(state, ended.spec, command, envelope) ??
     refuseBySecrets(state, ended.spec, command) ??
-    refuseTakenKey(state, command.corrected ?? ended.spec) ??
+    refuseRetryOnTakenKey(state, ended, command) ??
     refuseOverCaps(state, [command.corrected ?? ended.spec]);
   if (refused !== undefined) return refused;
   const prepared = prepareRetry(state, ended, command);
@@ -109,6 +110,14 @@ function runAgain(
   if (job === undefined) return jobUnknown(jobId);
   reopen(state, entry, job, command, envelope.principal, prepared);
   return changed(job);
+}
+
+function refuseRetryOnTakenKey(
+  state: JobsState,
+  job: JobRecord | JobEntry,
+  { corrected }: RetryJob,
+): StoredReply | undefined {
+  return mayShareKey(state, job) ? undefined : refuseTakenKey(state, corrected ?? job.spec);
 }
 
 function refuseByBundlesAndValues(

@@ -13,6 +13,8 @@ import type { RedriveQueue } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { mayShareKey } from '../../life-cycle/shared-keys.js';
+import { obstacleToMessages } from '../../model/records/mailbox.js';
 import { budgetFor } from '../../model/entry-budget.js';
 
 /**
@@ -41,7 +43,7 @@ export function redriveQueue(
   let duplicates = 0;
   let needOwnRetry = 0;
   const budget = budgetFor(state, entry, 'sweeps');
-  const foundKeys = new Set<string>();
+  const foundByKey = new Map<string, JobEntry>();
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
     // Skip workflows that have steps in queues that the caller's token does not cover.
@@ -51,7 +53,7 @@ export function redriveQueue(
       continue;
     }
     const { uniqueKey } = job.terms;
-    if (uniqueKey !== undefined && (foundKeys.has(uniqueKey) || state.jobs.unique.holder(job.terms) !== undefined)) {
+    if (uniqueKey !== undefined && isDuplicate(state, job, foundByKey.get(uniqueKey))) {
       duplicates += 1;
       continue;
     }
@@ -69,7 +71,7 @@ export function redriveQueue(
       continue;
     }
     found.push(job);
-    if (uniqueKey !== undefined) foundKeys.add(uniqueKey);
+    if (uniqueKey !== undefined) foundByKey.set(uniqueKey, job);
   }
   let redriven = 0;
   for (const job of found) {
@@ -108,4 +110,10 @@ export function redriveQueue(
     ...(duplicates > 0 && { duplicates }),
     ...(needOwnRetry > 0 && { needOwnRetry }),
   };
+}
+
+/** Whether the job's unique key rules out its retry. `earlier` is a job with that key that the redrive retries first. */
+function isDuplicate(state: JobsState, job: JobEntry, earlier: JobEntry | undefined): boolean {
+  if (earlier !== undefined && obstacleToMessages(earlier.spec) !== undefined) return true;
+  return (earlier ?? state.jobs.unique.holder(job.terms)) !== undefined && !mayShareKey(state, job);
 }

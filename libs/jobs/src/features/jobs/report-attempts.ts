@@ -1,4 +1,4 @@
-import { hasMissedMessage, restartAttempt } from '../../life-cycle/restart.js';
+import { restartAttempt } from '../../life-cycle/restart.js';
 import type { AttemptReport, ReportAttempts } from '../../model/commands/commands.js';
 import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -19,6 +19,8 @@ import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { awaitValueStore } from '../../life-cycle/await-value-store.js';
 import { withCheckedOutputs } from './check-outputs.js';
 import { checkSuspendedCall } from '../durable-steps/calls/record-outcomes.js';
+import { passMessagesOn } from '../durable-steps/messages/pass-messages-on.js';
+import { isConsumerWithUnread, resumeForMissedMessage } from '../durable-steps/messages/unread-at-return.js';
 import { withoutForeignValues } from '../values/check-attempts.js';
 
 /**
@@ -99,7 +101,7 @@ function applyToActive(
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     const isExcused = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
     loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
-  } else if (end.restarted || (end.outcome === 'succeeded' && job.journal !== undefined && hasMissedMessage(job))) {
+  } else if (end.restarted) {
     restartAttempt(state, entry, job, end, report);
   } else if (end.waitsForValueStore) {
     awaitValueStore(state, entry, job, end, finishedAtMs);
@@ -114,6 +116,9 @@ function applyToActive(
     const hasOutputs = end.outputs !== undefined || (task.kind === 'exec' && task.outputs !== undefined);
     const checked = hasOutputs && end.outcome === 'succeeded' ? withCheckedOutputs(task, end) : end;
     const answer = notYetAnswer(spec, end);
+    const leavesUnread = end.outcome === 'succeeded' && job.journal !== undefined && isConsumerWithUnread(job);
+    if (leavesUnread && resumeForMissedMessage(state, entry, job, end, report)) return 'applied';
+    if (leavesUnread && checked.outcome === 'succeeded') passMessagesOn(state, entry, job);
     if (answer === undefined) finishAttempt(state, entry, job, checked, finishedAtMs, report.retryAdvice);
     else finishCheck(state, entry, job, end, answer, finishedAtMs);
   }
@@ -136,6 +141,8 @@ function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry
   if (known.waitsForValueStore) return end.waitsForValueStore === true;
   if (asksToSuspend(known)) return end.suspendedOn === known.suspendedOn;
   if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
+  // The only other snooze is a return that a late message has undone.
+  if (known.outcome === 'snoozed') return end.outcome === 'succeeded';
   return (
     end.outcome === known.outcome &&
     end.exitCode === known.exitCode &&

@@ -9,6 +9,7 @@ import { waitProperties } from '../../model/records/wait-reasons.js';
  *
  * - U1: A key has at most one started and one pending job, and the index holds exactly these.
  * - U2: A pending job waits while its key has a started job, and waits for its key no longer than that.
+ * - U3: As an exception to U1, several started jobs may share a key. At most one of them is ready or has an attempt.
  */
 export function checkUniqueJobs({ jobs }: JobsState): void {
   const { unique } = jobs;
@@ -19,7 +20,9 @@ export function checkUniqueJobs({ jobs }: JobsState): void {
     assert(!waitsOnlyForKey || unique.isBlocked(job), 'U2 no job waits for a free key', jobId);
     if (!hasUniqueKey(job.terms) || FINAL_JOB_STATES.has(job.state)) continue;
     const indexed = hasStarted(job) ? unique.started(job.terms) : unique.pending(job.terms);
-    assert(indexed?.handle === job.handle, 'U1 a key has at most one started and one pending job', jobId);
+    const isShared = job.journal?.sharesKey === true && indexed?.journal?.sharesKey === true;
+    assert(!isShared || job.state === 'waiting' || !unique.isBlocked(job), 'U3 the jobs of a key take turns', jobId);
+    assert(isShared || indexed?.handle === job.handle, 'U1 a key has at most one started and one pending job', jobId);
     assert(job.state === 'waiting' || !unique.isBlocked(job), 'U2 a pending job waits for the started job', jobId);
     count += 1;
   }

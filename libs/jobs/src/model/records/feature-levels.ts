@@ -150,6 +150,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 15,
     starts: [
+      'a return is final, and unread messages for a unique key go on to its next job',
+      'a retried consumer takes turns with the other jobs of its unique key',
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
       'a restart keeps the submitted payload and the first start',
@@ -309,6 +311,9 @@ export const VALUES_LEVEL = 14;
 
 /** The feature level from which neither a jump of the time nor an adoption shortens the retention of values. */
 export const VALUE_RETENTION_LEVEL = 15;
+
+/** The feature level from which unread messages don't restart a job, and retried consumers share their unique key. */
+export const FINAL_RETURNS_LEVEL = 15;
 
 /** The feature level from which a day with several times has succeeded only when all of them have. */
 export const DAY_TIMES_LEVEL = 14;

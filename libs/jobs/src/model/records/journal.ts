@@ -1,4 +1,4 @@
-import { added, count, integer, only, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { added, count, flag, integer, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceWords } from '../../record-declarations/since.js';
@@ -43,9 +43,20 @@ const mailboxMessage = record({
   sentAtMs: count,
   /** Orders the messages of one journal by their arrival, so that a retry can return them to the mailbox in order. */
   order: count,
+  /** Set if the message was sent to a unique key, and not to a job's id. */
+  byKey: added(since(15, only(true)), 'byKey'),
 });
 /** A message for a job's handler. It is either in the job's mailbox, or in the entry that has received it. */
 export type MailboxMessage = ValueOf<typeof mailboxMessage>;
+
+const receiveSummary = record({
+  /** The topics of the job's first `receive`. Absent means all topics. */
+  topics: optional(texts),
+  /** Whether any `receive` of the job has taken a message. */
+  hasReceived: flag,
+});
+/** What a job's `receive` entries have done, as far as it decides whether the job passes unread messages on. */
+export type ReceiveSummary = ValueOf<typeof receiveSummary>;
 
 export const journalEntryKind = sinceWords(
   { receive: 14 },
@@ -148,6 +159,12 @@ export const journal = record({
   submitted: added(since(15, handlerPayload), 'submitted'),
   /** When a job that has restarted first started. A manual retry removes it. */
   startedAtMs: added(since(15, integer), 'startedAtMs'),
+  /** For a job with a unique key, the summary of the `receive` entries that its restarts have removed. */
+  earlierReceives: added(since(15, receiveSummary), 'earlierReceives'),
+  /** The job that got this job's unread messages when it succeeded, and their number. */
+  passedOn: added(since(15, record({ jobId: text, count })), 'passedOn'),
+  /** Set once a retry has made the job take turns with other jobs of its unique key. */
+  sharesKey: added(since(15, only(true)), 'sharesKey'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

@@ -1,7 +1,7 @@
 import { isParent } from './is-parent.js';
 import type { JobSpec } from './job.js';
 import { messageBytes } from './journal-sizes.js';
-import type { Journal, JournalEntry, MailboxMessage } from './journal.js';
+import type { Journal, JournalEntry, MailboxMessage, ReceiveSummary } from './journal.js';
 import { EMPTY_JOURNAL } from './journal.js';
 
 // These limits decide what a command does, so changing one needs a new feature level.
@@ -11,13 +11,33 @@ export const MAX_MAILBOX_MESSAGES = 1_000;
 export const MAX_MAILBOX_BYTES = 256 * 1024;
 
 /** Whether a `receive` takes messages of this topic. */
-export function takesTopic({ topics }: JournalEntry, topic: string): boolean {
+export function takesTopic({ topics }: Pick<JournalEntry, 'topics'>, topic: string): boolean {
   return topics === undefined || topics.includes(topic);
 }
 
 /** Whether the entry is a `receive`, and the mailbox has a message of its topics. */
 export function hasMessageFor(journal: Journal | undefined, entry: JournalEntry): boolean {
   return entry.kind === 'receive' && journal?.mailbox?.some(({ topic }) => takesTopic(entry, topic)) === true;
+}
+
+/** Whether the handler has received a message since its last restart. */
+export function hasReceivedInRound({ entries }: Journal): boolean {
+  return entries.some(({ messages }) => messages !== undefined);
+}
+
+/** Summarizes the `receive` entries of all of a job's rounds. Undefined if there was none. */
+export function summarizeReceives(journal: Journal): ReceiveSummary | undefined {
+  const { earlierReceives, entries } = journal;
+  const first = earlierReceives ?? entries.find(({ kind }) => kind === 'receive');
+  if (first === undefined) return undefined;
+  const hasReceived = earlierReceives?.hasReceived === true || hasReceivedInRound(journal);
+  return { ...(first.topics && { topics: first.topics }), hasReceived };
+}
+
+/** Returns the highest `order` among a journal's messages, or 0. */
+export function lastOrder({ entries, mailbox }: Journal): number {
+  const ofUnread = mailbox?.at(-1)?.order ?? 0;
+  return entries.reduce((last, { messages }) => Math.max(last, messages?.at(-1)?.order ?? 0), ofUnread);
 }
 
 export function withMailbox({ mailbox: _, ...journal }: Journal, mailbox: readonly MailboxMessage[]): Journal {

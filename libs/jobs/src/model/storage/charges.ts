@@ -108,6 +108,7 @@ function measureJournal({
   keptSignals,
   signalKeys = [],
   mailbox = [],
+  earlierReceives,
   payload = '',
   payloadRef,
   submitted,
@@ -121,6 +122,7 @@ function measureJournal({
     if ((entry.valueRef ?? entry.children) !== undefined) bytes += referenceBytes(entry);
   }
   for (const { signal } of keptSignals) bytes += signalCharge(signal);
+  for (const topic of earlierReceives?.topics ?? []) bytes += topic.length;
   for (const key of signalKeys) bytes += key.length;
   return bytes;
 }

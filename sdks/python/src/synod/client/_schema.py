@@ -635,6 +635,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "hidden": Field("hidden", "bool"),
         "unread_messages": Field("unreadMessages", "MailboxMessage", is_list=True),
         "unread_count": Field("unreadCount", "int32", has_presence=True),
+        "passed_on_to": Field("passedOnTo", "string", has_presence=True),
+        "passed_on_count": Field("passedOnCount", "int32", has_presence=True),
         "restarts": Field("restarts", "int64", has_presence=True),
     },
     "JournalEntry": {

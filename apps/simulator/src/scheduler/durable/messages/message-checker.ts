@@ -107,7 +107,7 @@ export class MessageChecker {
       if (!isNew[index] || body.type !== 'reportAttempts' || reply?.type !== 'attemptsReported') continue;
       for (const [position, { jobId, end }] of body.reports.entries()) {
         if (end?.outcome !== 'succeeded' || reply.outcomes[position] !== 'applied') continue;
-        if ([...this.holders.values()].includes(jobId)) this.count('restartedForLateMessage');
+        if ([...this.holders.values()].includes(jobId)) this.count('resumedForLateMessage');
       }
     }
   }

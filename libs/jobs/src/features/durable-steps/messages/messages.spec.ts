@@ -1,15 +1,13 @@
 import type { SendMessage } from '../../../model/commands/commands.js';
-import type { ReceiveWrite } from '../../../model/commands/journal-commands.js';
 import type { CommandReply } from '../../../model/commands/replies.js';
 import type { JobSpec } from '../../../model/records/job.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { causeOf, RetryDriver, step } from '../retry/journal-retry.spec-support.js';
-import { entriesOf } from '../journals.spec-support.js';
-import { aSpec, aWorker, reported } from '../../../testing/machine.spec-support.js';
+import { aSpec, aWorker } from '../../../testing/machine.spec-support.js';
 import { featureLabels } from '../../placement/worker-features.js';
+import { CONSUMER, receive } from './consumers.spec-support.js';
 
 const ARRAY = { size: 1, maxRunning: 0, maxFailed: 0 };
-const CONSUMER = aHandlerJob({ uniqueKey: 'account' });
 
 let driver: RetryDriver;
 
@@ -20,10 +18,6 @@ beforeEach(() => {
 function send(to: string | JobSpec, data: string, fields: Partial<SendMessage> = {}): CommandReply {
   const recipient = typeof to === 'string' ? { jobId: to } : { jobId: '', job: to };
   return driver.command({ type: 'sendMessage', ...recipient, topic: 'add', data, idempotencyKey: '', ...fields });
-}
-
-function receive(name: string, fields: Partial<ReceiveWrite> = {}): ReceiveWrite {
-  return { kind: 'receive', name, topics: ['add'], max: 1, ...fields };
 }
 
 const unread = (jobId: string) => driver.job(jobId).journal?.mailbox?.map(({ data }) => data) ?? [];
@@ -56,19 +50,6 @@ describe('messages', () => {
     send(attempt.jobId, '1');
     driver.suspend(attempt);
     expect(driver.job(attempt.jobId).state).toBe('ready');
-  });
-
-  it('a job with a unique key restarts instead of succeeding if a message came after its last receive', () => {
-    const jobId = driver.submitOne(CONSUMER);
-    driver.runUntil(jobId, receive('a', { timeoutMs: 100 }));
-    driver.advance(100);
-    expect(entriesOf(driver, jobId)).toEqual(['a succeeded']);
-    const attempt = driver.assign(jobId, 'w');
-    send(CONSUMER, '1');
-    driver.finish('w', attempt);
-    expect(driver.finish('w', attempt)).toEqual(reported('duplicate'));
-    expect(driver.job(jobId)).toMatchObject({ state: 'ready', journal: { entries: [], restarts: 1 } });
-    expect(unread(jobId)).toEqual(['1']);
   });
 
   it('a message for a key goes to a new job once the started job is being cancelled', () => {

@@ -6,12 +6,13 @@ import type { CommandEnvelope, SendMessage } from '../../../model/commands/comma
 import type { CommandRefusal, StoredReply, UndeliverableCause } from '../../../model/commands/replies.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
+import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
 import type { JobSpec } from '../../../model/records/job.js';
 import { messageBytes } from '../../../model/records/journal-sizes.js';
 import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import type { Journal } from '../../../model/records/journal.js';
 import {
+  lastOrder,
   mailboxBytes,
   MAX_MAILBOX_BYTES,
   MAX_MAILBOX_MESSAGES,
@@ -56,7 +57,8 @@ export function sendMessage(
   const { topic, data } = command;
   // The state machine's time stands still while a restored cluster is held, so the command's timestamp may be later.
   const message = { topic, data, sentAtMs: Math.max(entry.timeMs, stampMs), order: lastOrder(journal) + 1 };
-  replaceJournal(state, job, withMessage(journal, message));
+  const byKey = command.job !== undefined && state.featureLevel >= FINAL_RETURNS_LEVEL;
+  replaceJournal(state, job, withMessage(journal, byKey ? { byKey, ...message } : message));
   const wait = awaitedEntry(journal);
   if (created) beginJob(state, entry, job);
   else if (wait?.kind === 'receive' && takesTopic(wait, topic)) wakeJob(state, entry, job);
@@ -67,8 +69,7 @@ export function sendMessage(
 /** Returns the existing job that would get the message. A job that is being cancelled gets no messages for its key. */
 export function recipientOf({ jobs }: JobsState, { jobId, job }: SendMessage): JobEntry | undefined {
   if (job === undefined) return jobs.find(jobId);
-  const started = jobs.unique.started(job);
-  return started === undefined || started.cancelRequested ? jobs.unique.pending(job) : started;
+  return jobs.unique.newestStarted(job) ?? jobs.unique.pending(job);
 }
 
 /** Returns how many bytes the message, and a job that is created for it, add to the backlog. */
@@ -119,11 +120,6 @@ function refuseCreation(
     refuseOverJobLimit(state, 1) ??
     refuseOverCaps(state, [spec])
   );
-}
-
-function lastOrder({ entries, mailbox }: Journal): number {
-  const ofUnread = mailbox?.at(-1)?.order ?? 0;
-  return entries.reduce((last, { messages }) => Math.max(last, messages?.at(-1)?.order ?? 0), ofUnread);
 }
 
 function refused(refusal: CommandRefusal): StoredReply {

@@ -34,6 +34,8 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
     cleanUp,
     scope: _scope,
     waitsFor: _waitsFor,
+    passedOn: _passedOn,
+    sharesKey: _sharesKey,
     startedAtMs: _start,
     ...lasting
   } = journal;

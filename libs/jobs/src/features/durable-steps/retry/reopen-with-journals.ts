@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { resumeCleanUp } from '../../../life-cycle/cancel.js';
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
+import { joinKey, openKeyForRetry } from '../../../life-cycle/shared-keys.js';
 import { reopenJob } from '../../../life-cycle/transitions.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
@@ -35,7 +36,9 @@ export function reopenWithJournals(
 ): void {
   const stamp = retryStamp(state, entry);
   if (stamp === undefined || !hasHandlers(job.specWithoutPackedPayload)) return reopenJob(state, entry, job, choices);
+  const isKeyTaken = openKeyForRetry(state, entry, job);
   reopenOne(state, entry, job, { ...choices, stamp, calledJobs });
+  if (isKeyTaken) joinKey(state, entry, job);
   awaitRetriedJob(state, job);
   for (const record of retried) reopenOne(state, entry, bringBack(state, record), { stamp, calledJobs });
 }

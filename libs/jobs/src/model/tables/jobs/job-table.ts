@@ -307,8 +307,9 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
-  /** Makes the job wait until the started job with its unique key has finished. */
+  /** Makes the job wait until the started job with its unique key has finished, or has given up its turn. */
   waitForUniqueKey(job: JobEntry): void {
+    if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);
     job.waitReason = 'uniqueKey';
     job.waitsUntilMs = 0;
     this.move(job, 'waiting');

@@ -14,6 +14,10 @@ export function hasUniqueKey({ uniqueKey }: KeyInQueue): boolean {
   return uniqueKey !== undefined;
 }
 
+function hasKey({ terms }: JobEntry, { queue, uniqueKey }: KeyInQueue): boolean {
+  return terms.uniqueKey === uniqueKey && terms.queue === queue;
+}
+
 /** Joins a queue and a unique key into one map key. A queue's name contains no spaces. */
 export function scopedKey(queue: string, uniqueKey: string): string {
   return `${queue} ${uniqueKey}`;
@@ -21,15 +25,23 @@ export function scopedKey(queue: string, uniqueKey: string): string {
 
 /**
  * Whether an unfinished job counts as started. A job starts with its first assignment. A workflow or array starts when
- * it begins to create child jobs.
+ * it begins to create child jobs. A job that shares its key counts as started even without an attempt.
  */
 export function hasStarted(job: JobEntry): boolean {
-  return job.attempts.length > 0 || job.state === 'running';
+  return job.attempts.length > 0 || job.state === 'running' || job.journal?.sharesKey === true;
+}
+
+/** Whether a job that shares its unique key lets the other jobs run during its wait. */
+function isIdle({ waitReason }: JobEntry): boolean {
+  return waitReason === 'message' || waitReason === 'delay' || waitReason === 'overlap';
 }
 
 /**
  * Finds unfinished jobs by queue and unique key. A key has at most one started job, and at most one pending job, which
  * has never started. The index is derived from the jobs, so checkpoints don't store it.
+ *
+ * Only the retry of a consumer gives a key several started jobs. They are all marked with `sharesKey`, and take turns:
+ * at most one of them is active, and each of the others is idle or queued.
  *
  * The jobs are sorted by a hash of their key, so that the keys themselves can stay in the packed jobs.
  */
@@ -38,11 +50,15 @@ export class UniqueKeys {
   private readonly lanes = new HashLanes();
   private readonly startedJobs: JobList;
   private readonly pendingJobs: JobList;
+  private readonly activeSharers: JobList;
+  private readonly queuedSharers: JobList;
   private readonly restoredPending: UnsortedJobs;
 
   constructor(private readonly store: JobStore) {
     this.startedJobs = new JobList(store.handles, this.hashes);
     this.pendingJobs = new JobList(store.handles, this.hashes);
+    this.activeSharers = new JobList(store.handles, this.hashes);
+    this.queuedSharers = new JobList(store.handles, this.hashes);
     this.restoredPending = new UnsortedJobs(this.pendingJobs, this.hashes);
   }
 
@@ -50,6 +66,7 @@ export class UniqueKeys {
     return this.startedJobs.size + this.pendingJobs.size;
   }
 
+  /** Returns the key's oldest started job. */
   started(key: KeyInQueue): JobEntry | undefined {
     return this.find(this.startedJobs, key);
   }
@@ -58,9 +75,38 @@ export class UniqueKeys {
     return this.find(this.pendingJobs, key);
   }
 
-  /** Returns the key's started job, or else its pending job. Undefined if the key is free. */
+  /** Returns the oldest started job that waits for its turn. */
+  queued(key: KeyInQueue): JobEntry | undefined {
+    return this.find(this.queuedSharers, key);
+  }
+
+  /** Returns the job that gets the key next. */
+  nextInLine(key: KeyInQueue): JobEntry | undefined {
+    return key.uniqueKey === undefined ? undefined : (this.queued(key) ?? this.pending(key));
+  }
+
+  /** Returns the key's newest started job that is not being cancelled. */
+  newestStarted(key: KeyInQueue): JobEntry | undefined {
+    const oldest = this.started(key);
+    if (!oldest?.journal?.sharesKey) return oldest?.cancelRequested ? undefined : oldest;
+    const hash = this.hashes.get(oldest.handle);
+    for (const handle of this.startedJobs.descending({ rank: hash, slot: Infinity, index: 0 })) {
+      if (this.hashes.get(handle) !== hash) break;
+      const job = this.store.load(handle);
+      if (hasKey(job, key) && !job.cancelRequested) return job;
+    }
+    return undefined;
+  }
+
+  /** Returns the oldest other started job with this job's key that is not being cancelled, or else the pending job. */
+  successorOf({ terms, handle }: JobEntry): JobEntry | undefined {
+    const started = this.find(this.startedJobs, terms, (other) => other.handle !== handle && !other.cancelRequested);
+    return started ?? this.pending(terms);
+  }
+
+  /** Returns the key's active or started job, or else its pending job. Undefined if the key is free. */
   holder(key: KeyInQueue): JobEntry | undefined {
-    return this.started(key) ?? this.pending(key);
+    return this.find(this.activeSharers, key) ?? this.started(key) ?? this.pending(key);
   }
 
   /**
@@ -70,12 +116,14 @@ export class UniqueKeys {
   mergeTarget(spec: JobSpec): JobEntry | undefined {
     const pending = this.pending(spec);
     if (pending !== undefined || spec.onDuplicate !== 'drop') return pending;
-    const started = this.started(spec);
-    return started?.cancelRequested === true ? undefined : started;
+    return this.newestStarted(spec);
   }
 
-  /** Whether another job with this job's key has started and is unfinished. */
+  /** Whether another job with this job's key has started and is unfinished or, if they share the key, is active. */
   isBlocked(job: JobEntry): boolean {
+    if (job.journal?.sharesKey) {
+      return this.find(this.activeSharers, job.terms, ({ handle }) => handle !== job.handle) !== undefined;
+    }
     const started = this.started(job.terms);
     return started !== undefined && started.handle !== job.handle;
   }
@@ -89,6 +137,7 @@ export class UniqueKeys {
     const jobs = hasStarted(job) ? this.startedJobs : this.pendingJobs;
     this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
     jobs.insert(job.handle);
+    if (job.journal?.sharesKey) this.addSharer(job);
   }
 
   /** Indexes a job from a checkpoint. A pending job is found only after `finishRestore`. */
@@ -98,6 +147,7 @@ export class UniqueKeys {
     this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
     if (hasStarted(job)) this.startedJobs.insert(job.handle);
     else this.restoredPending.add(job.handle);
+    if (job.journal?.sharesKey) this.addSharer(job);
   }
 
   finishRestore(): Generator<void> {
@@ -109,15 +159,23 @@ export class UniqueKeys {
     if (!hasUniqueKey(terms)) return;
     this.startedJobs.remove(handle);
     this.pendingJobs.remove(handle);
+    this.activeSharers.remove(handle);
+    this.queuedSharers.remove(handle);
   }
 
-  private find(jobs: JobList, { queue, uniqueKey }: KeyInQueue): JobEntry | undefined {
+  private addSharer(job: JobEntry): void {
+    if (job.waitReason === 'uniqueKey') this.queuedSharers.insert(job.handle);
+    else if (!isIdle(job)) this.activeSharers.insert(job.handle);
+  }
+
+  private find(jobs: JobList, key: KeyInQueue, accepts?: (job: JobEntry) => boolean): JobEntry | undefined {
+    const { queue, uniqueKey } = key;
     if (uniqueKey === undefined) return undefined;
     const hash = this.hashOf(queue, uniqueKey);
     for (const handle of jobs.ascending({ rank: hash, slot: 0, index: 0 })) {
       if (this.hashes.get(handle) !== hash) break;
       const job = this.store.load(handle);
-      if (job.terms.uniqueKey === uniqueKey && job.terms.queue === queue) return job;
+      if (hasKey(job, key) && (accepts?.(job) ?? true)) return job;
     }
     return undefined;
   }

@@ -11,8 +11,12 @@ export interface Journal {
   'unreadMessages'?: readonly (_synod_v1_MailboxMessage)[] | undefined;
   'unreadCount'?: (number) | undefined;
   'restarts'?: (number | string | Long) | undefined;
+  'passedOnTo'?: (string) | undefined;
+  'passedOnCount'?: (number) | undefined;
   '_waitsFor'?: "waitsFor" | undefined;
   '_unreadCount'?: "unreadCount" | undefined;
+  '_passedOnTo'?: "passedOnTo" | undefined;
+  '_passedOnCount'?: "passedOnCount" | undefined;
   '_restarts'?: "restarts" | undefined;
 }
 
@@ -23,7 +27,11 @@ export interface Journal__Output {
   'unreadMessages': (_synod_v1_MailboxMessage__Output)[];
   'unreadCount'?: (number);
   'restarts'?: (string);
+  'passedOnTo'?: (string);
+  'passedOnCount'?: (number);
   '_waitsFor'?: "waitsFor";
   '_unreadCount'?: "unreadCount";
+  '_passedOnTo'?: "passedOnTo";
+  '_passedOnCount'?: "passedOnCount";
   '_restarts'?: "restarts";
 }

@@ -1,0 +1,30 @@
+import { assert } from '@synod/base';
+import { parseJobId } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
+import type { CheckedEntry } from './entry-checks.js';
+import type { JobChange } from './job-changes.js';
+
+/** Checks that a job forgets no finished step, and gets no new step keys, unless its handler or a user has asked. */
+export function checkFinishedSteps({ before, after, wasRetried }: JobChange, entry: CheckedEntry): void {
+  const { jobId } = after;
+  if (before === undefined || wasRetried || asksToRestart(jobId, entry)) return;
+  const hasRestarted = before.journal?.restarts !== after.journal?.restarts;
+  const isOlderJob = (parseJobId(jobId)?.slot ?? 0) <= entry.lastSlotWithoutFinalReturns;
+  if (hasRestarted && isOlderJob) return;
+  const kept = finishedSteps(after);
+  assert(
+    !hasRestarted && finishedSteps(before).every((name) => kept.includes(name)),
+    'a finished step runs again only after a restart or a retry that somebody asked for',
+    () => jobId,
+  );
+}
+
+function finishedSteps({ journal }: JobRecord): readonly string[] {
+  const entries = journal?.entries ?? [];
+  return entries.filter(({ kind, state }) => kind === 'step' && state === 'succeeded').map(({ name }) => name);
+}
+
+function asksToRestart(jobId: JobId, { commands }: CheckedEntry): boolean {
+  const reports = commands.flatMap(({ body }) => (body.type === 'reportAttempts' ? body.reports : []));
+  return reports.some((report) => report.jobId === jobId && report.end?.restarted);
+}

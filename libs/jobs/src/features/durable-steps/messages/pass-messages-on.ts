@@ -1,0 +1,94 @@
+import { createJob } from '../../../life-cycle/create-job.js';
+import { scopeOfSuccessor } from '../../../life-cycle/journal-scope.js';
+import { wakeJob } from '../../../life-cycle/journal-waits.js';
+import { replaceJournal } from '../../../life-cycle/replace-journal.js';
+import { beginJob } from '../../../life-cycle/transitions.js';
+import type { EntryContext } from '../../../model/entry-context.js';
+import type { JobsState } from '../../../model/jobs-state.js';
+import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
+import { hidesJournal } from '../../../model/records/hidden-journals.js';
+import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journal.js';
+import type { MailboxMessage } from '../../../model/records/journal.js';
+import {
+  hasMessageFor,
+  lastOrder,
+  mailboxBytes,
+  MAX_MAILBOX_BYTES,
+  MAX_MAILBOX_MESSAGES,
+  obstacleToMessages,
+  summarizeReceives,
+  takesTopic,
+  withMailbox,
+} from '../../../model/records/mailbox.js';
+import { submittedSpec } from '../../../model/records/rounds.js';
+import type { JobEntry } from '../../../model/storage/job-entry.js';
+import { handlerOf } from '../../unique-jobs/handler-conflict.js';
+
+/**
+ * Messages that are passed on may overfill a mailbox, but the job's record must still fit into a log entry. Only many
+ * retried consumers of one key can gather this many full mailboxes in one job.
+ */
+const MAX_MERGED_MAILBOXES = 8;
+
+/** An older job can't pass messages on. It doesn't know which were sent to its key, or which payload it began with. */
+export function predatesFinalReturns({ featureLevel, lastSlotOfLevel14 = 0 }: JobsState, job: JobEntry): boolean {
+  return featureLevel < FINAL_RETURNS_LEVEL || job.slot <= lastSlotOfLevel14;
+}
+
+/**
+ * Moves the unread messages that were sent to a job's unique key to that key's next job, just before the job succeeds.
+ * A new job takes the place of this one, so the limits of the backlog and the queue don't apply.
+ */
+export function passMessagesOn(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (predatesFinalReturns(state, job)) return;
+  const journal = job.journal ?? EMPTY_JOURNAL;
+  const { mailbox = [] } = journal;
+  const passed = mailbox.filter(({ byKey }) => byKey);
+  // The next job has to take a message at its start, or jobs would follow each other for ever.
+  const receives = summarizeReceives(journal);
+  if (!receives?.hasReceived || !passed.some(({ topic }) => takesTopic(receives, topic))) return;
+  const existing = state.jobs.unique.successorOf(job);
+  if (existing !== undefined && !canTakeOver(existing, job, passed)) return;
+
+  const next = existing ?? createSuccessor(state, entry, job);
+  const kept = mailbox.filter(({ byKey }) => !byKey);
+  replaceJournal(state, job, { ...withMailbox(journal, kept), passedOn: { jobId: next.jobId, count: passed.length } });
+  const own = next.journal?.mailbox ?? [];
+  refillMailbox(state, entry, next, job.jobId < next.jobId ? [...passed, ...own] : [...own, ...passed]);
+}
+
+/** A job without a secret payload would reveal the messages of a job that has one. */
+function canTakeOver(next: JobEntry, job: JobEntry, passed: readonly MailboxMessage[]): boolean {
+  const spec = next.specWithoutPackedPayload;
+  if (handlerOf(spec) !== handlerOf(job.spec) || obstacleToMessages(spec) !== undefined) return false;
+  if (hidesJournal(job.spec) && !hidesJournal(spec)) return false;
+  const merged = [...passed, ...(next.journal?.mailbox ?? [])];
+  return (
+    merged.length <= MAX_MERGED_MAILBOXES * MAX_MAILBOX_MESSAGES &&
+    mailboxBytes(merged) <= MAX_MERGED_MAILBOXES * MAX_MAILBOX_BYTES
+  );
+}
+
+/** Submits the job again, without the points in time that were meant for its own start. */
+function createSuccessor(state: JobsState, entry: EntryContext, job: JobEntry): JobEntry {
+  const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, ...spec } = submittedSpec(job);
+  const { principal, source } = job.submittedBy;
+  const next = createJob(state, entry, state.specs.share(spec), state.jobs.origins.of(principal, source));
+  replaceJournal(state, next, { ...EMPTY_JOURNAL, scope: scopeOfSuccessor(job) });
+  beginJob(state, entry, next);
+  return next;
+}
+
+function refillMailbox(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  messages: readonly MailboxMessage[],
+): void {
+  const journal = job.journal ?? EMPTY_JOURNAL;
+  const firstOrder = lastOrder(journal) + 1;
+  const mailbox = messages.map((message, index) => ({ ...message, order: firstOrder + index }));
+  replaceJournal(state, job, withMailbox(journal, mailbox));
+  const wait = awaitedEntry(journal);
+  if (wait !== undefined && hasMessageFor(job.journal, wait)) wakeJob(state, entry, job);
+}
