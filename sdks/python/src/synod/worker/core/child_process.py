@@ -303,9 +303,12 @@ class ChildProcess:
                     self._finished(message)
                 case messages.JournalWrite():
                     self._write_journal(message)
-                case messages.TryStarted() if message.key in self.attempts:
-                    started = OpenTry(*message.fields)
-                    self.attempts[message.key].open_tries[started.name] = started
+                case messages.TryAnnounced() if message.key in self.attempts:
+                    open_tries = self.attempts[message.key].open_tries
+                    if message.fields is None:
+                        open_tries.pop(message.name, None)
+                    else:
+                        open_tries[message.name] = OpenTry(*message.fields)
                 case messages.Chunk():
                     self._chunks[message.number].append(message.data)
                 case messages.Download():

@@ -114,12 +114,13 @@ class JournalWrite(NamedTuple):
     """An encoded `JournalWrite` of the cluster's protocol."""
 
 
-class TryStarted(NamedTuple):
+class TryAnnounced(NamedTuple):
     """The try is open until the next `JournalWrite` for its step."""
 
     key: int
-    fields: tuple[Any, ...]
-    """The fields of `OpenTry`."""
+    name: str
+    fields: tuple[Any, ...] | None
+    """The fields of `OpenTry`, or None to close the try without a write."""
 
 
 class JournalAnswer(NamedTuple):
@@ -242,7 +243,7 @@ Message = (
     | Notify
     | Notified
     | JournalWrite
-    | TryStarted
+    | TryAnnounced
     | JournalAnswer
     | Chunk
     | Download

@@ -125,7 +125,6 @@ class StepWrite(NamedTuple):
 class OpenTry(NamedTuple):
     """What the supervisor needs to record a running try of a step with `retry` as failed."""
 
-    name: str
     number: int
     started_at: float
     """When the step started, in seconds of `time.monotonic`."""
@@ -217,8 +216,8 @@ class Store(Protocol):
     def confirm_ownership(self) -> bool:
         """Whether the attempt certainly still owns its job. If in doubt, asks the cluster and returns False for now."""
 
-    def announce_try(self, started: OpenTry) -> None:
-        """Called before a try's function, so that the try counts even if its process dies."""
+    def announce_try(self, name: str, started: OpenTry | None) -> None:
+        """Called before a try's function, so that the try counts even if its process dies. None withdraws it."""
 
     def write(self, write: Write) -> Future[Answer]:
         """Any thread may call this, and any thread may complete the future."""

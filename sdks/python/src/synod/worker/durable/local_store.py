@@ -29,7 +29,7 @@ class LocalStore:
     def confirm_ownership(self) -> bool:
         return True
 
-    def announce_try(self, started: OpenTry) -> None:
+    def announce_try(self, name: str, started: OpenTry | None) -> None:
         """Only a worker outlives the process of a try."""
 
     def write(self, write: Write) -> Future[Answer]:

@@ -136,6 +136,9 @@ async def _next_try(
             raise value.error
         if running.retry_request is not None:
             raise running.retry_request
+        if is_announced and journal.context._cancel_reason is not None:
+            # The try has succeeded, even if its result comes too late to be stored.
+            journal.store.announce_try(running.name, None)
     except BaseException as error:
         fails_try = is_announced and (running.retry_request is not None or isinstance(error, Retry | SystemExit))
         if not fails_try and not isinstance(error, Exception | asyncio.CancelledError):
@@ -159,9 +162,9 @@ async def _next_try(
 def _announce_try(running: RunningStep, policy: StepPolicy, journal: Journal) -> None:
     number = running.failed_tries + 1
     # Members of string enums can't be sent to the supervisor.
-    name = str.__str__(running.name)
     not_retried = tuple(map(str.__str__, policy.not_retried_errors))
-    journal.store.announce_try(OpenTry(name, number, running.started_at, policy.delay_ms_after(number), not_retried))
+    started = OpenTry(number, running.started_at, policy.delay_ms_after(number), not_retried)
+    journal.store.announce_try(running.name, started)
 
 
 def _failed_try(running: RunningStep, error: BaseException, policy: StepPolicy, journal: Journal) -> StepWrite:

@@ -12,7 +12,7 @@ from synod._value_limits import payload_size_problem
 from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
-from synod.worker.core.messages import JournalAnswer, JournalWrite, Run, TryStarted
+from synod.worker.core.messages import JournalAnswer, JournalWrite, Run, TryAnnounced
 from synod.worker.core.shared_state import SharedState
 from synod.worker.durable.entries import Answer, Entry, OpenTry, StepWrite, ValueRef, Write
 from synod.worker.durable.limits import AT_MOST_ONCE
@@ -82,8 +82,9 @@ class ClusterStore:
         self._shared.needs_new_session = True
         return False
 
-    def announce_try(self, started: OpenTry) -> None:
-        self._writes.link.send(TryStarted(self._key, tuple(started)))
+    def announce_try(self, name: str, started: OpenTry | None) -> None:
+        fields = None if started is None else tuple(started)
+        self._writes.link.send(TryAnnounced(self._key, str.__str__(name), fields))
 
     def write(self, write: Write) -> Future[Answer]:
         answer: Future[Answer] = Future()
