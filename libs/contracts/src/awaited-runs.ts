@@ -25,3 +25,11 @@ export function awaitedRunToWire(awaited: AwaitedRun, hasEnded: boolean, signalD
   if (outcome === undefined) return { ...days, status: 'unmet' };
   return { ...days, status: outcome, result: resultOfWait(awaited, signalData) };
 }
+
+/** Warns of a step that waits for the same day of `upstreamId`, if both schedules run several times a day. */
+export function wholeDayNotice(upstreamId: string): string {
+  return (
+    `waits for the whole day of ${upstreamId}, not for its run of the same hour, so all of a day's runs wait until ` +
+    `${upstreamId} has had its last: run this schedule once a day, write daysBefore: 1, or put both jobs into one workflow`
+  );
+}

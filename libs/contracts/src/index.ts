@@ -221,3 +221,4 @@ export { parameterVariable } from '@synod/jobs';
 export { journalWriteBytesBound, journalWritesFromWire } from './journal-writes.js';
 export type { CallDefaults, ReadJournalWrite } from './journal-writes.js';
 export { journalAnswerToWire, journalEntryToWire } from './journals.js';
+export { wholeDayNotice } from './awaited-runs.js';

@@ -14,6 +14,7 @@ import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { GOLDEN_JOURNAL_COMMANDS, GOLDEN_JOURNAL_V2_COMMANDS } from './golden-journals.spec-support.js';
+import { GOLDEN_REPAIR_COMMANDS } from './golden-repairs.spec-support.js';
 import { GOLDEN_SECRET_COMMANDS } from './golden-secrets.spec-support.js';
 import { GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
@@ -60,6 +61,7 @@ const GOLDEN = [
   ...GOLDEN_JOURNAL_V2_COMMANDS,
   ...GOLDEN_VALUE_STORE_COMMANDS,
   ...GOLDEN_VALUE_REF_COMMANDS,
+  ...GOLDEN_REPAIR_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

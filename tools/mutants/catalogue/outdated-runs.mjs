@@ -34,7 +34,7 @@ export const OUTDATED_RUN_MUTANTS = [
     id: 'p36-later-step-renews-use',
     title: 'each new step renews the use of a day, although an earlier step has read it before its rerun',
     quietBecause: 'no day is run again between two steps',
-    edits: [edit(jobs('features/used-days/take-uses.ts'), 'use !== undefined && !use.isRead', 'use !== undefined')],
+    edits: [edit(jobs('features/used-days/take-uses.ts'), 'use ? !use.isRead :', 'use ? true :')],
     dies: [PIPELINE_FUZZER],
     quiet,
   }),
@@ -80,6 +80,14 @@ export const OUTDATED_RUN_MUTANTS = [
     quietBecause: 'no run is retried after its day was run again',
     edits: [edit(jobs('features/used-days/take-uses.ts'), 'if (read.length === 0) return;', 'return;')],
     dies: [PIPELINE_FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p36-repair-outlives-cancellation',
+    title: 'the later runs of a repair go on with the old data when its earlier runs are cancelled',
+    quietBecause: 'no repair is cancelled',
+    edits: [edit(jobs('features/workflows/advance-parents.ts'), 'cancelWithUpstream(state, entry, parent);', '')],
+    dies: [tests('apps/coordinator', 'cancelled-repair.spec')],
     quiet,
   }),
 ];

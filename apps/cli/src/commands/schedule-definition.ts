@@ -52,7 +52,9 @@ export async function reportScheduleChange(
   if (before === undefined || set.change !== 'updated') return;
   const gone = removedSettings(before, spec, (await session.client.schedules.get(id)).spec);
   if (gone.length > 0) session.note(`${id} no longer has ${gone.join(', ')}${advice}`);
-  for (const notice of await waitNoticesOfUpdate(session.client, id, spec)) session.note(notice);
+  for (const notice of await waitNoticesOfUpdate(session.client, id, spec)) {
+    if (!set.warnings?.includes(notice)) session.note(notice);
+  }
 }
 
 export function refuseKey({ idempotencyKey, idempotencyKeyLifetime }: DefinitionFlags): void {

@@ -3,7 +3,7 @@ export interface Reading {
   readonly day: Day;
   /** The day's `changes` at that moment. */
   readonly changes: number;
-  /** True if the run went on without the day, as the first or by a signal. */
+  /** True if the run went on without the day, as the first, by a signal or past an unmet wait. */
   readonly wentWithout: boolean;
 }
 

@@ -6,6 +6,7 @@ export const RULES = {
   counts: 'a day counts only when all of its times have succeeded, and none of its runs is unfinished',
   overlooked: 'a day counts once all of its times have succeeded',
   waitEnds: 'a wait ends only if all of its days have succeeded, are before the first, or it was signalled',
+  repair: 'a run of a repair gets past its wait for a day that was running only if that day has run since',
   gate: 'no step is created behind a day that is unfinished or has failed',
 } as const;
 

@@ -1,9 +1,10 @@
-import { OUTDATED_RUNS_LEVEL, RUN_WAITS_LEVEL, stepsOf } from '@synod/jobs';
+import { OUTDATED_RUNS_LEVEL, RUN_WAITS_LEVEL, stepsOf, UNMET_WAITS_LEVEL } from '@synod/jobs';
 import type { JobEvent, JobRecord, JobState, Step } from '@synod/jobs';
 import { Violation } from '../common/violation.js';
 import type { Day, Outcome, Reading } from './day.js';
 import { acceptedCommands, recordOf } from './observed-entry.js';
 import type { ObservedEntry } from './observed-entry.js';
+import { RepairChecker } from './repair-checker.js';
 import { RULES } from './rules.js';
 import type { CountSituation } from './rules.js';
 import { Run } from './run.js';
@@ -21,6 +22,7 @@ export class RunModel {
   readonly runs = new Map<string, Run>();
   /** The run and the step of each step's job. */
   private readonly steps = new Map<string, { readonly run: Run; readonly name: string }>();
+  private readonly repairs = new RepairChecker();
   /** The feature level before the current entry. */
   private level = 0;
 
@@ -36,6 +38,12 @@ export class RunModel {
   mayBeHeldBack(jobId: string): boolean {
     const run = this.runs.get(jobId);
     if (run === undefined) return false;
+    // In a repair, a skipped wait holds steps back too, and a skip has no event.
+    if (
+      run.firing?.repairSlot !== undefined &&
+      run.steps.some((step) => run.awaitedBy(step) && !run.stepJobs.has(step.name))
+    )
+      return true;
     return [...run.waits].some(([name, wait]) => this.read(run, name, wait).some(holdsBack));
   }
 
@@ -74,6 +82,7 @@ export class RunModel {
     const isCopy = !entry.events.some((event) => event.type === 'scheduleDecided' && event.decision.jobId === jobId);
     if (!isCopy) this.days.fixTimes(day, acceptedCommands(entry));
     day.hasDoubtfulTimes ||= day.times === undefined;
+    this.repairs.add(run, (scheduleId, date) => this.days.get(scheduleId, date));
     this.dayOf(run)?.unfinished.add(jobId);
     this.noteSignals(entry);
   }
@@ -111,12 +120,31 @@ export class RunModel {
     }
     const step = run.steps[index];
     if (step === undefined) return;
-    if (event.type === 'jobSubmitted') this.createStep(run, step, event.jobId);
-    if (event.type === 'jobFinished' && event.state === 'succeeded') this.finishStep(run, step, entry);
+    if (event.type === 'jobSubmitted') this.createStep(run, step, event.jobId, entry);
+    if (event.type !== 'jobFinished') return;
+    if (event.state === 'succeeded') this.finishStep(run, step, entry);
+    else if (step.allowFailure) this.passWait(run, step, 'failed');
   }
 
-  private createStep(run: Run, step: Step, jobId: string): void {
+  /** Notes that the run goes on although this step has not succeeded, if the step is a wait for a schedule. */
+  private passWait(run: Run, step: Step, unmet: NonNullable<EndedWait['unmet']>): void {
+    const awaited = run.awaitedBy(step);
+    if (awaited === undefined) return;
+    const isCovered = this.level >= UNMET_WAITS_LEVEL;
+    const wait = { ...awaited, firstDates: new Set<string>(), isCovered, isRead: false, unmet };
+    const readings = this.read(run, step.name, wait);
+    run.waits.set(step.name, { ...wait, firstReadings: readings, lastReadings: readings });
+  }
+
+  private createStep(run: Run, step: Step, jobId: string, entry: ObservedEntry): void {
     const before = run.stepsBefore(step);
+    for (const other of run.steps) {
+      if (before.has(other.name) && !run.waits.has(other.name)) this.passWait(run, other, 'withoutJob');
+    }
+    const notes = recordOf(entry, run.jobId)?.parts?.notes ?? [];
+    const leftOut = notes.flatMap((note) =>
+      note.jobId === '' && note.reason !== '' ? (run.steps[note.index] ?? []) : [],
+    );
     // A clean-up, or a step that handles a failure, runs however the days stand.
     const isExempt = Object.values(step.needs).some((need) => need === 'failed' || need === 'finished');
     const readings = new Map<string, readonly Reading[]>();
@@ -130,7 +158,8 @@ export class RunModel {
       if (wait.firstReadings.some(({ day, changes, wentWithout }) => !wentWithout && day.changes > changes)) {
         this.count('stepCreatedAfterRerun');
       }
-      if (!wait.isRead) wait.firstReadings = now;
+      const mayHaveLostWork = wait.unmet !== undefined || leftOut.some((other) => run.stepsBefore(other).has(name));
+      if (!wait.isRead) wait.firstReadings = mayHaveLostWork ? [...wait.firstReadings, ...now] : now;
       wait.lastReadings = now;
       wait.isRead = true;
       readings.set(name, now);
@@ -155,6 +184,7 @@ export class RunModel {
     const awaited = run.awaitedBy(step);
     if (awaited === undefined) return;
     const { scheduleId, dates } = awaited;
+    this.repairs.checkEndOfWait(run, step.name);
     const isCovered = this.level >= OUTDATED_RUNS_LEVEL;
     const open = dates
       .map((date) => this.days.get(scheduleId, date))
@@ -204,12 +234,16 @@ export class RunModel {
     return { jobId: run.jobId, succeeded, readings, firstReadings: waits.flatMap(([, wait]) => wait.firstReadings) };
   }
 
-  private read(run: Run, name: string, wait: Pick<EndedWait, 'scheduleId' | 'dates' | 'firstDates'>): Reading[] {
+  private read(
+    run: Run,
+    name: string,
+    wait: Pick<EndedWait, 'scheduleId' | 'dates' | 'firstDates' | 'unmet'>,
+  ): Reading[] {
     return wait.dates.map((date) => {
       const day = this.days.get(wait.scheduleId, date);
       // A schedule's first run doesn't wait for its own earlier days, so it uses none of their runs, even later ones.
       if (wait.firstDates.has(date)) return { day, changes: 0, wentWithout: true };
-      return day.read(run.isOverridden(name));
+      return day.read(run.isOverridden(name) || wait.unmet !== undefined);
     });
   }
 

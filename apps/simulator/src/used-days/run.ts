@@ -15,6 +15,8 @@ export interface EndedWait {
   /** The awaited days as they were when the latest step behind the wait was created, or else when the wait ended. */
   lastReadings: readonly Reading[];
   isRead: boolean;
+  /** Set if the wait has not succeeded, so that it holds nothing back. */
+  readonly unmet?: 'failed' | 'withoutJob';
 }
 
 /** The latest job of a step. */
@@ -97,6 +99,8 @@ export class Run {
       else this.marked.delete(name);
       if (job?.isKept && job.jobId === note?.jobId) continue;
       if (job !== undefined) job.isKept = false;
+      // A wait without a job stays as it is, unless the retry has removed its note.
+      if (this.waits.get(name)?.unmet === 'withoutJob' && note?.awaited !== undefined && note.jobId === '') continue;
       this.waits.delete(name);
       this.signalled.delete(name);
     }

@@ -1,8 +1,7 @@
 // Finds the waits between the schedules of job files that a cluster would refuse, whatever else it holds.
 import type { ScheduleDefinition, WaitTaskSpec } from '@synod/client';
 import { MAX_TIMES_A_DAY, upstreamsFirst } from '@synod/contracts';
-import { hasMoreTimesADay } from '@synod/cron';
-import { awaitedSchedules } from '../notices/wait-findings.js';
+import { awaitedSchedules, runsMoreOftenThan } from '../notices/wait-findings.js';
 import { problemAt, type Problem } from '../problems.js';
 import type { JobFile } from '../read/job-file.js';
 import type { ScheduleOfFile } from '../read/schedules.js';
@@ -41,18 +40,12 @@ export function inOrderOfWaits<Schedule extends ScheduleOfFile>(schedules: reado
 function unfitText({ schedule: name = '' }: WaitTaskSpec, schedules: Schedules): string | undefined {
   const upstream = schedules.get(name);
   if (upstream === undefined) return undefined;
-  if (runsTooOften(upstream)) {
+  if (runsMoreOftenThan(upstream, MAX_TIMES_A_DAY)) {
     return `waits for ${name}, which runs more than ${MAX_TIMES_A_DAY} times a day, too often to keep track of each time: run it less often`;
   }
   const required = upstream.params?.find((parameter) => parameter.default === undefined);
   if (required === undefined) return undefined;
   return `waits for ${name}, which has no default for ${required.name}, and only a run with the defaults counts: add a default`;
-}
-
-function runsTooOften(spec: ScheduleDefinition): boolean {
-  if ('cron' in spec)
-    return hasMoreTimesADay({ kind: 'cron', expression: spec.cron, timeZone: 'UTC', dst: 'cron' }, MAX_TIMES_A_DAY);
-  return 'everyMs' in spec && hasMoreTimesADay({ kind: 'every', everyMs: spec.everyMs, offsetMs: 0 }, MAX_TIMES_A_DAY);
 }
 
 /** In the order of waits, only a wait that closes a cycle names a schedule of the files that is not an earlier one. */

@@ -80,3 +80,10 @@ it('a range gets a notice if any of its days has no run', () => {
     expect.stringContaining('such as Sunday 2027-01-03, so the run for 2027-01-09 would wait in vain'),
   ]);
 });
+
+it('a frequent schedule gets a notice only if it waits for the same day of another frequent schedule', () => {
+  const hourly = 'cron: 0 * * * *, overlap: bufferAll';
+  expect(noticesOf(hourly, 'every: 6h')).toEqual([expect.stringContaining('waits for the whole day of orders')]);
+  expect(noticesOf(hourly, hourly, 'schedule: orders, daysBefore: 1')).toEqual([]);
+  expect([...noticesOf(hourly, DAILY), ...noticesOf(DAILY, hourly)]).toEqual([]);
+});

@@ -1,5 +1,6 @@
 import type { ScheduleDefinition, ScheduleTiming, StepSpec, WorkdaysSpec } from '@synod/client';
-import { offsetMsAt, readPeriod } from '@synod/cron';
+import { wholeDayNotice } from '@synod/contracts';
+import { hasMoreTimesADay, offsetMsAt, readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
 import type { Finding } from './finding.js';
 import { timesOf, workingDaysOf } from './schedule-findings.js';
@@ -39,6 +40,8 @@ export class WaitFindings {
     const length = Math.min(Math.max(throughDaysBefore - daysBefore, 0) + 1, COMPARED_DAYS);
     const distances = Array.from({ length }, (_, index) => daysBefore + index);
     const texts = [this.zoneText(own, name, upstream), this.daysText(own, name, upstream, distances)];
+    const isSameDay = daysBefore === 0 && own !== upstream;
+    if (isSameDay && runsMoreOftenThan(own, 1) && runsMoreOftenThan(upstream, 1)) texts.push(wholeDayNotice(name));
     return texts.flatMap((text) => (text === undefined ? [] : [{ key: KEY, text }]));
   }
 
@@ -146,6 +149,12 @@ function boundThatLeavesOut(schedule: ScheduleDefinition, { firstMs, lastMs }: P
 /** Returns the names of the schedules that a schedule's steps wait for, without duplicates. */
 export function awaitedSchedules({ job }: Pick<ScheduleDefinition, 'job'>): string[] {
   return [...new Set(job.workflow?.steps.flatMap((step) => step.job.wait?.schedule || []))];
+}
+
+export function runsMoreOftenThan(spec: ScheduleDefinition, timesADay: number): boolean {
+  if ('cron' in spec)
+    return hasMoreTimesADay({ kind: 'cron', expression: spec.cron, timeZone: 'UTC', dst: 'cron' }, timesADay);
+  return 'everyMs' in spec && hasMoreTimesADay({ kind: 'every', everyMs: spec.everyMs, offsetMs: 0 }, timesADay);
 }
 
 /** Schedules with the same key run on the same days. */

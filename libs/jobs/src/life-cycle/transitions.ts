@@ -42,6 +42,7 @@ import { waitProperties } from '../model/records/wait-reasons.js';
 import type { AwaitedRun } from '../model/records/awaited-run.js';
 import { checkWait } from '../features/run-days/day-ranges.js';
 import { timeOutHeldSteps } from '../features/used-days/held-steps.js';
+import { recordFailedWait } from '../features/used-days/take-uses.js';
 import { recordFinishedRun } from '../features/run-days/record-days.js';
 import {
   extendsRunTimeout,
@@ -177,6 +178,7 @@ export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: Key
  */
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   const awaitsTurn = mustAwaitTurn(state, job);
+  job.renewRepairSlot(entry.slot);
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
   if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
@@ -432,6 +434,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     const { parts } = state.parents.of(job.part);
     rememberRun(parts, job.part.index, job, final);
+    if (job.part.awaited !== undefined) recordFailedWait(state, parts, job.part.index, job.part.awaited);
     if (state.featureLevel >= DURABLE_STEPS_LEVEL) rememberJournal(state.parents, parts, job.part.index, job, final);
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
@@ -448,7 +451,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
   // Notifications treat a workflow, an array or a caller as one job, so child jobs raise no alerts.
   if (job.part === undefined && job.calledBy === undefined) noteJobEnd(state, job);
-  if (job.firing !== undefined) recordFinishedRun(state, job, job.firing);
+  if (job.firing !== undefined) recordFinishedRun(state, entry, job, job.firing);
   if (job.firing !== undefined) beginNextRuns(state, entry, job.firing.scheduleId);
   releaseUniqueKey(state, entry, job.terms);
   const { onFailure } = job.spec;

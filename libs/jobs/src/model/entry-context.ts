@@ -52,6 +52,8 @@ export interface EntryContext {
   createdSteps?: number;
   /** How many ranges of days this log entry has searched for steps that were woken. Absent means 0. */
   searchedRanges?: number;
+  /** How many cancelled days and runs this log entry has compared with the waits of repairs. Absent means 0. */
+  comparedCancellations?: number;
   /** The shares of this log entry's budget that it has begun to spend. */
   budgets?: Partial<Record<WorkKind, WorkBudget>>;
   /** Bounds the called jobs that this log entry creates and cancels. Absent until the first of them. */

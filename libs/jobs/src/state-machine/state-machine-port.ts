@@ -220,6 +220,8 @@ export interface JobsView {
   needsDayTimes(scheduleId: string, date: string): boolean;
   /** The earliest day for which the schedule has had a run that counts, since feature level 13. */
   firstRunDate(scheduleId: string): string | undefined;
+  /** Whether this cancelled run has left a repair of its day undone. */
+  isCancelledRepair(scheduleId: string, date: string, jobId: JobId): boolean;
   /**
    * Says why a run from the state or the history is outdated (ADR 0092), or returns undefined if it isn't. The record
    * must have its spec and its `parts.notes`. A run that has ended without success is never outdated.

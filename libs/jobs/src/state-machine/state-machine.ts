@@ -66,6 +66,7 @@ import { needsDayTimes } from '../features/run-days/fix-times.js';
 import { openDates, scheduleDay } from '../features/run-days/schedule-day.js';
 import { openDatesOfWait, openWaits } from '../features/run-waits/open-waits.js';
 import type { OpenWaits } from '../features/run-waits/open-waits.js';
+import { isCancelledRepair } from '../model/records/day-uses.js';
 import type { AwaitedRun } from '../model/records/awaited-run.js';
 import type { ScheduleDay } from '../features/run-days/schedule-day.js';
 import { backfilledRun, isBackfillKeyReused } from '../features/schedules/backfill-keys.js';
@@ -510,6 +511,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   needsDayTimes(scheduleId: string, date: string): boolean {
     return needsDayTimes(this.state, scheduleId, date);
+  }
+
+  isCancelledRepair(scheduleId: string, date: string, jobId: JobId): boolean {
+    return this.state.runUses.endingsOn(scheduleId, date).some((run) => run.jobId === jobId && isCancelledRepair(run));
   }
 
   firstRunDate(scheduleId: string): string | undefined {

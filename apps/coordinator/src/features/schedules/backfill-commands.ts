@@ -6,7 +6,10 @@ import { dayTimesField } from './day-times.js';
 import { datesField } from './run-dates.js';
 import type { ScheduleTimes } from './schedule-times.js';
 
-export type BackfillTerms = Pick<BackfillSchedule, 'overlap' | 'params' | 'maxRunning' | 'key' | 'isRepair'>;
+export type BackfillTerms = Pick<
+  BackfillSchedule,
+  'overlap' | 'params' | 'maxRunning' | 'key' | 'isRepair' | 'repairSlot'
+>;
 
 /**
  * Yields the commands that fire these times in their order, each with the times that it has. Ask for a command only

@@ -139,6 +139,8 @@ export class DownstreamSearch {
       const reason = hasFailed ? `has failed, and waits for ${awaited.scheduleId} of ${awaited.date}` : undefined;
       if (state !== 'cancelled') {
         this.consider(record, { date, nominalMs }, awaited, reason);
+      } else if (view.isCancelledRepair(scheduleId, date, jobId)) {
+        this.consider(record, { date, nominalMs }, awaited, 'was cancelled in an earlier repair');
       } else if (maySee(record.spec.job) && !this.isPlanned(record, { date, nominalMs })) {
         const { cancelledDays } = this.plan;
         cancelledDays.set(scheduleId, (cancelledDays.get(scheduleId) ?? new Set<string>()).add(date));

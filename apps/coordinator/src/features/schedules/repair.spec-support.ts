@@ -37,6 +37,7 @@ export function runsOf({ plan }: BackfillResult, withHours = false): string[] {
 export class Repairs {
   readonly state = new TestState();
   readonly commands: Command[] = [];
+  private readonly retired = new Map<JobId, JobRecord>();
 
   constructor(level = MAX_FEATURE_LEVEL) {
     this.state.nowMs = Date.UTC(2026, 2, 25);
@@ -52,15 +53,34 @@ export class Repairs {
 
   apply(command: Command): CommandReply {
     this.commands.push(command);
-    return this.state.apply(command).replies[0] as CommandReply;
+    const { replies, retired } = this.state.apply(command);
+    for (const job of retired) this.retired.set(job.jobId, job);
+    return replies[0] as CommandReply;
+  }
+
+  /** Returns the record of a job, even if it has left the state. */
+  recordOf(jobId: JobId = ''): JobRecord | undefined {
+    return this.view.job(jobId) ?? this.retired.get(jobId);
+  }
+
+  retry(jobId: JobId): void {
+    const ended = this.view.job(jobId) === undefined ? this.retired.get(jobId) : undefined;
+    expect(this.apply({ type: 'retryJob', jobId, ifRevision: undefined, ...(ended && { ended }) })).toMatchObject({
+      type: 'jobChanged',
+    });
   }
 
   /** Sets a schedule, which is paused and by default daily. With an empty `cron`, it runs only on request. */
-  async define(scheduleId: string, { cron = '0 3 * * *', ...changes }: WireScheduleSpecInput = {}): Promise<void> {
+  async define(scheduleId: string, changes: WireScheduleSpecInput = {}): Promise<void> {
+    expect(this.apply(await this.definition(scheduleId, changes))).toMatchObject({ type: 'scheduleChanged' });
+  }
+
+  /** Returns the command that `define` applies. */
+  async definition(scheduleId: string, { cron = '0 3 * * *', ...changes }: WireScheduleSpecInput): Promise<Command> {
     const spec = { ...(cron && { cron }), job: { exec: { command: 'true' } }, ...changes };
     const request = SetSchedule.requestDeserialize(SetSchedule.requestSerialize({ scheduleId, spec, paused: true }));
     const { command } = await setScheduleCommand({ view: this.view, readPoint: () => Promise.resolve() }, request);
-    expect(this.apply(command)).toMatchObject({ type: 'scheduleChanged' });
+    return command;
   }
 
   backfill(
@@ -126,10 +146,11 @@ export class Repairs {
     return ready.findLast(({ spec }) => spec.queue !== except);
   }
 
-  private finish(jobId: JobId, outcome: 'succeeded' | 'failed'): void {
+  finish(jobId: JobId, outcome: 'succeeded' | 'failed' | 'cancelled', whileAssigned?: () => void): void {
     const job = () => this.view.job(jobId) as JobRecord;
     const assignment = { jobId, jobRevision: job().revision, workerId: 'w1', workerIncarnation: 1 };
     this.apply({ type: 'assignJobs', assignments: [assignment] });
+    whileAssigned?.();
     const { attempt, fencingToken } = job().attempts.at(-1) as JobRecord['attempts'][number];
     const { nowMs } = this.state;
     const end = { outcome, exitCode: 0, signal: '', message: '', result: '', stdoutTail: '', stderrTail: '' };

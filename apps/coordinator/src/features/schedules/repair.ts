@@ -1,7 +1,7 @@
 // A repair is a backfill of a schedule together with all that it makes outdated (ADR 0092).
 import { CommandRefusedError } from '@synod/contracts';
 import type { Period } from '@synod/cron';
-import { datesFrom } from '@synod/jobs';
+import { CANCELLED_REPAIRS_LEVEL, datesFrom } from '@synod/jobs';
 import type { Command, CommandRefusal, CommandReply, JobSpec, JobsView, ScheduleRecord } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import { expectReply } from '../../api/rpc-context.js';
@@ -40,6 +40,7 @@ export interface Repair {
 /** Plans a repair and fires it. Rejects without firing anything if the repair is too large, or has no room. */
 export async function repair(modules: RepairModules, request: RepairRequest): Promise<Repair> {
   const { view } = modules;
+  const plannedAtSlot = view.appliedSlot;
   const plan = await planRepair(modules, request);
   if (plan.size > MAX_PLANNED_RUNS) throw tooLarge();
   const schedules = plan.inOrder(view);
@@ -47,7 +48,7 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
   requireRoom(view, schedules);
   if (request.dryRun) return { schedules, warnings };
 
-  const obstacle = await fireAll(modules, request, schedules);
+  const obstacle = await fireAll(modules, request, schedules, plannedAtSlot);
   if (obstacle !== undefined)
     return { schedules, warnings: [stoppedWarning(obstacle, request, schedules), ...warnings] };
   return { schedules, warnings: [...(await lateUsersWarning(modules, request, plan)), ...warnings] };
@@ -122,13 +123,18 @@ async function fireAll(
   modules: RepairModules,
   request: RepairRequest,
   schedules: readonly PlannedSchedule[],
+  repairSlot: number,
 ): Promise<string | undefined> {
   const { key } = request.terms;
+  const marks = {
+    isRepair: true as const,
+    ...(modules.view.featureLevel >= CANCELLED_REPAIRS_LEVEL && { repairSlot }),
+  };
   for (const { record, runs } of schedules) {
     const { scheduleId } = record;
     const terms: BackfillTerms =
       scheduleId === request.record.scheduleId ? request.terms : { overlap: 'bufferAll', ...(key && { key }) };
-    const commands = backfillCommands(modules, record, runs.filter(isUnfired), { ...terms, isRepair: true });
+    const commands = backfillCommands(modules, record, runs.filter(isUnfired), { ...terms, ...marks });
     for (const { command, batch } of commands) {
       const reply = await modules.propose(command);
       // An error would tell the caller that nothing has fired.

@@ -47,6 +47,8 @@ import { requireWorkdays, workdaysRpcs } from './workdays-rpcs.js';
 import { proposeUnlessWaitsBreak } from './upstream-checks.js';
 import { strandingWarnings } from './waits/stranded-runs.js';
 import { backfillValueWarnings } from './waits/uncounted-runs.js';
+import { wholeDayWarnings } from './waits/whole-day-waits.js';
+import { runInSlices } from '../../kernel/slices.js';
 
 interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
@@ -104,6 +106,9 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const warnings = await strandingWarnings(view, command, call, wallMs());
         const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
+        // A job file gets these warnings as notices, which name their lines and can be turned off.
+        if (!request.file && what !== 'unchanged')
+          warnings.push(...(await runInSlices(wholeDayWarnings(view, command, call))));
         return { revision, change: what, webhookKey, warnings };
       }),
     },

@@ -47,7 +47,10 @@ function drawWait(dice: Dice, name: string, schedule: string, daysBefore: number
 
 /** Adds commands to the waits. Each needs some of the steps before it, so it is behind a wait directly, indirectly or not at all. */
 function withWork(dice: Dice, waits: readonly WireStepInput[]): WireStepInput[] {
-  const steps = [...waits];
+  // A wait that depends on another may be skipped.
+  const steps = waits.map((wait, index) =>
+    index > 0 && dice.chance(0.25) ? { ...wait, needs: { wait0: dice.pick(['failed', 'ran']) } } : wait,
+  );
   const commands = waits.length > 0 && dice.chance(0.05) ? 0 : dice.integer(1, 3);
   for (let index = 0; index < commands; index += 1) {
     const needed = steps.filter((step) => dice.chance(step === steps.at(-1) ? 0.8 : 0.5));

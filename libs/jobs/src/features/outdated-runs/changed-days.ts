@@ -169,7 +169,7 @@ function causeOf(order: number, letter: string, day: Day): OutdatedCause | undef
   const hasRunSince = isOfDeletedSchedule || day.revision > order;
   // The steps behind a wait that went on as the first were told that there is no such day, whenever they began.
   if (letter === DAY_LETTERS.first) return day.status === 'succeeded' ? 'arrived' : undefined;
-  if (letter === DAY_LETTERS.signalled) return day.status === 'succeeded' && hasRunSince ? 'arrived' : undefined;
+  if (letter === DAY_LETTERS.missing) return day.status === 'succeeded' && hasRunSince ? 'arrived' : undefined;
   if (day.status === 'succeeded') return hasRunSince ? 'ranAgain' : undefined;
   if (day.status === 'unfinished') return 'runsAgain';
   if (day.status === 'unknown') return day.revision > order ? 'failed' : undefined;

@@ -3,7 +3,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { rangeOfWait } from '../../model/records/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { addDays, nextDate } from '../../model/records/dates.js';
+import { addDays, endOfMonth, nextDate } from '../../model/records/dates.js';
 import type { RunDays } from '../../model/records/run-days.js';
 import { outcomeOfWait } from './schedule-day.js';
 
@@ -52,6 +52,28 @@ export function* openDays(
     else yield* unfinished.filter((other) => other >= date && other <= through);
     if (through >= lastDate) return;
     date = nextDate(through);
+  }
+}
+
+/** Says for each day from `firstDate` through `lastDate` whether it stands as succeeded. */
+export function successesOfRange(
+  { schedules }: JobsState,
+  scheduleId: string,
+  firstDate: string,
+  lastDate: string,
+): boolean[] {
+  const months = new Map(schedules.get(scheduleId)?.days?.months.map(({ month, succeeded }) => [month, succeeded]));
+  for (const date of schedules.unfinishedDates(scheduleId, firstDate, lastDate)) {
+    const month = date.slice(0, 7);
+    months.set(month, (months.get(month) ?? 0) & ~(1 << (Number(date.slice(8)) - 1)));
+  }
+  const successes: boolean[] = [];
+  for (let from = firstDate; ; from = nextDate(endOfMonth(from))) {
+    const through = endOfMonth(from) < lastDate ? endOfMonth(from) : lastDate;
+    const bits = months.get(from.slice(0, 7)) ?? 0;
+    const lastDay = Number(through.slice(8));
+    for (let day = Number(from.slice(8)); day <= lastDay; day += 1) successes.push(((bits >>> (day - 1)) & 1) === 1);
+    if (through === lastDate) return successes;
   }
 }
 

@@ -1,5 +1,6 @@
 // Keeps a schedule's record of its days up to date. An unfinished run needs no entry: the index of unfinished runs keeps
 // its day from counting as succeeded.
+import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { RUN_WAITS_LEVEL } from '../../model/records/feature-levels.js';
 import type { Firing } from '../../model/records/job.js';
@@ -23,12 +24,14 @@ import {
   withSuccessOn,
 } from '../../model/records/run-days.js';
 import type { RunDays } from '../../model/records/run-days.js';
+import { upstreamsOf } from '../../model/records/upstreams.js';
 import { rangeOf } from '../../model/storage/job-range.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { saveProgress } from '../sweeps/progress.js';
 import { isOnRequest, trimOpenDays } from './fix-times.js';
+import { cancellationsOn, rememberEnding } from './remember-endings.js';
 import { rememberChangeOfDay } from './remember-uses.js';
 import { daysOf, setDays } from './stored-days.js';
 
@@ -51,7 +54,7 @@ export function recordNewRun(state: JobsState, schedule: ScheduleEntry, { date, 
 }
 
 /** Records how a run has ended, and wakes the steps that wait for its day. */
-export function recordFinishedRun(state: JobsState, run: JobEntry, firing: Firing): void {
+export function recordFinishedRun(state: JobsState, entry: EntryContext, run: JobEntry, firing: Firing): void {
   const { scheduleId, date, otherValues } = firing;
   const schedule = state.schedules.get(scheduleId);
   if (state.featureLevel < RUN_WAITS_LEVEL || schedule === undefined || date === undefined || otherValues) return;
@@ -67,7 +70,13 @@ export function recordFinishedRun(state: JobsState, run: JobEntry, firing: Firin
     if (schedule.days?.openDays?.length !== days.openDays?.length) trimOpenDays(state, schedule, date);
     rememberChangeOfDay(state, schedule, run, date);
   }
+  if (counts) rememberEnding(state, entry, run, date);
   wakeSteps(state, runWaitKey(scheduleId, date));
+  // A step with a range may be waiting for another of its days. A schedule that waits for itself is cancelled day by
+  // day, and waking all of its steps each time would take quadratic work.
+  if (cancellationsOn(state, scheduleId, date).length > 0 && !upstreamsOf(schedule.job).includes(scheduleId)) {
+    wakeSteps(state, runWaitKey(scheduleId));
+  }
 }
 
 /** Stops naming a run that was deleted or no longer counts. A success stays, because the run's work is not undone. */

@@ -60,5 +60,6 @@ function rememberUses(state: JobsState, run: JobEntry, date: string): void {
   if (uses.length === 0 && others.length === before.length) return;
   const runs = [...others, { jobId, nominalMs, ...(timeMs !== undefined && { timeMs }), uses }];
   runs.sort((left, right) => (left.timeMs ?? 0) - (right.timeMs ?? 0));
-  runUses.set({ scheduleId, date, runs: runs.slice(-MAX_REMEMBERED_TIMES) });
+  const endings = runUses.endingsOn(scheduleId, date);
+  runUses.set({ scheduleId, date, runs: runs.slice(-MAX_REMEMBERED_TIMES), ...(endings.length > 0 && { endings }) });
 }

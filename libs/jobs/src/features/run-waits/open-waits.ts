@@ -1,10 +1,9 @@
 // Finds the days that unfinished runs still need, so that a coordinator can warn of a change that strands them. A run
 // keeps its definition, so it may wait for a schedule that no schedule waits for any more.
 import type { JobsState } from '../../model/jobs-state.js';
-import { rangeOfWait } from '../../model/records/awaited-run.js';
+import { awaitedByTask, rangeOfWait } from '../../model/records/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/awaited-run.js';
 import { hasEnded } from '../../model/records/child-states.js';
-import { addDays } from '../../model/records/dates.js';
 import type { JobId, JobSpec } from '../../model/records/job.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { upstreamsOf } from '../../model/records/upstreams.js';
@@ -80,14 +79,7 @@ function* waitsOfRun(state: JobsState, run: JobEntry, upstreamIds: ReadonlySet<s
     const isOver =
       parts !== undefined && (hasEnded(parts.states.get(index)) || parts.noteOf(index).signal !== undefined);
     if (isOver && !isHolding) continue;
-    const { schedule: upstreamId, daysBefore = 0, throughDaysBefore = daysBefore } = task;
-    const lastDate = addDays(firing.date, -daysBefore);
-    const awaited = {
-      scheduleId: upstreamId,
-      date: lastDate,
-      firstDate: addDays(firing.date, -throughDaysBefore),
-      lastDate,
-    };
-    yield { runId, spec, step: name, upstreamId, dates: openDatesOfWait(state, awaited, firing.scheduleId) };
+    const dates = openDatesOfWait(state, awaitedByTask(task, firing.date), firing.scheduleId);
+    yield { runId, spec, step: name, upstreamId: task.schedule, dates };
   }
 }

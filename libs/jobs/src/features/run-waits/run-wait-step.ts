@@ -6,9 +6,8 @@ import { mayResumeAtOnce } from '../../life-cycle/turns.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_RANGES_PER_ENTRY } from '../../model/records/awaited-run.js';
+import { awaitedByTask, MAX_RANGES_PER_ENTRY } from '../../model/records/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { addDays } from '../../model/records/dates.js';
 import { lacksTurn } from '../../model/records/run-lanes.js';
 import type { WaitTask } from '../../model/records/signal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -20,24 +19,23 @@ import { outcomeOfWait } from '../run-days/schedule-day.js';
 import { deliverSignal } from '../signals/wait-step.js';
 import { recordOutcome } from '../used-days/take-uses.js';
 
-/** Starts the new job of a step that waits for a run of `scheduleId`. A kept signal ends it at once. */
+/** Starts the new job of a step that waits for a run of a schedule. A kept signal ends it at once. */
 export function beginRunWait(
   state: JobsState,
   entry: EntryContext,
   workflow: ParentEntry,
   index: number,
-  { scheduleId, daysBefore = 0, throughDaysBefore = 0, timeoutMs }: WaitTask & { readonly scheduleId: string },
+  task: WaitTask,
 ): void {
+  const { schedule: scheduleId, timeoutMs } = task;
   const { parts } = workflow;
   const step = parts.live.get(index) as JobEntry;
   const date = inputsOf(workflow)?.date;
   if (date === undefined) {
     return failJob(state, entry, step, `its run has no date, so it can't wait for a day of ${scheduleId}`);
   }
-  const lastDate = addDays(date, -daysBefore);
-  const range = throughDaysBefore > daysBefore && { firstDate: addDays(date, -throughDaysBefore), lastDate };
-  const awaited = { scheduleId, date: lastDate, ...range };
-  if (range) chargeDays(entry, awaited);
+  const awaited = awaitedByTask(task, date);
+  if (awaited.lastDate !== undefined) chargeDays(entry, awaited);
   parts.setAwaited(index, { ...awaited, date: checkWait(state, awaited, workflow.firing?.scheduleId).date });
   const { signal } = parts.noteOf(index);
   if (signal !== undefined) return deliverSignal(state, entry, workflow, index, signal);

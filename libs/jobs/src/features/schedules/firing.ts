@@ -33,6 +33,8 @@ export interface WantedFiring {
   readonly maxRunning?: number | undefined;
   /** True for a run of a repair, which may wait behind any number of runs. */
   readonly isRepair?: true | undefined;
+  /** The slot at which that repair was planned. Undefined below feature level 15. */
+  readonly repairSlot?: number | undefined;
   /** The day that the run is for. Undefined below feature level 10. */
   readonly date: string | undefined;
   /** The times of that day, if the command names them. */
@@ -61,7 +63,7 @@ export function fire(
   schedule: ScheduleEntry,
   wanted: WantedFiring,
 ): FiringDecision {
-  const { origin, nominalMs, outcome, date, dayTimes, inputs } = wanted;
+  const { origin, nominalMs, outcome, date, dayTimes, inputs, repairSlot } = wanted;
   const maxRunning = storedMaxRunning(schedule, wanted);
   const { scheduleId, principal, source } = schedule;
   const firing = {
@@ -71,6 +73,7 @@ export function fire(
     ...(date !== undefined && { date }),
     ...(wanted.isForOtherDay && { otherDay: true as const }),
     ...(maxRunning !== undefined && { maxRunning }),
+    ...(repairSlot !== undefined && { repairSlot }),
   };
   const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfFiring(firing) : undefined;
   const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);

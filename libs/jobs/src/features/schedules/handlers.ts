@@ -211,7 +211,7 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
 /** Runs a schedule for the given scheduled times, even if those times already ran or were skipped. */
 export function backfillSchedule(state: JobsState, entry: EntryContext, command: BackfillSchedule): StoredReply {
   const { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, originalDates, params, maxRunning } = command;
-  const { key, isRepair } = command;
+  const { key, isRepair, repairSlot } = command;
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (schedule.revision !== revision) return revisionMismatch(schedule.revision);
@@ -241,6 +241,7 @@ export function backfillSchedule(state: JobsState, entry: EntryContext, command:
       overlap,
       maxRunning,
       isRepair,
+      repairSlot,
       date,
       dayTimes: command.dayTimes,
       inputs,

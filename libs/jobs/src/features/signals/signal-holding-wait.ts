@@ -8,7 +8,7 @@ import { MAX_RESULT_UNITS } from '../../model/records/workflow.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { failHeldSteps } from '../used-days/held-steps.js';
-import { recordOutcome } from '../used-days/take-uses.js';
+import { awaitedByStep, recordOutcome } from '../used-days/take-uses.js';
 
 /** Whether the wait at `index` has ended, but one of its days holds later steps back. */
 export function isHoldingWait(workflow: ParentEntry, index: number): boolean {
@@ -27,8 +27,8 @@ export function signalHoldingWait(
     failHeldSteps(state, workflow, new Map([[index, signalText(signal)]]));
   } else {
     const note = parts.noteOf(index);
-    const awaited: AwaitedRun = { ...(note.awaited as AwaitedRun), outcome: 'overridden' };
-    const result = resultOfWait(awaited, signal.data);
+    const awaited: AwaitedRun = { ...(awaitedByStep(workflow, index) as AwaitedRun), outcome: 'overridden' };
+    const result = parts.states.get(index) !== 'succeeded' ? '' : resultOfWait(awaited, signal.data);
     if (parts.resultUnits - note.result.length + result.length > MAX_RESULT_UNITS) return 'noRoom';
     parts.note(index, { result, signal: { ...signal, data: '' } });
     recordOutcome(state, parts, index, awaited);

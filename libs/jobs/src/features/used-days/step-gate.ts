@@ -8,12 +8,13 @@ import { nextDate } from '../../model/records/dates.js';
 import { revisionOf } from '../../model/records/day-uses.js';
 import type { HeldBack, HoldingDay } from '../../model/records/day-uses.js';
 import { graphOf, reachable } from '../../model/records/step-graph.js';
+import type { ChildNote } from '../../model/records/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { chargeDays, openDays } from '../run-days/day-ranges.js';
 import { statusOfDay } from '../run-days/schedule-day.js';
 import { failHeldSteps, timeoutOfWait } from './held-steps.js';
-import { stepsBefore, takeUses } from './take-uses.js';
+import { awaitedByStep, stepsBefore, takeUses } from './take-uses.js';
 
 interface Obstacles {
   readonly days: readonly HoldingDay[];
@@ -68,7 +69,7 @@ export class StepGate {
   close(): void {
     const { state, run } = this;
     run.parts.restoreDueSteps(this.setAside);
-    takeUses(state, run.parts, this.created);
+    takeUses(state, this.entry, run, this.created);
     // A pass that was postponed before it looked at any day leaves that to the next pass.
     if (this.obstacles === undefined && run.parts.resumeAtMs > 0) return;
     state.jobs.setHeldBack(run, this.heldBack());
@@ -93,10 +94,16 @@ export class StepGate {
     const { behind } = graphOf(parts.steps);
     const earlier = new Map(parts.heldBack?.days.map((day) => [day.wait, day]));
     const days: HoldingDay[] = [];
-    for (const { index: wait, awaited, use } of parts.runWaitNotes()) {
-      if (awaited?.outcome === undefined || awaited.outcome === 'overridden' || behind[wait]?.length === 0) continue;
+    for (const note of parts.runWaitNotes()) {
+      const { index: wait, use } = note;
+      const awaited = mayHold(this.run, note) && behind[wait]?.length !== 0 ? awaitedByStep(this.run, wait) : undefined;
+      if (awaited === undefined) continue;
       this.checked.push(awaited);
-      const date = holdingDate(state, awaited, use?.order ?? Infinity, earlier.get(wait)?.date);
+      const heldDate = earlier.get(wait)?.date;
+      const date =
+        awaited.outcome === undefined
+          ? dateUnderRepair(state, awaited, heldDate)
+          : holdingDate(state, awaited, use?.order ?? Infinity, heldDate);
       if (date === undefined) continue;
       const timeoutMs = timeoutOfWait(parts, wait);
       const untilMs = earlier.get(wait)?.untilMs ?? entry.timeMs + timeoutMs;
@@ -106,6 +113,25 @@ export class StepGate {
     this.obstacles = { days, steps: reachable(behind, next) };
     return this.obstacles;
   }
+}
+
+/**
+ * Whether a wait's days can hold back the steps behind it. In a repair, that includes a wait which is skipped, or may be
+ * skipped later in this pass, because nothing else keeps the run from going ahead of the repair's earlier runs.
+ */
+function mayHold({ firing, parts }: ParentEntry, { index, awaited, signal }: ChildNote): boolean {
+  if (awaited?.outcome !== undefined) return awaited.outcome !== 'overridden';
+  if (firing?.repairSlot === undefined || signal !== undefined) return false;
+  return ['waiting', 'skipped'].includes(parts.states.get(index));
+}
+
+/** A skipped wait needs none of its days. Only one that is running holds steps back, and then until it has succeeded. */
+function dateUnderRepair(state: JobsState, awaited: AwaitedRun, heldDate: string | undefined): string | undefined {
+  const { scheduleId } = awaited;
+  const { firstDate, lastDate } = rangeOfWait(awaited);
+  if (state.schedules.get(scheduleId) === undefined) return undefined;
+  if (heldDate !== undefined && statusOfDay(state, scheduleId, heldDate) !== 'succeeded') return heldDate;
+  return state.schedules.unfinishedDates(scheduleId, firstDate, lastDate)[0];
 }
 
 /** A clean-up step is never held back, and nor is a step that handles the failure of another. */

@@ -13,6 +13,7 @@ import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { upstreamsOf } from '../../model/records/upstreams.js';
+import { cancelWithUpstream, mayCheckUpstreams } from '../run-waits/cancel-with-upstream.js';
 import { advanceRunWaits } from '../run-waits/run-wait-step.js';
 
 /**
@@ -29,7 +30,7 @@ export function advanceParents(state: JobsState, entry: EntryContext): void {
     changed.delete(parent);
     if (parent.state !== 'running') continue;
     entry.subject = parent;
-    if (budget.isSpent) postpone(state, entry, parent);
+    if (budget.isSpent || !mayCheckUpstreams(entry, parent)) postpone(state, entry, parent);
     else budget.spend(parent, () => advance(state, entry, parent));
   }
 }
@@ -47,6 +48,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   if (parts.states.counts.failed - parts.failedBefore >= maxFailed)
     parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
   parts.resumeAtMs = 0;
+  cancelWithUpstream(state, entry, parent);
   if (isStopping(parent)) cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else createArrayTasks(state, entry, parent);

@@ -128,7 +128,7 @@ function createDueSteps(state: JobsState, entry: EntryContext, parent: ParentEnt
     const { task } = step.job;
     if (task.kind !== 'wait') beginJob(state, entry, job);
     else if (task.schedule === undefined) beginWait(state, entry, parent, index, task);
-    else beginRunWait(state, entry, parent, index, { ...task, scheduleId: task.schedule });
+    else beginRunWait(state, entry, parent, index, task);
   }
 }
 

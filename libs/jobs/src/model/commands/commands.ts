@@ -502,6 +502,8 @@ const backfillSchedule = record({
   key: added(since(14, backfillKey), 'key'),
   /** Marks the runs of a repair, of which any number may wait for their turn. The coordinator bounds a repair. */
   isRepair: added(since(14, only(true)), 'isRepair'),
+  /** The last applied slot when the repair was planned. Its earlier runs may be cancelled before this command arrives. */
+  repairSlot: added(since(15, count), 'repairSlot'),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;

@@ -1,6 +1,8 @@
 import { added, optional, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { addDays } from './dates.js';
+import type { WaitTask } from './signal.js';
 
 // Everything in this file is available since feature level 13, unless it names a later level.
 
@@ -28,6 +30,16 @@ export const awaitedRun = record({
 });
 /** The day or the range of days of a schedule that a `wait` step waits for, or has waited for. */
 export type AwaitedRun = ValueOf<typeof awaitedRun>;
+
+/** Returns the days that a wait for a schedule names in a run for `runDate`. */
+export function awaitedByTask(
+  { schedule = '', daysBefore = 0, throughDaysBefore = 0 }: WaitTask,
+  runDate: string,
+): AwaitedRun {
+  const lastDate = addDays(runDate, -daysBefore);
+  const range = throughDaysBefore > daysBefore && { firstDate: addDays(runDate, -throughDaysBefore), lastDate };
+  return { scheduleId: schedule, date: lastDate, ...range };
+}
 
 export function rangeOfWait({ date, firstDate = date, lastDate = date }: AwaitedRun): {
   readonly firstDate: string;

@@ -1,11 +1,11 @@
 // What a run has used of the days that it waited for (ADR 0092). Everything in this file is available since feature
-// level 14.
-import { count, integer, only, optional, text } from '../../record-declarations/cells.js';
+// level 14, unless it names a later level.
+import { added, count, integer, only, optional, text } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
 /** The letters of `WaitUse.days`. They are stored on disk, so they must not change. */
-export const DAY_LETTERS = { used: 'u', first: 'f', signalled: 's' } as const;
+export const DAY_LETTERS = { used: 'u', first: 'f', missing: 's' } as const;
 
 const useFields = {
   /** The state's order counter at the time of the use. A day with a higher revision has changed since. */
@@ -36,7 +36,35 @@ const rememberedRun = record({
 });
 export type RememberedRun = ValueOf<typeof rememberedRun>;
 
-export const rememberedDay = record({ scheduleId: text, date: text, runs: list(hashedOnce(rememberedRun)) });
+const runEnding = record({
+  jobId: text,
+  /** The time that the run stands for. Absent if it stands for its whole day. */
+  timeMs: optional(integer),
+  endedSlot: count,
+  /**
+   * Set if the run was cancelled. The repairs that were planned from this slot until `endedSlot` have relied on the run.
+   * It is the slot that created the run, or 0 for a run of a repair, because a repair takes over the waiting runs of others.
+   */
+  reliedOnFromSlot: optional(count),
+});
+/** A cancelled run that no other has made up for, or a run of a repair that has ended before the rest of its day. */
+export type RunEnding = ValueOf<typeof runEnding>;
+
+export function isCancellation({ reliedOnFromSlot }: RunEnding): boolean {
+  return reliedOnFromSlot !== undefined;
+}
+
+export function isCancelledRepair({ reliedOnFromSlot }: RunEnding): boolean {
+  return reliedOnFromSlot === 0;
+}
+
+export const rememberedDay = record({
+  scheduleId: text,
+  date: text,
+  runs: list(hashedOnce(rememberedRun)),
+  /** At most one for each time, and never empty. Available since feature level 15. */
+  endings: added(list(hashedOnce(runEnding)), 'endings'),
+});
 /** The last run to finish for each time of a day, earliest time first. */
 export type RememberedDay = ValueOf<typeof rememberedDay>;
 

@@ -152,6 +152,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts: [
       'a return is final, and unread messages for a unique key go on to its next job',
       'a retried consumer takes turns with the other jobs of its unique key',
+      'the runs of a repair are cancelled with the runs that they wait for',
+      'a run is outdated by the days of a wait that failed or was skipped',
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
       'a restart keeps the submitted payload and the first start',
@@ -320,6 +322,12 @@ export const DAY_TIMES_LEVEL = 14;
 
 /** The feature level from which a run records the days that it has used, and a day that runs again holds steps back. */
 export const OUTDATED_RUNS_LEVEL = 14;
+
+/** The feature level from which the runs of a repair are cancelled with the runs that they wait for. */
+export const CANCELLED_REPAIRS_LEVEL = 15;
+
+/** The feature level from which a run records the days of a wait that failed or was skipped. */
+export const UNMET_WAITS_LEVEL = 15;
 
 /** The feature level from which a retry can mark steps as succeeded, and can correct a run that is not a workflow. */
 export const RETRY_REPAIRS_LEVEL = 14;

@@ -480,6 +480,11 @@ const firing = record({
    * those times, so no step waits for it. Available since feature level 14.
    */
   noTime: added(only(true), 'noTime'),
+  /**
+   * Set for a run of a repair: the slot at which the repair was planned, or the run was last retried. Only a later
+   * cancellation upstream cancels the run. Available since feature level 15.
+   */
+  repairSlot: added(count, 'repairSlot'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;

@@ -6,12 +6,13 @@ import type { ChildNote } from './workflow.js';
 
 /**
  * Returns the days that a run has used so far, in the order of `notes`. An unfinished run has not used the days of a
- * wait whose later steps are all still to come.
+ * wait whose later steps are all still to come, unless the wait has failed.
  */
 export function usesOfRun(state: JobState, steps: readonly Step[], notes: readonly ChildNote[]): DayUse[] {
-  return notes.flatMap(({ index, awaited, use }) => {
+  return notes.flatMap(({ index, awaited, use, allowedFailures }) => {
     if (awaited === undefined || use === undefined) return [];
-    if (!use.isRead && state !== 'succeeded' && graphOf(steps).behind[index]?.length !== 0) return [];
+    const isFinal = use.isRead || allowedFailures !== undefined || state === 'succeeded';
+    if (!isFinal && graphOf(steps).behind[index]?.length !== 0) return [];
     const { order, days } = use;
     return { scheduleId: awaited.scheduleId, ...rangeOfWait(awaited), order, ...(days !== undefined && { days }) };
   });

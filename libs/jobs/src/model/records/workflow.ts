@@ -169,7 +169,10 @@ const childNote = record({
   values: noteValues,
   /** Set if a retry has marked the step as succeeded. `reason` then says who did. Available since feature level 14. */
   markedSucceeded: added(only(true), 'markedSucceeded'),
-  /** Set for a wait for a schedule that has succeeded at feature level 14 or later. A retry of the step removes it. */
+  /**
+   * Set for a wait for a schedule that has succeeded at feature level 14 or later, and from level 15 for one that the run
+   * has passed in another way. A retry of the step removes it.
+   */
   use: added(waitUse, 'use'),
 });
 export type ChildNote = ValueOf<typeof childNote>;

@@ -214,6 +214,11 @@ export class JobEntry implements Summed {
     this.firing &&= { ...this.firing, deadlineFromMs };
   }
 
+  /** Sets `repairSlot` if the job is a run of a repair. The caller then records the change in the job table. */
+  renewRepairSlot(repairSlot: number): void {
+    if (this.firing?.repairSlot !== undefined) this.firing = { ...this.firing, repairSlot };
+  }
+
   /** Sets `awaited` in the place of a step. The caller then records the change in the job table. */
   setAwaited(awaited: AwaitedRun): void {
     this.part &&= { ...this.part, awaited };

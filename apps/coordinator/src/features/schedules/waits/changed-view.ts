@@ -1,3 +1,4 @@
+import { upstreamsOf } from '@synod/jobs';
 import type { Command, DefinitionId, JobsView, ScheduleDay, ScheduleRecord, WorkdaySet } from '@synod/jobs';
 import type { SlicedWork } from '../../../kernel/slices.js';
 import type { OutlookView } from './day-outlook.js';
@@ -6,6 +7,8 @@ import type { OutlookView } from './day-outlook.js';
 export class ChangedView implements OutlookView {
   private readonly schedules = new Map<string, ScheduleRecord | undefined>();
   private readonly workdays = new Map<string, WorkdaySet>();
+  /** By awaited schedule, the schedules that the commands set and that wait for it. */
+  private readonly setDependents = new Map<string, Set<string>>();
 
   constructor(private readonly view: JobsView) {}
 
@@ -13,6 +16,11 @@ export class ChangedView implements OutlookView {
   *include(commands: readonly Command[], nowMs: number): SlicedWork<void> {
     for (const command of commands) {
       yield 1;
+      if (command.type === 'setSchedule') {
+        for (const id of upstreamsOf(command.spec.job)) {
+          this.setDependents.set(id, (this.setDependents.get(id) ?? new Set<string>()).add(command.scheduleId));
+        }
+      }
       if (command.type === 'setWorkdays') {
         this.workdays.set(command.name, { name: command.name, order: 0, days: command.days });
       } else if (
@@ -47,6 +55,12 @@ export class ChangedView implements OutlookView {
 
   schedule(scheduleId: string): ScheduleRecord | undefined {
     return this.schedules.has(scheduleId) ? this.schedules.get(scheduleId) : this.view.schedule(scheduleId);
+  }
+
+  /** Includes the schedules that the commands create, for which `schedule` has no record. */
+  dependentsOf(scheduleId: string): string[] {
+    const unchanged = this.view.dependentsOf(scheduleId).filter((id) => !this.schedules.has(id));
+    return [...unchanged, ...(this.setDependents.get(scheduleId) ?? [])];
   }
 
   workdaySet(name: string): WorkdaySet | undefined {

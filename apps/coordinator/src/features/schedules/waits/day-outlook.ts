@@ -133,6 +133,14 @@ export class DayOutlooks {
   }
 }
 
+/** Returns the runs of a day to which a change gives a new obstacle, earliest first. */
+export function lostRuns(before: DayOutlook, after: DayOutlook): NeededRun[] {
+  return after.needed.filter(({ nominalMs, obstacle }) => {
+    const same = before.needed.find((run) => run.nominalMs === nominalMs);
+    return obstacle !== undefined && (same ? [same] : before.needed).every((run) => run.obstacle !== obstacle);
+  });
+}
+
 export function zoneOfDates({ spec }: ScheduleRecord): string {
   return spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
 }

@@ -1,4 +1,4 @@
-// Warns of the unfinished runs that a change leaves waiting for a day which won't come by itself.
+// Warns of the runs that a change leaves waiting for a day which won't come by itself.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { definitionKey } from '@synod/jobs';
 import type { Command, JobsView, OpenWait } from '@synod/jobs';
@@ -9,8 +9,9 @@ import { runInSlices } from '../../../kernel/slices.js';
 import type { SlicedWork } from '../../../kernel/slices.js';
 import { mayReadSchedule } from '../hidden-schedules.js';
 import { ChangedView } from './changed-view.js';
-import { DayOutlooks } from './day-outlook.js';
+import { DayOutlooks, lostRuns } from './day-outlook.js';
 import { describeDay } from './outlook-text.js';
+import { shortDayWarnings } from './short-day.js';
 
 const MAX_JUDGED_DAYS = 2_000;
 const DAYS_PER_TURN = 10;
@@ -62,12 +63,15 @@ export async function strandingWarningsOfPlan(
     if (isDeleted || day !== undefined) runs.set(runId, { wait, day });
   }
   const isCut = isIncomplete || lostDays.isIncomplete;
+  const mayName = (scheduleId: string) => mayReadSchedule(view, call, scheduleId);
+  const shortDays = await runInSlices(shortDayWarnings({ view, changed, nowMs, mayName }, affectedIds));
   const warnings = new Map<string, readonly string[]>();
   for (const [upstreamId, cause] of affected) {
     const runs = stranded.get(upstreamId);
-    if (runs === undefined) continue;
+    const ofRuns = runs === undefined ? [] : warningsOf(upstreamId, [...runs.values()], call, isCut);
     const key = definitionKey(cause);
-    const all = [...(warnings.get(key) ?? []), ...warningsOf(upstreamId, [...runs.values()], call, isCut)];
+    const all = [...(warnings.get(key) ?? []), ...ofRuns, ...(shortDays.get(upstreamId) ?? [])];
+    if (all.length === 0) continue;
     warnings.set(key, all.length <= MAX_WARNINGS ? all : [...all.slice(0, MAX_WARNINGS), FURTHER_WARNINGS]);
   }
   return warnings;
@@ -108,9 +112,8 @@ class LostDays {
   }
 
   private judge(scheduleId: string, date: string): AwaitedDay | undefined {
-    const known = new Set(this.before.of(scheduleId, date).needed.map(({ obstacle }) => obstacle));
     const outlook = this.after.of(scheduleId, date);
-    const lost = outlook.needed.find(({ obstacle }) => obstacle !== undefined && !known.has(obstacle));
+    const [lost] = lostRuns(this.before.of(scheduleId, date), outlook);
     return lost && describeDay(outlook, lost);
   }
 }

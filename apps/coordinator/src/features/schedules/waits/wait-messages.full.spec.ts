@@ -89,6 +89,8 @@ describe('stranded runs', () => {
     ['a timing without that day', { cron: `0 2 * * ${otherWeekday}` }, 'has no time on that day'],
   ])('%s is reported alike by the plan, the change and the explanation', async (_what, change, text) => {
     const { orders, report, upstream } = await pipeline();
+    // Whether an edit leaves today incomplete would otherwise depend on the hour at which the test runs.
+    for (const daysBefore of [30, 29]) await trigger(orders, addDays(FUTURE, -daysBefore));
     const runId = await trigger(report, FUTURE);
     expect(await reasonOf(runId)).toMatchObject({ code: 'scheduleRun' });
     const schedule = { ...upstream, ...change };
@@ -142,7 +144,7 @@ describe('stranded runs', () => {
     await end(await backfillTime(orders, `${PAST}T02:00`), 'succeeded');
     await trigger(report, PAST);
     const warnings = await warningsOf(set(orders, { ...upstream, cron: '0 2,15 * * *' }));
-    expect(warnings).toEqual([matching(/at 14:00 UTC, but the timing.*--missing/)]);
+    expect(warnings[0]).toMatch(/^run .*at 14:00 UTC, but the timing.*--missing/);
     const backfill = await call('POST', `schedules/${orders}:backfill`, { from: PAST, through: PAST, missing: true });
     expect(backfill).toMatchObject({ firstFiredMs: String(Date.parse(`${PAST}T14:00Z`)) });
   });
@@ -287,4 +289,16 @@ describe("runs that don't count", () => {
       notCounted: containing('several times'),
     });
   });
+});
+
+it('the edit that makes a frequent schedule wait for a whole day gets a warning, whichever schedule it sets', async () => {
+  const { orders, report, upstream } = await pipeline();
+  const frequent = { ...waiting({ schedule: orders }), cron: '0 3,15 1 1 *' };
+  const warning = containing(`step input of the schedule ${report} waits for the whole day of ${orders}`);
+  expect(await warningsOf(set(report, frequent))).toEqual([]);
+  expect(await warningsOf(set(orders, { ...upstream, ...TWICE_A_DAY }))).toContainEqual(warning);
+  expect(await warningsOf(set(report, { ...frequent, cron: '0 4,16 1 1 *' }))).toEqual([warning]);
+  expect(await warningsOf(set(orders, { ...upstream, cron: '0 1,13 * * *' }, salesToken))).not.toContainEqual(
+    containing(report),
+  );
 });

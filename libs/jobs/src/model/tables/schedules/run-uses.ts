@@ -1,4 +1,5 @@
-import type { RememberedDay, RememberedRun } from '../../records/day-uses.js';
+import { isCancellation } from '../../records/day-uses.js';
+import type { RememberedDay, RememberedRun, RunEnding } from '../../records/day-uses.js';
 import { KeyedRow } from '../../rows/keyed-rows.js';
 import type { RowTable } from '../../rows/rows.js';
 
@@ -19,6 +20,7 @@ const USE_BYTES = 150;
 
 interface OfSchedule {
   readonly days: Map<string, KeyedRow<RememberedDay>>;
+  readonly cancelledDates: Set<string>;
   runCount: number;
   useCount: number;
 }
@@ -35,6 +37,21 @@ export class RunUses {
 
   runsOn(scheduleId: string, date: string): readonly RememberedRun[] {
     return this.bySchedule.get(scheduleId)?.days.get(date)?.value.runs ?? [];
+  }
+
+  endingsOn(scheduleId: string, date: string): readonly RunEnding[] {
+    return this.bySchedule.get(scheduleId)?.days.get(date)?.value.endings ?? [];
+  }
+
+  /** Returns the dates with a cancellation among their endings, in an order that may differ between replicas. */
+  cancelledDatesOf(scheduleId: string): string[] {
+    return [...(this.bySchedule.get(scheduleId)?.cancelledDates ?? [])];
+  }
+
+  setEndings(scheduleId: string, date: string, endings: readonly RunEnding[]): void {
+    const runs = this.runsOn(scheduleId, date);
+    this.set({ scheduleId, date, runs, ...(endings.length > 0 && { endings }) });
+    if (runs.length + endings.length === 0) this.drop(this.ensure(scheduleId), date);
   }
 
   /** Returns the remembered dates of a schedule, in an order that may differ between replicas. */
@@ -83,7 +100,7 @@ export class RunUses {
   private ensure(scheduleId: string): OfSchedule {
     let schedule = this.bySchedule.get(scheduleId);
     if (schedule === undefined) {
-      schedule = { days: new Map(), runCount: 0, useCount: 0 };
+      schedule = { days: new Map(), cancelledDates: new Set(), runCount: 0, useCount: 0 };
       this.bySchedule.set(scheduleId, schedule);
     }
     return schedule;
@@ -104,9 +121,12 @@ export class RunUses {
     this.rows.remove(row);
   }
 
-  private count(schedule: OfSchedule, { scheduleId: userId, runs }: RememberedDay, sign: 1 | -1): void {
+  private count(schedule: OfSchedule, day: RememberedDay, sign: 1 | -1): void {
+    const { scheduleId: userId, date, runs, endings = [] } = day;
+    if (sign > 0 && endings.some(isCancellation)) schedule.cancelledDates.add(date);
+    else schedule.cancelledDates.delete(date);
     schedule.runCount += sign * runs.length;
-    this.bytes += sign * (DAY_BYTES + runs.length * RUN_BYTES);
+    this.bytes += sign * (DAY_BYTES + (runs.length + endings.length) * RUN_BYTES);
     for (const { scheduleId, days = '' } of runs.flatMap(({ uses }) => uses)) {
       schedule.useCount += sign;
       this.bytes += sign * (USE_BYTES + days.length);
@@ -123,7 +143,7 @@ export class RunUses {
 /** A day changes by one run at a time, so its other runs need not be counted again. */
 function withoutRunsOf(day: RememberedDay, other: RememberedDay): RememberedDay {
   const shared = new Set(other.runs);
-  return { scheduleId: day.scheduleId, date: day.date, runs: day.runs.filter((run) => !shared.has(run)) };
+  return { ...day, runs: day.runs.filter((run) => !shared.has(run)) };
 }
 
 function isOverLimit({ days, runCount, useCount }: OfSchedule): boolean {

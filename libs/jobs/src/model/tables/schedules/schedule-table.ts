@@ -65,6 +65,10 @@ export class ScheduleTable {
     return [...(this.dependents.get(scheduleId) ?? [])].sort(compareText);
   }
 
+  hasDependents(scheduleId: string): boolean {
+    return this.dependents.has(scheduleId);
+  }
+
   /** Moves a schedule to a checkpoint record of its own, so that it isn't rewritten whenever another schedule changes. */
   storeAlone(schedule: ScheduleEntry): void {
     this.rows.remove(schedule);
