@@ -122,6 +122,11 @@ export default tseslint.config(
     rules: { 'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS }] },
   },
   {
+    // The test client validates with the coordinator's code, which the rest of the package never loads (ADR 0093).
+    files: ['libs/client/src/testing/cluster-rules.ts'],
+    rules: boundaries({ allow: ['@synod/contracts', '@synod/cron', '@synod/jobs'] }),
+  },
+  {
     files: TESTS,
     rules: boundaries({ forTests: true }),
   },

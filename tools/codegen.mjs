@@ -2,7 +2,8 @@
 //   libs/wire/src/generated/     wire types, converters and the schema
 //   libs/client/src/generated/   the client's public API types, and the code of the worker's standby thread
 //   sdks/python/src/synod/       the Python client's models, and client/_sync from client/_async
-//                                and the worker's protobuf messages in worker/generated
+//                                and the worker's protobuf messages in worker/generated,
+//                                and the test client's rules from libs/contracts
 //   --out DIR                    write these folders under DIR instead of the repository (for tools/src/codegen.spec.ts)
 // `descriptor.ts` holds the schema as data, so that no .proto file is read at run time. Pass it to proto-loader's
 // `fromJSON` together with `loaderOptions`, which are the options that the types were generated with.
@@ -18,6 +19,7 @@ import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs
 import { formatted } from './lib/formatted.mjs';
 import { writePythonClient } from './lib/python-client.mjs';
 import { writePythonProtocol } from './lib/python-protocol.mjs';
+import { writePythonRules } from './lib/python-rules.mjs';
 import { standbySourceModule } from './lib/standby-source.mjs';
 import { ROOT, filesUnder } from './lib/workspace.mjs';
 
@@ -162,6 +164,7 @@ writeFileSync(standbySourceFile, await formatted(standbySourceFile, await standb
 
 writePythonClient(schema({ alternateCommentMode: true }), outRoot);
 writePythonProtocol(schema({ keepCase: true }), outRoot);
+await writePythonRules(outRoot);
 
 const outputs = [wireDir, clientDir].map((path) => relative(ROOT, path));
 process.stdout.write(`${protoFiles.length} .proto files -> ${outputs.join(', ')}\n`);

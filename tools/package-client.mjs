@@ -19,6 +19,7 @@ const packages = join(ROOT, 'dist/packages');
 const staging = join(packages, '.staging-client');
 const target = join(staging, 'package');
 const ENTRIES = ['index', 'testing'];
+const CLUSTER_RULES = "export { clusterRules } from './testing/cluster-rules.ts';";
 
 rmSync(staging, { recursive: true, force: true });
 mkdirSync(target, { recursive: true });
@@ -88,12 +89,25 @@ function entry(name) {
  * only re-export from that file. So each class exists once, and `instanceof` works however the class was imported.
  */
 async function bundleCode() {
-  const { metafile } = await build({
-    stdin: {
-      contents: ENTRIES.map((name) => `export * as ${name} from './${name}.ts';`).join('\n'),
-      resolveDir: join(source, 'src'),
+  // The coordinator's validation is half as large as the client, so only the `testing` entry point loads it.
+  const emptyClusterRules = {
+    name: 'empty-cluster-rules',
+    setup(build) {
+      build.onLoad({ filter: /cluster-rules\.ts$/ }, () => ({ contents: 'export const clusterRules = {};' }));
     },
-    outfile: join(target, 'client.cjs'),
+  };
+  const entries = ENTRIES.map((name) => `export * as ${name} from './${name}.ts';`);
+  const client = await bundle('client.cjs', [...entries, CLUSTER_RULES].join('\n'), [emptyClusterRules]);
+  const rules = await bundle('cluster-rules.cjs', CLUSTER_RULES, []);
+  writeEntryPoint('index');
+  writeEntryPoint('testing', "Object.assign(all.clusterRules, require('./cluster-rules.cjs').clusterRules);\n");
+  return { inputs: { ...client.inputs, ...rules.inputs }, outputs: { ...client.outputs, ...rules.outputs } };
+}
+
+async function bundle(file, contents, plugins) {
+  const { metafile } = await build({
+    stdin: { contents, resolveDir: join(source, 'src') },
+    outfile: join(target, file),
     absWorkingDir: ROOT,
     bundle: true,
     platform: 'node',
@@ -104,24 +118,25 @@ async function bundleCode() {
     // grpc-js looks beside itself for the .proto files of services that the client never loads. A user's bundler would
     // try to follow those paths, and an ES module has no `__dirname`.
     define: { __dirname: '""' },
-    plugins: [builtinsWithoutRequire, longWithoutUmd],
+    plugins: [builtinsWithoutRequire, longWithoutUmd, ...plugins],
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
   });
-  keepOnlyClassNames(join(target, 'client.cjs'));
-  for (const name of ENTRIES) {
-    // Generate the `require` and the export as two statements. Given `module.exports = require(…)`, Node would scan the
-    // whole bundle for export names, which takes longer than running the bundle.
-    writeFileSync(
-      join(target, `${name}.cjs`),
-      `const all = require('./client.cjs');\n\nmodule.exports = all.${name};\n`,
-    );
-    const names = exportsOf(join(target, `${name}.cjs`)).sort();
-    const text = `import entry from './${name}.cjs';\n\nexport const { ${names.join(', ')} } = entry;\n`;
-    writeFileSync(join(target, `${name}.js`), text);
-  }
+  keepOnlyClassNames(join(target, file));
   return metafile;
+}
+
+function writeEntryPoint(name, setUp = '') {
+  // Generate the `require` and the export as two statements. Given `module.exports = require(…)`, Node would scan the
+  // whole bundle for export names, which takes longer than running the bundle.
+  writeFileSync(
+    join(target, `${name}.cjs`),
+    `const all = require('./client.cjs');\n\n${setUp}module.exports = all.${name};\n`,
+  );
+  const names = exportsOf(join(target, `${name}.cjs`)).sort();
+  const text = `import entry from './${name}.cjs';\n\nexport const { ${names.join(', ')} } = entry;\n`;
+  writeFileSync(join(target, `${name}.js`), text);
 }
 
 /**

@@ -28,7 +28,7 @@ describe('a real cluster', () => {
 
   beforeAll(async () => {
     cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
-    worker = new SynodWorker({ addresses: cluster.addresses, handlers: [scriptHandler], capacity: 100 });
+    worker = new SynodWorker({ addresses: cluster.addresses, handlers: [scriptHandler], capacity: 100, log: false });
     await worker.start();
   });
 

@@ -1,7 +1,9 @@
+import { services, type WireJobSpecInput } from '@synod/wire';
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
 import type { CancelOptions, RetryOptions, SubmitOptions } from './client.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
+import { specsToWire, specToWire } from './convert/spec.js';
 import { clientError } from './errors.js';
 import type {
   Bundle,
@@ -19,11 +21,14 @@ import type { OutgoingMessage, Recipient } from './messages.js';
 import { withMiddleware, type DurableMiddleware } from './middleware/attempts.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import type { SubmitMiddleware } from './middleware/submissions.js';
+import { keyOf } from './own-keys.js';
 import { signalRequest, type SignalOptions } from './signals.js';
 import { checkValueSize, type ValueOwner } from './stored-values/transfers.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
+import { clusterRules } from './testing/cluster-rules.js';
 import { NoChannels } from './testing/no-channels.js';
+import { readRequest } from './testing/read-request.js';
 import { TestBulk } from './testing/test-bulk.js';
 import { TestJobs } from './testing/test-jobs.js';
 import { TestSchedules } from './testing/test-schedules.js';
@@ -73,7 +78,7 @@ export class TestClient extends SynodClient {
     new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);
     this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
-    this.bulk.cancel = async (selection) => bulk.cancel(selection, selection.reason ?? '', selection.force);
+    this.bulk.cancel = async (selection) => bulk.cancel(selection);
     this.bulk.delete = async (selection) => bulk.delete(selection);
   }
 
@@ -85,7 +90,7 @@ export class TestClient extends SynodClient {
 
   /** @internal */
   protected override async sendJob(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
-    return this.store([spec], options)[0] as SubmitResult;
+    return this.store([specToWire(spec)], options)[0] as SubmitResult;
   }
 
   /** @internal */
@@ -93,7 +98,7 @@ export class TestClient extends SynodClient {
     specs: readonly JobSpec[],
     options?: SubmitOptions,
   ): Promise<readonly SubmitResult[]> {
-    return this.store(specs, options);
+    return this.store(specsToWire(specs), options, true);
   }
 
   /** @internal */
@@ -102,9 +107,17 @@ export class TestClient extends SynodClient {
     return this.jobs.messages.send(to, message);
   }
 
-  private store(specs: readonly JobSpec[], options: SubmitOptions = {}): readonly SubmitResult[] {
+  private store(specs: WireJobSpecInput[], options: SubmitOptions = {}, isBatch = false): readonly SubmitResult[] {
     warnOfJobSettings(options);
-    return this.jobs.submit(specs, options.idempotencyKey ?? undefined);
+    this.jobs.values.takePayloads(specs);
+    const { SubmitJob, SubmitJobs } = services.JobService.service;
+    const key = keyOf(options.idempotencyKey, options.idempotencyKeyLifetimeMs);
+    const command = isBatch
+      ? readRequest(SubmitJobs, { specs, ...key }, clusterRules.submitJobsFromWire)
+      : readRequest(SubmitJob, { spec: specs[0], ...key }, clusterRules.submitJobFromWire);
+    // JSON drops the properties that are undefined, which must not make two submissions differ.
+    const content: unknown = JSON.parse(JSON.stringify(command.specs.map(clusterRules.withoutTraceContext)));
+    return this.jobs.submit(specs, options.idempotencyKey ?? '', content);
   }
 
   /** Packs and checks the files, but stores nothing. */
@@ -148,6 +161,7 @@ export class TestClient extends SynodClient {
     jobId: string,
     { reason = '', force }: CancelOptions = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
+    readRequest(services.JobService.service.CancelJob, { jobId, reason }, clusterRules.cancelJobFromWire);
     return { alreadyFinal: this.jobs.cancel(jobId, reason, force) };
   }
 
@@ -163,8 +177,11 @@ export class TestClient extends SynodClient {
     return this.jobs.retry(jobId, { fromEntry, fresh }, dryRun);
   }
 
-  override async delete(jobId: string, _options?: CallOptions): Promise<DeleteResult> {
-    this.jobs.delete(jobId);
+  override async delete(
+    jobId: string,
+    options?: CallOptions & { readonly ifRevision?: number },
+  ): Promise<DeleteResult> {
+    this.jobs.delete(jobId, options?.ifRevision);
     return {};
   }
 

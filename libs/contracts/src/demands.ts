@@ -9,8 +9,13 @@ import { shown } from './violations.js';
 const CONSTRAINT_RULE = { maxCharacters: 1_000, required: true };
 /** The largest resource amount (one pebibyte), small enough that sums remain exact integers. */
 const AMOUNT_MAX = 2 ** 50;
-const CPUS_MAX = 100_000;
-const CORRECT_NAMES: Readonly<Record<string, string>> = { cpus: 'cpu', gpus: 'gpu', mem: 'memory', ram: 'memory' };
+export const CPUS_MAX = 100_000;
+export const CORRECT_NAMES: Readonly<Record<string, string>> = {
+  cpus: 'cpu',
+  gpus: 'gpu',
+  mem: 'memory',
+  ram: 'memory',
+};
 
 /** Describes what is wrong with a resource's name or amount. Returns undefined if both are valid. */
 export function resourceProblem(name: string, amount: unknown): string | undefined {

@@ -39,7 +39,7 @@ import { specBytes, specBytesBound } from './spec-bytes.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, OUTPUT_CURSOR_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 import { refuseRunWaits } from './awaited-runs.js';
-import { checkScheduledJob } from './scheduled-job.js';
+import { checkOptions } from './option-rules.js';
 
 // The functions in this file validate JobService requests and convert them to commands and queries. For an invalid
 // request, each throws one `invalidRequest` error that lists all invalid fields.
@@ -274,7 +274,7 @@ export function correctedSpecFromWire(
   if (job?.spec?.task.kind === 'workflow' && !wire.workflow) {
     violations.add('', 'spec', 'must be a workflow: give all of its steps');
   }
-  if (job?.firing !== undefined) checkScheduledJob(spec, 'spec', violations);
+  if (job?.firing !== undefined) checkOptions('scheduled', spec, 'spec', violations);
   if (job !== undefined && job.firing?.date === undefined) refuseRunWaits(spec, 'spec', violations);
   const source = readSource(request, violations);
   violations.throwIfAny();

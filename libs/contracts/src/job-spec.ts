@@ -46,6 +46,7 @@ import {
 } from '@synod/wire';
 import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
 import { withoutInheritedContainer } from './on-failure-image.js';
+import { checkOptions } from './option-rules.js';
 import { checkReferences } from './parameter-references.js';
 import { hasParameters, readSubmittedParameters, refuseParameters } from './parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
@@ -57,7 +58,6 @@ import { specParametersToWire } from './run-inputs.js';
 import { checkWait, readWaitTask } from './signals.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { onFailureInheritance } from './step-inheritance.js';
-import { checkUniqueness, refuseUniqueKey } from './unique-jobs.js';
 import { pathOf, Violations } from './violations.js';
 import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTask } from './workflow-task.js';
 import type { StepJobReader } from './workflow-task.js';
@@ -165,11 +165,9 @@ export function readJobSpec(
   if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
   const own = hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
-  checkTogether(spec, prefix, violations);
-  checkUniqueness(spec, prefix, violations);
+  checkOptions('job', spec, prefix, violations);
   checkPoll(spec, prefix, violations);
-  if (spec.cleanUpTimeoutMs !== undefined) checkCleanUp(spec, prefix, violations);
-  if (step !== undefined) refuseUniqueKey(spec, 'step', prefix, violations);
+  if (step !== undefined) checkOptions('step', spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {
     if (step === undefined) violations.add(prefix, 'wait', 'is only for the steps of a workflow: make it a named step');
@@ -197,40 +195,6 @@ export function readJobSpec(
 function maxBytesOf(task: Task): number {
   if (task.kind === 'workflow') return WORKFLOW_MAX_BYTES;
   return namedSecretsOf(task).length === 0 ? SPEC_MAX_BYTES : SPEC_MAX_BYTES - MAX_TASK_SECRETS_BYTES;
-}
-
-/** Checks the rules that involve more than one field. */
-function checkTogether(spec: JobSpec, prefix: string, violations: Violations): void {
-  const { placement, delayMs, runAtMs, expiresAtMs } = spec;
-  if (delayMs !== undefined && runAtMs !== undefined) {
-    violations.add(prefix, 'delay_ms', 'is given together with run_at_ms: keep one');
-  }
-  if (runAtMs !== undefined && expiresAtMs !== undefined && expiresAtMs <= runAtMs) {
-    violations.add(prefix, 'expires_at_ms', 'is not after run_at_ms, so the job could never start');
-  }
-  if (spec.retry !== undefined && spec.retry.maxAttempts > 1 && spec.mode === 'atMostOnce') {
-    violations.add(prefix, 'retry', 'asks to run the job again, which mode AT_MOST_ONCE forbids: keep one of the two');
-  }
-  if (spec.task.kind === 'http' && spec.task.maxSnoozes !== undefined && spec.mode === 'atMostOnce') {
-    const problem = 'asks to send the request again, which mode AT_MOST_ONCE forbids: keep one of the two';
-    violations.add(prefix, 'http.max_snoozes', problem);
-  }
-  if ((placement === 'consistentHash' || placement === 'boundedHash') && spec.placementKey === '') {
-    const policy = placement === 'boundedHash' ? 'BOUNDED_HASH' : 'CONSISTENT_HASH';
-    violations.add(prefix, 'placement_key', `is needed for ${policy}: give the key by which jobs stay together`);
-  }
-}
-
-function checkCleanUp({ task, mode }: JobSpec, prefix: string, violations: Violations): void {
-  const field = 'clean_up_timeout_ms';
-  if (task.kind === 'workflow') {
-    violations.add(prefix, field, 'is not for a workflow as a whole: give it to the steps that run handlers');
-  } else if (task.kind !== 'handler') {
-    const advice = task.kind === 'exec' ? 'a command cleans up in its grace period after SIGTERM' : 'remove it';
-    violations.add(prefix, field, `is only for handlers with durable steps: ${advice}`);
-  } else if (mode === 'atMostOnce') {
-    violations.add(prefix, field, 'asks to run the job again, which mode AT_MOST_ONCE forbids: keep one of the two');
-  }
 }
 
 const NO_TASK: Task = { kind: 'handler', handler: '', payload: '' };
@@ -291,7 +255,7 @@ function readOnFailure(
   }
   refuseParameters(wire, field, 'it gets the parameters of the job that failed', violations);
   const spec = readJobSpec(wire, field, violations, defaults);
-  refuseUniqueKey(spec, 'onFailure', field, violations);
+  checkOptions('onFailure', spec, field, violations);
   const { task } = spec;
   checkRoom(violations, field, 'labels', spec.labels, ON_FAILURE_LABELS_MAX);
   if (task.kind !== 'exec' && task.kind !== 'http') return spec;

@@ -31,12 +31,9 @@ export function readPollPolicy(wire: object, prefix: string, violations: Violati
   return { everyMs: everyMs ?? Math.min(POLL_EVERY_DEFAULT_MS, timeoutMs), timeoutMs, notYet };
 }
 
-/** Checks that a job's `poll` suits its task and its other settings. A workflow and a `wait` step have their own checks. */
+/** Checks that the `poll` of a command or a request suits its settings. `OPTION_RULES` covers the other tasks. */
 export function checkPoll({ poll, task, mode, retry }: JobSpec, prefix: string, violations: Violations): void {
   if (poll === undefined) return;
-  if (task.kind === 'handler') {
-    violations.add(prefix, 'poll', 'is only for commands and requests: let the handler call context.snooze');
-  }
   if (task.kind !== 'exec' && task.kind !== 'http') return;
   if (mode === 'atMostOnce') {
     const advice = 'poll in one step, and do the work in the next';

@@ -4,7 +4,7 @@ import { base64FromBytes } from './base64.js';
 import { enumCodec } from './enums.js';
 import type { EnumCodec } from './enums.js';
 import { MESSAGE_MAX_CHARACTERS, PAYLOAD_MAX_BYTES } from '@synod/wire';
-import { pathOf, shown, Violations } from './violations.js';
+import { pathOf, protoNameOf, shown, Violations } from './violations.js';
 import type { IntegerRule, TextRule } from './violations.js';
 
 // Validates wire messages and converts them to domain objects. Each message type has a table of rules, with one rule
@@ -44,7 +44,7 @@ export function messageReader<Read extends object>(
   const names = new Set([...Object.keys(rules), ...shapes.map(({ name }) => name)]);
   const fields = Array.from(names, (name) => ({
     name,
-    field: name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+    field: protoNameOf(name),
     rule: given[name] ?? ruleOf(message, shapes.find((shape) => shape.name === name) as FieldShape),
   }));
   let prepared: readonly PreparedField[] | undefined;
@@ -113,11 +113,8 @@ export const unsigned: Rule<number> = (value, violations, prefix, field) => viol
 /** Builds the validation rule for a field that holds a duration in milliseconds, from 0 to `maxMs`. */
 export const span =
   (maxMs: number): Rule<number> =>
-  (value, violations, prefix, field) => {
-    const spanMs = violations.unsigned(prefix, field, value);
-    if (spanMs > maxMs) violations.add(prefix, field, `is ${spanMs} ms: at most ${maxMs} ms are allowed`);
-    return Math.min(spanMs, maxMs);
-  };
+  (value, violations, prefix, field) =>
+    violations.span(prefix, field, value, maxMs);
 
 /** The validation rule for a field that holds an optional time in Unix milliseconds. */
 export const time: Rule<number | undefined> = (value, violations, prefix, field) =>

@@ -70,6 +70,9 @@ export const USER_RULE: TextRule = {
   form: 'the name or number of a user',
 };
 
+export const LABEL_NAME_RULE: TextRule = qualifiedName(LABEL_NAME_MAX_CHARACTERS);
+export const LABEL_VALUE_RULE: TextRule = printable(LABEL_VALUE_MAX_CHARACTERS);
+
 /** Validates a map of labels: a job's, a worker's, or those that a job requires of its worker. */
 export function readLabels(
   violations: Violations,

@@ -54,7 +54,7 @@ import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js'
 import { shown, Violations } from './violations.js';
 import { readWebhook } from './webhook.js';
 import { readWorkdays, requireMovableTimes } from './workdays.js';
-import { checkScheduledJob } from './scheduled-job.js';
+import { checkOptions } from './option-rules.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
 // listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
@@ -121,7 +121,7 @@ function readSpec(
     undefined,
     params,
   );
-  checkScheduledJob(job, 'spec.job', violations);
+  checkOptions('scheduled', job, 'spec.job', violations);
   if (!violations.any && !fitsReply(job)) {
     const size = `takes more than ${REPLY_ITEM_MAX_BYTES} bytes with what each step inherits, so it could not be read back`;
     violations.add('spec.job', '', `${size}: send long scripts and values as files, or split the workflow`);

@@ -2,6 +2,7 @@ import { isJson } from '@synod/jobs';
 import type { JobSpec, SignalJob, WaitTask } from '@synod/jobs';
 import { DELAY_MAX_MS, RESULT_MAX_BYTES, STEP_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type { WireSignalJobRequest } from '@synod/wire';
+import { checkOptions } from './option-rules.js';
 import { integer, messageReader, orNone, span, text } from './reader.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SCHEDULE_ID_RULE, SUBMITTER_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
@@ -29,26 +30,7 @@ export const readWaitTask = messageReader<WaitTask>('WaitTask', {
 export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violations: Violations): void {
   if (spec.task.kind === 'wait') checkAwaitedSchedule(spec.task, prefix, violations);
   if (isLoop) violations.add(prefix, 'wait', 'is given together with forEach: wait once, and loop in the next step');
-  if (spec.startToCloseTimeoutMs > 0) {
-    violations.add(prefix, 'start_to_close_timeout_ms', 'is not for a wait step: write wait: {timeout: 3d}');
-  }
-  const attemptSettings = {
-    retry: spec.retry,
-    poll: spec.poll,
-    array: spec.array,
-    broadcast: spec.broadcast,
-    resources: spec.resources,
-    constraints: spec.constraints,
-    limit_key: spec.limitKey,
-    delay_ms: spec.delayMs,
-    run_at_ms: spec.runAtMs,
-    expires_at_ms: spec.expiresAtMs,
-    schedule_to_start_timeout_ms: spec.scheduleToStartTimeoutMs,
-    mode: spec.mode !== 'oneLiveHolder',
-  };
-  for (const [field, value] of Object.entries(attemptSettings)) {
-    if (value) violations.add(prefix, field, 'is not for a wait step, which runs on no worker: remove it');
-  }
+  checkOptions('wait', spec, prefix, violations);
 }
 
 function checkAwaitedSchedule(

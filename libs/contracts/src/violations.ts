@@ -111,9 +111,17 @@ export class Violations {
     return number;
   }
 
+  /** Checks a 64-bit duration in milliseconds. */
+  span(prefix: string, field: string, value: unknown, maxMs: number): number {
+    const spanMs = this.unsigned(prefix, field, value);
+    if (spanMs > maxMs) this.add(prefix, field, `is ${spanMs} ms: at most ${maxMs} ms are allowed`);
+    return Math.min(spanMs, maxMs);
+  }
+
   bytes(prefix: string, field: string, value: unknown, maxBytes: number): Uint8Array {
     if (value === undefined || value === null) return EMPTY_BYTES;
-    if (!(value instanceof Uint8Array)) {
+    // Under a test runner's jsdom, where a test client runs this code, a Buffer is no instance of Uint8Array.
+    if (!(value instanceof Uint8Array) && !Buffer.isBuffer(value)) {
       this.add(prefix, field, `must be bytes, not ${typeof value}`);
       return EMPTY_BYTES;
     }
@@ -182,6 +190,11 @@ const EMPTY_BYTES = new Uint8Array(0);
 export function pathOf(prefix: string, field: string): string {
   if (prefix === '') return field;
   return field === '' ? prefix : `${prefix}.${field}`;
+}
+
+/** Converts the name of a property to that of its field in the proto file. */
+export function protoNameOf(name: string): string {
+  return name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
 /** Starts a violation with the quoted text, if the rule says so. A very long text keeps both of its ends. */

@@ -20,6 +20,7 @@ import {
   STEPS_MAX,
 } from '@synod/wire';
 import { refuseParameters } from './parameters.js';
+import { checkOptions } from './option-rules.js';
 import { integer, messageReader } from './reader.js';
 import { boundOfSteps, encodeStepsAhead } from './spec-bytes.js';
 import { stepInheritance } from './step-inheritance.js';
@@ -39,7 +40,7 @@ const NAME_RULE = {
 };
 const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
 const PATH_RULE = { maxCharacters: 256 };
-const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
+export const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
 const MAX_SHOWN_STEPS = 10;
 /** Inheriting this many variables takes about as long as reading a step. */
 const VARIABLES_PER_STEP = 25;
@@ -260,23 +261,7 @@ export function checkArray(
  * steps run on workers.
  */
 export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
-  const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
-  const attemptSettings = {
-    retry,
-    poll: spec.poll,
-    array,
-    broadcast,
-    resources,
-    constraints,
-    limit_key: limitKey,
-    expires_at_ms: spec.expiresAtMs,
-    schedule_to_start_timeout_ms: spec.scheduleToStartTimeoutMs,
-    mode: mode !== 'oneLiveHolder',
-    placement: placement !== 'leastLoaded',
-  };
-  for (const [field, value] of Object.entries(attemptSettings)) {
-    if (value) violations.add(prefix, field, 'is not for a workflow as a whole: give it to its steps');
-  }
+  checkOptions('workflow', spec, prefix, violations);
   for (const [field, name] of [
     ['labels', 'labels'],
     ['worker_labels', 'workerLabels'],

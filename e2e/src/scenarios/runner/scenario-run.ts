@@ -26,10 +26,13 @@ export class ScenarioRun {
   }
 
   private async perform(action: Fields): Promise<string[]> {
-    const { with: options, as: names, expect: _expect, refused: _refused, topic, data, ...rest } = action;
+    const { with: options, as: names, expect: _expect, refused: _refused, topic, data, field, ...rest } = action;
     const [method, ...others] = Object.keys(rest);
     if (method === undefined || others.length > 0) return ['an action must name exactly one method'];
     const given = rest[method];
+    if (method === 'invalid') {
+      return this.perform({ submit: given, refused: { code: 'invalidArgument', field: { contains: field } } });
+    }
     if (method === 'ran') return this.checkNotes(given);
     if (method === 'untilRan') return this.runJobsUntil(() => this.checkNotes(given));
     if (method === 'until') {
@@ -76,10 +79,12 @@ export class ScenarioRun {
 
   /** Fills in the variables, and turns each job with a `script` into a handler job. Expected values hold no jobs. */
   private expand(value: unknown, isExpected = false): unknown {
+    if (isFields(value) && typeof value.inMs === 'number') return Date.now() + value.inMs;
+    if (isFields(value) && typeof value.characters === 'number') return 'x'.repeat(value.characters);
     if (typeof value === 'string') return value.replace(/\$([a-z]\w*)/g, (_, name: string) => this.variable(name));
     if (Array.isArray(value)) return value.map((item) => this.expand(item, isExpected));
     if (!isFields(value)) return value;
-    const fields = mapFields(value, (field, name) => this.expand(field, isExpected || name === 'expect'));
+    const fields = mapFields(value, (item, name) => this.expand(item, isExpected || name === 'expect'));
     const { script, handler, ...options } = fields;
     if (isExpected || !Array.isArray(script)) return fields;
     const task = { handler: 'script', json: { own: this.own, script }, ...(handler as Fields | undefined) };

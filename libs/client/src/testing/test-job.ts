@@ -4,7 +4,7 @@ import type { TestJournal } from './journals/test-journal.js';
 /** The default for a retry policy that doesn't set `maxAttempts`. */
 const DEFAULT_MAX_ATTEMPTS = 3;
 
-export type FinalState = 'JOB_STATE_SUCCEEDED' | 'JOB_STATE_CANCELLED' | 'JOB_STATE_FAILED';
+export type FinalState = 'JOB_STATE_SUCCEEDED' | 'JOB_STATE_CANCELLED' | 'JOB_STATE_FAILED' | 'JOB_STATE_EXPIRED';
 
 /** A job that a test client stores. */
 export interface TestJob {
@@ -83,7 +83,7 @@ export function isRunnable({ handler, workflow }: WireJobSpec): boolean {
   return Boolean(handler ?? workflow);
 }
 
-/** Gives each parameter its value or its default. Only a cluster checks values against their declarations. */
+/** Gives each parameter its value or its default. */
 export function inputsOf({ spec, job, place, failedJob }: TestJob): WireRunInputs {
   const source = place?.parent ?? failedJob;
   if (source !== undefined) return inputsOf(source);

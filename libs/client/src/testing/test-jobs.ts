@@ -2,14 +2,17 @@ import type { LogReading } from '@synod/rpc';
 import {
   readGetJobLogsResponse,
   services,
+  writeListJobsRequest,
+  type GivenListJobsRequest,
   type WireAttemptReportInput,
   type WireGetJobLogsResponseInput,
   type WireJobSpec,
+  type WireJobSpecInput,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
-import { checkKeyFilter, invalid } from '../convert/checks.js';
+import { checked, invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
-import { specsToWire, specToWire } from '../convert/spec.js';
+import { specToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk, RetryResult, SignalResult } from '../generated/api-types.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
@@ -24,6 +27,7 @@ import type { Handler } from '../worker/handlers/context.js';
 import type { Safeguard } from '../worker/core/safeguard.js';
 import { recordEnd } from './attempt-ends.js';
 import { nameOf, partInputOf } from './child-inputs.js';
+import { clusterRules, type CheckedFilter } from './cluster-rules.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
 import { SkippedTimeouts } from './journals/skipped-timeouts.js';
 import { abandoningCall, inlineResultLimit } from './journals/test-calls.js';
@@ -36,7 +40,10 @@ import {
 } from './journals/test-clean-up.js';
 import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
+import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
+import { missesItsStart } from './test-expiry.js';
+import { matches } from './test-filters.js';
 import {
   hasFinished,
   hasStarted,
@@ -49,6 +56,7 @@ import {
   type Firing,
   type TestJob,
 } from './test-job.js';
+import { TestKeys } from './test-keys.js';
 import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
 import { testTime } from './test-time.js';
@@ -70,7 +78,9 @@ export interface TestJobsOptions {
 export class TestJobs {
   readonly events = new AttemptEvents(testTime);
   readonly values = new TestValues();
+  private readonly keys = new TestKeys();
   readonly messages = new TestMessages({
+    keys: this.keys,
     find: (jobId) => this.find(jobId),
     withKeyOf: (spec) => this.withKeyOf(spec),
     add: (spec) => this.find(this.add(spec)),
@@ -78,7 +88,6 @@ export class TestJobs {
     resumeIfDue: (found) => this.journals.resumeIfDue(found),
   });
   private readonly jobs = new Map<string, TestJob>();
-  private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
   private readonly parents = new TestParents({
     add: (spec) => this.find(this.add(spec)),
@@ -125,14 +134,12 @@ export class TestJobs {
     });
   }
 
-  submit(specs: readonly JobSpec[], key?: string): readonly SubmitResult[] {
-    const known = key === undefined ? undefined : this.keys.get(key);
+  /** `content` is what a later submission with the same idempotency key must equal. The specs must be valid. */
+  submit(specs: readonly WireJobSpecInput[], key: string, content: unknown): readonly SubmitResult[] {
+    const known = this.keys.answerTo<readonly SubmitResult[]>(key, content);
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
-    const given = specsToWire(specs);
-    this.values.takePayloads(given);
-    const checked = given.map(receivedSpec);
-    const results = checked.map((spec) => this.addOrMerge(spec));
-    if (key !== undefined) this.keys.set(key, results);
+    const results = specs.map(receivedSpec).map((spec) => this.addOrMerge(spec));
+    this.keys.remember(key, content, results);
     for (const { jobId } of results) this.begin(jobId);
     return results;
   }
@@ -149,32 +156,21 @@ export class TestJobs {
     return recordOf(this.find(jobId));
   }
 
-  *list(filter: JobFilter): Generator<Job, void, undefined> {
-    checkKeyFilter(filter);
+  *list(given: JobFilter): Generator<Job, void, undefined> {
+    const request = writeListJobsRequest(checked('ListJobsRequest', given as GivenListJobsRequest));
+    const { filter, outdated } = readRequest(methods().ListJobs, request, clusterRules.listJobsFromWire);
     // No run is outdated here, because no run waits for another.
-    if (filter.outdated) return;
-    const { states, queue, labels = {}, uniqueKey, awaitingSignal, date, schedule } = filter;
-    for (const listed of this.listed(filter)) {
-      if (!this.jobs.has(listed.job.jobId)) continue;
-      const job = withoutStoredResults(recordOf(listed));
-      if (awaitingSignal && !awaitsSignal(listed)) continue;
-      if (schedule && job.scheduleId !== schedule) continue;
-      if (states !== undefined && !states.includes(job.state)) continue;
-      if (queue !== undefined && job.spec.queue !== queue) continue;
-      if (uniqueKey !== undefined && job.spec.uniqueKey !== uniqueKey) continue;
-      if (date !== undefined && job.date !== date) continue;
-      if (Object.entries(labels).every(([name, value]) => job.spec.labels?.[name] === value)) yield job;
-    }
+    if (outdated) return;
+    for (const found of this.matching(filter)) yield withoutStoredResults(recordOf(found));
   }
 
-  /** A workflow or an array is listed as one job, unless the filter asks for child jobs. */
-  private listed({ parent, childJobs }: JobFilter): readonly TestJob[] {
-    if (parent) {
-      const { children, job } = this.find(parent);
-      return children ?? [...this.jobs.values()].filter((other) => other.job.calledBy?.jobId === job.jobId);
-    }
-    const newestFirst = [...this.jobs.values()].reverse();
-    return newestFirst.filter(({ place, children }) => (childJobs ? children : place) === undefined);
+  /** Returns the children or the called jobs of `parent` in their order, and other jobs newest first. */
+  matching({ parent, ...filter }: CheckedFilter): readonly TestJob[] {
+    const all = [...this.jobs.values()];
+    if (parent === undefined) return all.filter((found) => matches(found, filter)).reverse();
+    const { children, job } = this.find(parent);
+    if (children) return all.filter((found) => matches(found, { ...filter, parent: job.jobId }));
+    return all.filter((found) => found.job.calledBy?.jobId === job.jobId && matches(found, filter));
   }
 
   /** Returns whether the job had already finished. */
@@ -259,9 +255,14 @@ export class TestJobs {
     else if (hasFinished(child)) this.retry(child.job.jobId, {}, false);
   }
 
-  delete(jobId: string): void {
+  delete(jobId: string, ifRevision = 0): void {
     const { job, place, children = [] } = this.find(jobId);
-    const { state } = this.get(jobId);
+    const { state, revision } = this.get(jobId);
+    if (ifRevision !== 0 && ifRevision !== revision) {
+      throw clientError('aborted', `job ${jobId} has revision ${revision}: read it again`, {
+        reason: 'REVISION_MISMATCH',
+      });
+    }
     if (place !== undefined && !hasFinished(place.parent)) {
       const message = `job ${jobId} can't be deleted before its parent has finished: wait for that, or cancel it`;
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
@@ -316,7 +317,7 @@ export class TestJobs {
   }
 
   /** Also finds a child job by a name such as `j1.convert.0`. */
-  private lookUp(jobId: string): TestJob | undefined {
+  lookUp(jobId: string): TestJob | undefined {
     const [outermostId = '', ...names] = String(jobId).split('.');
     let found = this.jobs.get(outermostId);
     for (const name of names) found = found?.children?.find((child) => nameOf(child) === name);
@@ -354,6 +355,7 @@ export class TestJobs {
   }
 
   private addOrMerge(spec: WireJobSpec): SubmitResult {
+    for (const { job } of this.withKeyOf(spec).filter(missesItsStart)) this.finish(job.jobId, 'JOB_STATE_EXPIRED');
     const pending = this.mergeTarget(spec);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
     const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE';
@@ -398,6 +400,7 @@ export class TestJobs {
     if (!this.jobs.has(jobId)) return;
     const found = this.find(jobId);
     const { spec, job } = found;
+    if (missesItsStart(found)) return this.finish(jobId, 'JOB_STATE_EXPIRED');
     if (!isRunnable(spec) || hasStarted(found) || hasFinished(found)) return;
     if (this.withKeyOf(spec).some(hasStarted)) {
       job.state = 'JOB_STATE_WAITING';
@@ -414,6 +417,7 @@ export class TestJobs {
     const { spec, job, journal, failedAttempts } = found;
     // A called job can cancel its caller, which also cancels the call's jobs that have not started yet.
     if (hasFinished(found)) return;
+    if (missesItsStart(found)) return this.finish(jobId, 'JOB_STATE_EXPIRED');
     if (isCleanUpOverdue(found)) return this.timeOutCleanUp(found);
     journal.waitsFor = undefined;
     delete job.waitReason;
@@ -477,7 +481,7 @@ export class TestJobs {
     Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined });
     end();
     this.journals.jobFinished(found);
-    const next = state === 'JOB_STATE_FAILED' && spec.onFailure;
+    const next = (state === 'JOB_STATE_FAILED' || state === 'JOB_STATE_EXPIRED') && spec.onFailure;
     if (next) {
       const labels = { ...next.labels, 'synod.failed-job': jobId };
       const nextId = this.add({ ...next, labels, params: spec.params, paramValues: spec.paramValues });
@@ -502,10 +506,6 @@ function withoutStoredResults(job: Job): Job {
     attempt.resultRef ? { ...attempt, result: Buffer.alloc(0) } : attempt,
   );
   return { ...job, attempts };
-}
-
-function awaitsSignal({ job, children = [] }: TestJob): boolean {
-  return job.waitReason === 'WAIT_REASON_SIGNAL' || children.some(awaitsSignal);
 }
 
 async function changed(reading: LogReading): Promise<void> {

@@ -1,15 +1,19 @@
-import { JOURNAL_VALUE_MAX_BYTES, type WireJobSpec } from '@synod/wire';
+import { JOURNAL_VALUE_MAX_BYTES, services, type WireJobSpec } from '@synod/wire';
 import { invalid } from '../convert/checks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import type { SendResult } from '../generated/api-types.js';
 import type { OutgoingMessage, Recipient } from '../messages.js';
 import { unlessThrown } from '../values/text-of.js';
+import { clusterRules } from './cluster-rules.js';
 import { appendMessage } from './journals/test-mailbox.js';
+import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
 import { hasFinished, hasStarted, type TestJob } from './test-job.js';
+import type { TestKeys } from './test-keys.js';
 
 /** What sending needs from the store of jobs. */
 export interface MessageJobs {
+  readonly keys: TestKeys;
   find(jobId: string): TestJob;
   /** Returns the unfinished jobs that have the spec's queue and unique key. */
   withKeyOf(spec: WireJobSpec): readonly TestJob[];
@@ -20,22 +24,16 @@ export interface MessageJobs {
 
 /** Delivers a test client's messages to their jobs, by the rules of a cluster. */
 export class TestMessages {
-  private readonly sentByKey = new Map<string, { readonly content: string; readonly result: SendResult }>();
-
   constructor(private readonly jobs: MessageJobs) {}
 
   /** @throws SynodClientError */
   send(to: Recipient, message: OutgoingMessage): SendResult {
     const { topic, data, idempotencyKey } = message;
-    checkData(data);
-    const address = 'jobId' in to ? to.jobId : [to.spec.queue, to.spec.uniqueKey];
-    const content = JSON.stringify([address, topic, data]);
-    const sent = this.sentByKey.get(idempotencyKey);
-    if (sent?.content === content) return { ...sent.result, replayed: true };
-    if (sent !== undefined) {
-      const problem = `the idempotency key ${idempotencyKey} was used for another message: choose a new key`;
-      throw clientError('failedPrecondition', problem, { reason: 'IDEMPOTENCY_KEY_REUSED' });
-    }
+    const { SendMessage } = services.JobService.service;
+    const command = readRequest(SendMessage, { ...to, ...message }, clusterRules.sendMessageFromWire);
+    const content = [command.jobId, command.job?.queue, command.job?.uniqueKey, topic, data];
+    const sent = this.jobs.keys.answerTo<SendResult>(idempotencyKey, content);
+    if (sent !== undefined) return { ...sent, replayed: true };
     const { found, created } = this.jobFor(to);
     const { jobId } = found.job;
     if (hasFinished(found)) throw undeliverable(`job ${jobId} has finished`);
@@ -43,7 +41,7 @@ export class TestMessages {
       throw undeliverable(`job ${jobId} has no handler that can receive it`);
     appendMessage(found, message);
     const result = { jobId, created, replayed: false };
-    this.sentByKey.set(idempotencyKey, { content, result });
+    this.jobs.keys.remember(idempotencyKey, content, result);
     if (created) this.jobs.begin(jobId);
     else this.jobs.resumeIfDue(found);
     return result;
@@ -53,7 +51,6 @@ export class TestMessages {
   private jobFor(to: Recipient): { readonly found: TestJob; readonly created: boolean } {
     if ('jobId' in to) return { found: this.jobs.find(to.jobId), created: false };
     const spec = receivedSpec(to.spec);
-    if (!canReceive(spec)) throw invalid('to', "can't receive messages as an array, or in the mode atMostOnce");
     const holders = this.jobs.withKeyOf(spec).filter(({ job }) => !job.cancelRequested);
     const found = holders.find(hasStarted) ?? holders[0];
     if (found === undefined) return { found: this.jobs.add(spec), created: true };
@@ -67,7 +64,7 @@ function canReceive({ handler, array, mode }: WireJobSpec): boolean {
 }
 
 /**
- * Checks the data of a message or a signal.
+ * Checks the data of a signal.
  * @throws SynodClientError `invalidArgument`
  */
 export function checkData(data: string): void {

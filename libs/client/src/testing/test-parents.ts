@@ -2,6 +2,7 @@ import { ENUM_NAMES, type WireJobSpec, type WirePartsInput, type WireStep } from
 import type { PartState } from '../generated/api-types.js';
 import { allowedFailuresOf, allowsFailedItems, hasSucceeded } from './allowed-failures.js';
 import { nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
+import { EXPIRY_REASON } from './test-expiry.js';
 import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
 import { testTime } from './test-time.js';
 
@@ -119,7 +120,7 @@ export function partsOf(parent: TestJob): WirePartsInput {
 
 function stepSpec(workflow: WireJobSpec, step: WireStep): WireJobSpec {
   const job = step.job as WireJobSpec;
-  return { ...job, labels: { ...workflow.labels, ...job.labels } };
+  return { ...job, priority: job.priority || workflow.priority, labels: { ...workflow.labels, ...job.labels } };
 }
 
 function taskSpec(array: WireJobSpec): WireJobSpec {
@@ -150,7 +151,7 @@ function decideByNeeds(step: TestJob): NotRun | undefined {
 function stateOf(child: TestJob): PartState {
   const { state, skipped } = child.job;
   if (state === 'JOB_STATE_SUCCEEDED') return 'succeeded';
-  if (state === 'JOB_STATE_FAILED') return 'failed';
+  if (state === 'JOB_STATE_FAILED' || state === 'JOB_STATE_EXPIRED') return 'failed';
   if (state === 'JOB_STATE_CANCELLED') return skipped ? 'skipped' : 'cancelled';
   return hasStarted(child) ? 'running' : 'waiting';
 }
@@ -183,5 +184,6 @@ function reasonOf(child: TestJob): string {
   const { job, children } = child;
   if (children && allowedFailuresOf(child) > 0) return `${allowedFailuresOf(child)} of ${children.length} items failed`;
   if (!hasFinished(child) || stateOf(child) === 'succeeded') return '';
+  if (job.state === 'JOB_STATE_EXPIRED') return EXPIRY_REASON;
   return job.cancelReason || (children ? failureOf(child) : job.attempts.at(-1)?.message) || '';
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { services, type WireScheduleInput } from '@synod/wire';
-import { invalid } from '../convert/checks.js';
+import { services, writeTriggerScheduleRequest, type WireScheduleInput } from '@synod/wire';
+import { checked } from '../convert/checks.js';
+import { givenValues } from '../convert/parameters.js';
 import { scheduleFromWire, scheduleSpecToWire } from '../convert/schedule.js';
 import { clientError } from '../errors.js';
 import { isFinal } from '../types.js';
@@ -13,15 +14,18 @@ import type {
 } from '../schedule-types.js';
 import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules.js';
 import { refusedValue } from '../values/text-of.js';
+import { clusterRules, type Parameter } from './cluster-rules.js';
+import { readRequest } from './read-request.js';
 import type { TestJobs } from './test-jobs.js';
+import { TestKeys } from './test-keys.js';
 import { testTime } from './test-time.js';
 
-type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number };
+type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number; params: readonly Parameter[] };
 
 /** Records the schedules of a test client. A schedule never fires by itself, but `trigger` runs its job. */
 export class TestSchedules {
   private readonly schedules = new Map<string, Stored>();
-  private readonly triggerKeys = new Map<string, TriggerResult>();
+  private readonly triggerKeys = new TestKeys();
 
   constructor(private readonly jobs: TestJobs) {}
 
@@ -49,6 +53,8 @@ export class TestSchedules {
   ): SetScheduleResult {
     const spec = scheduleSpecToWire(definition);
     this.jobs.values.takePayloads([spec.job]);
+    const { SetSchedule } = services.ScheduleService.service;
+    const { params = [] } = readRequest(SetSchedule, { scheduleId, spec, file }, clusterRules.readSchedule);
     this.checkRevision(scheduleId, ifRevision);
     const nowMs = testTime.wallMs();
     const stored = this.schedules.get(scheduleId);
@@ -57,6 +63,7 @@ export class TestSchedules {
       this.schedules.set(scheduleId, {
         scheduleId,
         spec,
+        params,
         paused,
         file,
         createdAtMs: nowMs,
@@ -68,7 +75,7 @@ export class TestSchedules {
     if (isDeepStrictEqual(scheduleOf(stored).spec, scheduleOf({ spec }).spec)) {
       return { revision: stored.revision, change: 'unchanged' };
     }
-    Object.assign(stored, { spec, file, revision: stored.revision + 1, changedAtMs: nowMs });
+    Object.assign(stored, { spec, params, file, revision: stored.revision + 1, changedAtMs: nowMs });
     return { revision: stored.revision, change: 'updated' };
   }
 
@@ -100,11 +107,18 @@ export class TestSchedules {
   }
 
   private trigger(scheduleId: string, options: TriggerOptions = {}): TriggerResult {
-    const key = options.idempotencyKey ? `${scheduleId} ${options.idempotencyKey}` : undefined;
-    const known = key === undefined ? undefined : this.triggerKeys.get(key);
+    const { overlap, date, idempotencyKey } = options;
+    const params = givenValues(options.params ?? {}, 'params');
+    const given = checked('TriggerScheduleRequest', { scheduleId, overlap, date, idempotencyKey, params });
+    readRequest(services.ScheduleService.service.TriggerSchedule, writeTriggerScheduleRequest(given), (request) => {
+      clusterRules.triggerScheduleFromWire(request);
+      clusterRules.checkScheduleValues(this.find(scheduleId).params, request.params);
+    });
+    const key = idempotencyKey ? `${idempotencyKey} of the schedule ${scheduleId}` : '';
+    const known = this.triggerKeys.answerTo<TriggerResult>(key, { params, date });
     if (known !== undefined) return { ...known, replayed: true };
     const result = this.fire(scheduleId, options);
-    if (key !== undefined && result.jobId !== undefined) this.triggerKeys.set(key, result);
+    if (result.jobId !== undefined) this.triggerKeys.remember(key, { params, date }, result);
     return result;
   }
 
@@ -112,8 +126,6 @@ export class TestSchedules {
     const stored = this.find(scheduleId);
     const { spec, activeJobIds } = this.get(scheduleId);
     const overlap = given ?? spec.overlap;
-    const unknown = Object.keys(params).find((name) => !spec.params?.some((declared) => declared.name === name));
-    if (unknown !== undefined) throw invalid(`params.${unknown}`, `is no parameter of the schedule ${scheduleId}`);
     if (activeJobIds.length > 0 && overlap === 'skip') {
       stored.skipped += 1;
       return { outcome: 'skipped', reason: 'overlap', jobId: undefined, replayed: false, warnings: [] };
@@ -140,6 +152,7 @@ export class TestSchedules {
     throw clientError(
       'aborted',
       `the schedule ${scheduleId} has revision ${revision}, not ${refusedValue(ifRevision)}`,
+      { reason: 'REVISION_MISMATCH' },
     );
   }
 }

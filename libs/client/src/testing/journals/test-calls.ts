@@ -2,6 +2,8 @@ import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES, RESULT_MAX_BYTES } 
 import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
 import type { RetryResult } from '../../generated/api-types.js';
 import { validStart } from '../../values/text-of.js';
+import { clusterRules } from '../cluster-rules.js';
+import { EXPIRY_REASON } from '../test-expiry.js';
 import { hasFinished, type TestJob } from '../test-job.js';
 import { receivedRef } from '../test-values.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
@@ -45,12 +47,19 @@ function depthOf({ caller }: TestJob): number {
   return caller === undefined ? 0 : depthOf(caller) + 1;
 }
 
-function problemOfSpec({ array, broadcast, onFailure, uniqueKey }: WireJobSpec): string | undefined {
+function problemOfSpec(spec: WireJobSpec): string | undefined {
+  const { array, broadcast, onFailure, uniqueKey } = spec;
   if (array) return 'is an array: call a list of jobs instead';
   if (broadcast) return 'is a broadcast, which has no single result: submit it in a step';
   if (onFailure) return 'has onFailure: catch CallFailed in the handler instead';
   if (uniqueKey !== '') return 'has a uniqueKey, but a call creates its own jobs exactly once: remove the key';
-  return undefined;
+  try {
+    clusterRules.jobSpecFromWire(spec, 'job');
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof clusterRules.ContractError)) throw error;
+    return `is invalid: ${error.message}`;
+  }
 }
 
 /** Returns a called job's share of the first half of its caller's journal, or 0 if any small result fits. */
@@ -88,6 +97,7 @@ function outcomeOf({ job }: TestJob, roomBytes: number, callSize: number): WireC
   if (job.state === 'JOB_STATE_CANCELLED') {
     return { ...child, error: journalError('cancelled', job.cancelReason || 'no reason was given') };
   }
+  if (job.state === 'JOB_STATE_EXPIRED') return { ...child, error: journalError('expired', EXPIRY_REASON) };
   const type = last?.errorType || (last?.state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : 'failed');
   const maxBytes = Math.min(roomBytes, CALLED_JOB_RESERVE_BYTES + Math.floor(ERRORS_BYTES / callSize));
   return { ...child, error: journalError(type, validStart(last?.message ?? '', maxBytes)) };

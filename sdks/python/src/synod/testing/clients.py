@@ -18,6 +18,7 @@ from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.secrets import AsyncSecrets
 from synod.client._bulk import OMITTED, selected_ids
+from synod.client._encode import encode
 from synod.client._job_id import TypedJob
 from synod.client._request import Request
 from synod.client._settings import Settings
@@ -28,10 +29,11 @@ from synod.client._sync.secrets import Secrets
 from synod.handlers import Handler, find_handlers
 from synod.hooks.submissions import with_submit_middleware
 from synod.testing.jobs import RunningAttempt, needs_cluster
-from synod.testing.queries import cancel_jobs, count_jobs, progress_of
+from synod.testing.queries import cancel_jobs, count_jobs, delete_jobs, progress_of
 from synod.testing.retries import InMemoryRetries
 from synod.testing.run import run_encoded, run_encoded_async
 from synod.testing.schedules import AsyncRecordedSchedules, InMemorySchedules, RecordedSchedules
+from synod.testing.validation import check_fields
 
 Result = TypeVar("Result", default=Any)
 
@@ -105,6 +107,8 @@ class TestClient(Client):
         return iter(self._jobs.matching(options))
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
+        check_fields("CancelJobRequest", {"jobId": job_id, **encode("CancelOptions", options)})
+        self._jobs.check_revision(job_id, options.get("if_revision"))
         return self._jobs.cancel(job_id, options.get("reason") or "", force=bool(options.get("force")))
 
     def signal(self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]) -> models.SignalResult:
@@ -125,6 +129,7 @@ class TestClient(Client):
         return self._jobs.retry(job_id, options)
 
     def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
+        self._jobs.check_revision(job_id, options.get("if_revision"))
         return self._jobs.delete(job_id)
 
     def delete_many(
@@ -135,7 +140,7 @@ class TestClient(Client):
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return self._jobs.delete_many(selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
+        return delete_jobs(self._jobs, selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
 
     def cancel_many(
         self,
@@ -234,6 +239,8 @@ class AsyncTestClient(AsyncClient):
             yield job
 
     async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
+        check_fields("CancelJobRequest", {"jobId": job_id, **encode("CancelOptions", options)})
+        self._jobs.check_revision(job_id, options.get("if_revision"))
         return self._jobs.cancel(job_id, options.get("reason") or "", force=bool(options.get("force")))
 
     async def signal(
@@ -256,6 +263,7 @@ class AsyncTestClient(AsyncClient):
         return self._jobs.retry(job_id, options)
 
     async def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
+        self._jobs.check_revision(job_id, options.get("if_revision"))
         return self._jobs.delete(job_id)
 
     async def delete_many(
@@ -266,7 +274,7 @@ class AsyncTestClient(AsyncClient):
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return self._jobs.delete_many(selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
+        return delete_jobs(self._jobs, selected_ids(job_ids, conditions), conditions, dry_run=dry_run)
 
     async def upload_value(self, data: bytes) -> models.ValueRef:
         return self._jobs.values.add(data)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
-from typing import Any, cast
+from typing import Any
 
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
@@ -18,31 +18,30 @@ from synod.client._job_id import JobId, ResultDecoder
 from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import warn_if_own_job
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
-from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
+from synod.errors import ConflictError, NotFoundError
 from synod.handlers import Handler
 from synod.models import (
     Attempt,
-    BulkResult,
     CancelResult,
     DeleteResult,
     HasSpec,
     Job,
-    JobFilter,
     JobSpec,
     JobState,
-    ListOptions,
-    SkippedJob,
 )
 from synod.serialization import parse_number
 from synod.tasks import tasks_in
+from synod.testing import steps
 from synod.testing.events import notify_listeners
+from synod.testing.expiry import misses_its_start
+from synod.testing.parameters import check_values
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
+from synod.testing.validation import check_fields, check_options
 from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
 from synod.worker.handlers.options import snapshot
 
-_SUPPORTED_FILTERS = {"states", "queue", "labels", "unique_key", "page_size", "view"}
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
     "number": parse_number,
@@ -112,12 +111,9 @@ class InMemoryJobs:
             raise NotFoundError(f"there is no job {job_id}", reason="JOB_UNKNOWN")
         return self._jobs[job_id]
 
-    def matching(self, options: ListOptions) -> list[Job]:
-        """Returns the jobs that pass the filters, newest first."""
-        encode("ListOptions", options)
-        if unsupported := {name for name, value in options.items() if value is not None} - _SUPPORTED_FILTERS:
-            raise needs_cluster(f"listing by {min(unsupported)}")
-        return [job for job in reversed(self._jobs.copy().values()) if _matches(job, options)]
+    def check_revision(self, job_id: str, if_revision: int | None) -> None:
+        if if_revision and if_revision != self.get(job_id).revision:
+            raise ConflictError(f"job {job_id} has another revision: read it again", reason="REVISION_MISMATCH")
 
     def cancel(self, job_id: str, reason: str) -> CancelResult:
         with self._lock:
@@ -138,20 +134,6 @@ class InMemoryJobs:
                 raise ConflictError(message, reason="JOB_STATE_UNFIT")
             del self._jobs[job_id]
         return DeleteResult()
-
-    def delete_many(self, job_ids: list[str] | None, conditions: JobFilter, *, dry_run: bool) -> BulkResult:
-        if job_ids is None and not any(conditions.values()) and not dry_run:
-            raise InvalidArgumentError("say which jobs to delete, by their ids or by conditions")
-        with self._lock:
-            matching = self.matching(cast("ListOptions", conditions))
-            finished = [job.job_id for job in matching if job.finished_at is not None]
-            chosen = [job_id for job_id in finished if job_ids is None or job_id in job_ids]
-            if not dry_run:
-                for job_id in chosen:
-                    del self._jobs[job_id]
-        reason = "it is not a finished job that meets the conditions"
-        skipped = [SkippedJob(job_id=job_id, reason=reason) for job_id in job_ids or () if job_id not in chosen]
-        return BulkResult(job_ids=chosen, skipped=skipped)
 
     @contextmanager
     def attempt(self, job_id: str) -> Iterator[RunningAttempt]:
@@ -199,6 +181,7 @@ class InMemoryJobs:
     def _earlier_use_of(
         self, key: str | None, specs: list[JobSpec], message: tuple[object, str, str] | None = None
     ) -> _Submission | None:
+        check_fields("SubmitJobRequest", {"idempotencyKey": key})
         earlier = self._submissions.get(key or "")
         if earlier is None:
             return None
@@ -252,7 +235,7 @@ class InMemoryJobs:
 
     def _submit_on_failure(self, job: Job) -> None:
         if "on_failure" in job.spec:
-            follow_up = _checked_spec(job.spec["on_failure"])
+            follow_up = stored_spec(job.spec["on_failure"])
             follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
             if "params" in job.spec:
                 follow_up["params"] = job.spec["params"]
@@ -267,6 +250,8 @@ class InMemoryJobs:
         return [job for job in unfinished if job.spec.get("unique_key") == key and job.spec["queue"] == spec["queue"]]
 
     def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
+        for job in self._with_key_of(spec):
+            self._expire_if_late(job.job_id)
         others = self._with_key_of(spec)
         for job in reversed(others):
             is_pending = job.state != "running" and not job.attempts
@@ -279,7 +264,16 @@ class InMemoryJobs:
         job_id = self._add(spec)
         if others:
             self._update(job_id, state="waiting", wait_reason="uniqueKey")
+        self._expire_if_late(job_id)
         return JobId(job_id)
+
+    def _expire_if_late(self, job_id: str) -> bool:
+        job = self._jobs[job_id]
+        if not misses_its_start(job):
+            return False
+        self._finish(job_id, "expired")
+        self._submit_on_failure(job)
+        return True
 
     def _add(self, spec: JobSpec) -> str:
         job_id = f"j{next(self._numbers)}"
@@ -297,14 +291,29 @@ class InMemoryJobs:
 
 
 def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
-    """Converts a job to the API's JSON and back, which applies the checks of the real client."""
+    """Like `stored_spec`, but also applies the checks of a cluster."""
     encoded = with_inline_payloads(encode("JobSpec", job))
+    check_fields("JobSpec", encoded)
+    check_options(encoded)
+    check_values(encoded.get("params", ()), encoded.get("paramValues", {}), "param_values")
+    spec = _decoded_spec(encoded)
+    steps.check_workflow(spec)
+    return spec
+
+
+def stored_spec(job: JobSpec | HasSpec) -> JobSpec:
+    """Converts a job to the API's JSON and back, and fills in defaults."""
+    return _decoded_spec(with_inline_payloads(encode("JobSpec", job)))
+
+
+def _decoded_spec(encoded: dict[str, Any]) -> JobSpec:
     if "retry" in encoded:
         encoded["retry"].setdefault("maxAttempts", DEFAULT_MAX_ATTEMPTS)
     spec = decode(JobSpec, encoded)
-    if spec.get("clean_up_timeout") and ("handler" not in spec or spec.get("mode") == "atMostOnce"):
-        raise InvalidArgumentError.for_field("clean_up_timeout", "needs a handler job that is not atMostOnce")
-    spec.setdefault("queue", "default")
+    step_jobs = [steps.job_of(step) for step in steps.steps_of(spec)]
+    for step_job in step_jobs:
+        step_job.setdefault("queue", spec.get("queue", "default"))
+    spec.setdefault("queue", step_jobs[0]["queue"] if step_jobs else "default")
     return spec
 
 
@@ -343,16 +352,6 @@ def retry_rules_of(handler: Handler[Any, Any], spec: JobSpec, failures: int) -> 
 
 def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
     return failures < max_tries_of(spec) and error_type not in spec.get("retry", {}).get("not_retried_errors", ())
-
-
-def _matches(job: Job, options: ListOptions) -> bool:
-    if (states := options.get("states")) and job.state not in states:
-        return False
-    if (queue := options.get("queue")) and job.spec["queue"] != queue:
-        return False
-    if "unique_key" in options and job.spec.get("unique_key") != options["unique_key"]:
-        return False
-    return (options.get("labels") or {}).items() <= job.spec.get("labels", {}).items()
 
 
 def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str], object]) -> Context:

@@ -9,6 +9,7 @@ from datetime import timedelta
 from functools import partial
 from typing import Any, cast
 
+from synod.errors import InvalidArgumentError
 from synod.handlers import Handler, HandlerJob
 from synod.models import (
     Attempt,
@@ -19,7 +20,6 @@ from synod.models import (
     JobState,
     JournalEntry,
     JournalError,
-    ListOptions,
     WaitReason,
 )
 from synod.testing.jobs import RunningAttempt, _checked_spec, max_tries_of
@@ -96,19 +96,6 @@ class InMemoryJournals(InMemoryWorkflows):
         super().__init__(handlers)
         self._interrupt_steps = interrupt_steps
         self._records: dict[str, JournalRecord] = {}
-
-    def matching(self, options: ListOptions) -> list[Job]:
-        """As in a cluster, called jobs are listed only by their caller."""
-        with self._lock:
-            parent = options.get("parent")
-            is_caller = parent in self._records and parent not in self._children
-            others = {**options, "awaiting_signal": None, "parent": None if is_caller else parent}
-            found = super().matching(cast(ListOptions, others))
-        if options.get("awaiting_signal"):
-            return [job for job in found if job.wait_reason == "signal"]
-        if is_caller:
-            return [job for job in reversed(found) if job.called_by and job.called_by.job_id == parent]
-        return [job for job in found if job.called_by is None]
 
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
@@ -224,7 +211,11 @@ class InMemoryJournals(InMemoryWorkflows):
             depth, call = depth + 1, self._jobs[call.job_id].called_by if call.job_id in self._jobs else None
         if depth > limits.MAX_CALL_DEPTH:
             raise Refused(f"calls can be nested at most {limits.MAX_CALL_DEPTH} levels deep")
-        for spec in map(_checked_spec, write.jobs):
+        try:
+            specs = [_checked_spec(job) for job in write.jobs]
+        except InvalidArgumentError as error:
+            raise Refused(f"a job of the call {write.name!r} is invalid: {error}") from None
+        for spec in specs:
             if option := next(filter(spec.get, _OPTIONS_REFUSED_IN_CALLS), None):
                 raise Refused(f"a called job can't have the option {option}: submit such a job in a step")
 

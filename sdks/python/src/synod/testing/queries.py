@@ -2,13 +2,14 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from typing import cast
 
 from synod.client._progress import Progress, ProgressReader
-from synod.errors import InvalidArgumentError
+from synod.errors import InvalidArgumentError, NotFoundError
 from synod.models import BulkResult, Job, JobCount, JobCounts, JobFilter, JobGrouping, ListOptions, LogChunk, SkippedJob
 from synod.testing.clean_ups import InMemoryCleanUps
-from synod.testing.jobs import InMemoryJobs, needs_cluster
+from synod.testing.jobs import needs_cluster
 
 _GROUP_KEYS: Mapping[str, Callable[[Job], str]] = {
     "state": lambda job: job.state,
@@ -17,33 +18,64 @@ _GROUP_KEYS: Mapping[str, Callable[[Job], str]] = {
 }
 
 
-def count_jobs(jobs: InMemoryJobs, conditions: JobFilter, group_by: JobGrouping | None) -> JobCounts:
+def count_jobs(jobs: InMemoryCleanUps, conditions: JobFilter, group_by: JobGrouping | None) -> JobCounts:
     matching = jobs.matching(cast(ListOptions, conditions))
     if group_by is None:
         return JobCounts(total=len(matching))
     if group_by not in _GROUP_KEYS:
         raise needs_cluster(f"counting by {group_by}")
-    counts = Counter(map(_GROUP_KEYS[group_by], matching)).most_common()
+    if group_by == "schedule":
+        matching = [jobs.get(job.job_id.partition(".")[0]) for job in matching]
+    keys = map(_GROUP_KEYS[group_by], matching)
+    counts = sorted(Counter(keys).items(), key=lambda group: (-group[1], group[0]))
     return JobCounts(total=len(matching), groups=[JobCount(key=key, count=count) for key, count in counts])
 
 
 def cancel_jobs(
     jobs: InMemoryCleanUps, job_ids: list[str] | None, conditions: JobFilter, reason: str, *, force: bool, dry_run: bool
 ) -> BulkResult:
-    matching = jobs.matching(cast(ListOptions, conditions))
-    if job_ids is None and not any(conditions.values()) and not dry_run:
-        raise InvalidArgumentError("say which jobs to cancel, by their ids or by conditions")
-    unfinished = [job.job_id for job in matching if job.finished_at is None and (force or not job.cancel_requested)]
-    chosen = [job_id for job_id in unfinished if job_ids is None or job_id in job_ids]
+    selected = _selected(jobs, job_ids, conditions, "cancel", dry_run=dry_run)
+    chosen = [job.job_id for job in selected if job.finished_at is None and (force or not job.cancel_requested)]
     if not dry_run:
         for job_id in chosen:
             jobs.cancel(job_id, reason, force=force)
-    why = "it is not an unfinished job that meets the conditions"
+    return _bulk_result(chosen, job_ids, "it is not an unfinished job that meets the conditions")
+
+
+def delete_jobs(
+    jobs: InMemoryCleanUps, job_ids: list[str] | None, conditions: JobFilter, *, dry_run: bool
+) -> BulkResult:
+    selected = _selected(jobs, job_ids, conditions, "delete", dry_run=dry_run)
+    if any(job.parent for job in selected):
+        raise needs_cluster("deleting a child job")
+    chosen = [job.job_id for job in selected if job.finished_at is not None]
+    if not dry_run:
+        for job_id in chosen:
+            jobs.delete(job_id)
+    return _bulk_result(chosen, job_ids, "it is not a finished job that meets the conditions")
+
+
+def _selected(
+    jobs: InMemoryCleanUps, job_ids: list[str] | None, conditions: JobFilter, action: str, *, dry_run: bool
+) -> list[Job]:
+    matching = jobs.matching(cast(ListOptions, conditions))
+    if job_ids is None:
+        if not any(conditions.values()) and not dry_run:
+            raise InvalidArgumentError(f"say which jobs to {action}, by their ids or by conditions")
+        return matching
+    named = []
+    for job_id in dict.fromkeys(job_ids):
+        with suppress(NotFoundError):
+            named.append(jobs.get(job_id))
+    return [job for job in named if jobs.is_match(job.job_id, {**conditions, "parent": job.parent})]
+
+
+def _bulk_result(chosen: list[str], job_ids: list[str] | None, why: str) -> BulkResult:
     skipped = [SkippedJob(job_id=job_id, reason=why) for job_id in job_ids or () if job_id not in chosen]
     return BulkResult(job_ids=chosen, skipped=skipped)
 
 
-def progress_of(jobs: InMemoryJobs, job_id: str, *, all_attempts: bool) -> Iterator[Progress]:
+def progress_of(jobs: InMemoryCleanUps, job_id: str, *, all_attempts: bool) -> Iterator[Progress]:
     """Yields the progress updates in the logs of the finished attempts of a job, and of its child jobs."""
     unvisited = [jobs.get(job_id)]
     while unvisited:

@@ -19,9 +19,12 @@ from synod.client._large_payloads import with_inline_payloads
 from synod.client._request import Request
 from synod.client._sync.calls import Calls
 from synod.client._sync.schedules import Schedules
-from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
+from synod.errors import ConflictError, NotFoundError
 from synod.models import JobSpec, ScheduleChange, ScheduleSpec
 from synod.testing.jobs import needs_cluster
+from synod.testing.parameters import check_date, check_values
+from synod.testing.steps import check_workflow
+from synod.testing.validation import check_fields, check_options, invalid
 from synod.testing.workflows import InMemoryWorkflows
 
 _PATH = "/v1/schedules"
@@ -41,7 +44,8 @@ class InMemorySchedules:
         self._jobs = jobs
         self._schedules: dict[str, Json] = {}
         self._revisions = itertools.count(1)
-        self._triggered: dict[tuple[str, str], Json] = {}
+        self._triggered: dict[tuple[str, str], tuple[object, Json]] = {}
+        """For each schedule and idempotency key, the values of the first trigger, and its answer."""
         self._lock = threading.Lock()
 
     def answer(self, request: Request) -> Json:
@@ -78,12 +82,18 @@ class InMemorySchedules:
         return {}
 
     def _set(self, schedule_id: str, arguments: Json) -> Json:
-        spec = _with_timing(with_inline_payloads(arguments["spec"]))
+        given = with_inline_payloads(arguments["spec"])
+        check_fields("SetScheduleRequest", {"scheduleId": schedule_id, "spec": given})
+        spec = _with_timing(given)
         if "job" not in spec:
-            raise InvalidArgumentError.for_field("spec.job", "is required")
-        is_timed = spec.get("timing", {}).keys() & _TIMING_FIELDS.keys()
-        if is_timed and any("default" not in parameter for parameter in spec.get("params", ())):
-            raise InvalidArgumentError.for_field("spec.params", "need defaults, because the schedule has a timing")
+            raise invalid("spec.job", "is required")
+        check_options(spec["job"], "scheduled", "spec.job.")
+        check_workflow(decode(JobSpec, spec["job"]))
+        if spec["job"].get("params") or spec["job"].get("paramValues"):
+            raise invalid("spec.job.params", "does not belong here: declare parameters on the schedule")
+        check_values([each for each in spec.get("params", ()) if "default" in each], {}, "spec.params")
+        if _is_timed(spec) and any("default" not in parameter for parameter in spec.get("params", ())):
+            raise invalid("spec.params", "need defaults, because the schedule has a timing")
         earlier = self._schedules.get(schedule_id)
         if earlier and earlier["spec"] == spec:
             return {"revision": earlier["revision"], "change": "unchanged"}
@@ -95,23 +105,30 @@ class InMemorySchedules:
     def _trigger(self, schedule: Json, arguments: Json) -> Json:
         schedule_id, spec = schedule["scheduleId"], schedule["spec"]
         key = (schedule_id, arguments.get("idempotencyKey", ""))
+        values = arguments.get("params", {})
+        check_fields("TriggerScheduleRequest", {**arguments, "scheduleId": schedule_id})
+        check_date(arguments.get("date") or None)
+        check_values(spec.get("params", ()), values, "params")
+        content = (values, arguments.get("date"))
         if key in self._triggered:
-            return {**self._triggered[key], "replayed": True}
+            first_content, answer = self._triggered[key]
+            if content != first_content:
+                message = f"the idempotency key {key[1]!r} was used with other parameters or another date"
+                raise ConflictError(message, reason="IDEMPOTENCY_KEY_REUSED")
+            return {**answer, "replayed": True}
 
-        overlap = arguments.get("overlap") or spec.get("overlap", "skip")
+        overlap = arguments.get("overlap") or spec.get("overlap", "skip" if _is_timed(spec) else "allowAll")
         unfinished = [job for job in self._jobs.matching({"schedule": schedule_id}) if job.finished_at is None]
         if unfinished and overlap == "skip":
-            return {"outcome": "skipped", "reason": f"job {unfinished[0].job_id} is unfinished"}
+            return {"outcome": "skipped", "reason": "overlap"}
         if unfinished and overlap != "allowAll":
             raise needs_cluster(f"the overlap policy {overlap}")
 
-        values = arguments.get("params", {})
-        _check_parameters(spec.get("params", ()), values)
         job = decode(JobSpec, {**spec["job"], "params": spec.get("params", []), "paramValues": values})
         job_id = self._jobs.submit_run(job, schedule_id, arguments.get("date") or _today(spec))
-        answer = {"outcome": "fired", "jobId": job_id}
+        answer = {"outcome": "fired", "reason": "due", "jobId": job_id}
         if arguments.get("idempotencyKey"):
-            self._triggered[key] = answer
+            self._triggered[key] = (content, answer)
         return answer
 
 
@@ -146,22 +163,20 @@ class AsyncRecordedSchedules(AsyncSchedules):
 def _with_timing(spec: Mapping[str, Any]) -> Json:
     """Groups the fields of a timing under `timing`, as a cluster's response does."""
     grouped = dict(spec)
+    if "cron" not in spec and "everyMs" not in spec:
+        return grouped
     for kind, names in _TIMING_FIELDS.items():
         if timing := {name: grouped.pop(given) for given, name in names.items() if given in grouped}:
             if "timing" in grouped:
-                raise InvalidArgumentError.for_field("spec", "has two timings: give either `cron` or `every`")
+                raise invalid("spec", "has two timings: give either `cron` or `every`")
             grouped["timing"] = {kind: timing}
     return grouped
 
 
-def _check_parameters(declared: list[Json], values: Mapping[str, str]) -> None:
-    if unknown := values.keys() - {parameter["name"] for parameter in declared}:
-        raise InvalidArgumentError.for_field("params", f"the schedule has no parameter {min(unknown)!r}")
-    for parameter in declared:
-        if "default" not in parameter and parameter["name"] not in values:
-            raise InvalidArgumentError.for_field("params", f"the parameter {parameter['name']!r} needs a value")
+def _is_timed(spec: Json) -> bool:
+    return bool(spec.get("timing", {}).keys() & _TIMING_FIELDS.keys())
 
 
 def _today(spec: Json) -> str:
-    zone = spec.get("timing", {}).get("cron", {}).get("timeZone")
+    zone = spec.get("timing", {}).get("cron", {}).get("timeZone") or spec.get("timeZone")
     return datetime.now(ZoneInfo(zone) if zone else timezone.utc).date().isoformat()

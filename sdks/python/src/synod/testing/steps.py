@@ -8,14 +8,12 @@ from collections import deque
 from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple, cast
 
-from synod.errors import InvalidArgumentError
 from synod.models import JobSpec, PartState, Step
 from synod.serialization import parse_result
+from synod.testing.validation import invalid
 
 _MAX_ITEMS = 10_000
 _MAX_INDIRECT_RESULTS = 100
-_OPTIONS_OF_ATTEMPTS = ("retry", "array", "broadcast", "resources", "constraints", "limit_key", "expires_at")
-_invalid = InvalidArgumentError.for_field
 
 
 class NotRun(NamedTuple):
@@ -47,26 +45,20 @@ def needs_of(steps: Sequence[Step]) -> dict[str, dict[str, str]]:
 def check_workflow(spec: JobSpec) -> None:
     """Raises InvalidArgumentError for the mistakes in a workflow's structure that a cluster refuses."""
     steps = steps_of(spec)
-    if not steps:
-        raise _invalid("workflow.steps", "is empty: give at least one")
-    for option in _OPTIONS_OF_ATTEMPTS:
-        if spec.get(option):
-            raise _invalid(option, "is not for a workflow as a whole: give it to its steps")
+    if "workflow" in spec and not steps:
+        raise invalid("workflow.steps", "is empty: give at least one")
     for index, step in enumerate(steps):
-        if "workflow" in job_of(step):
-            raise _invalid(f"workflow.steps[{index}].job", "can't be a workflow: workflows do not nest")
-        for option in ("on_failure", "unique_key"):
-            if job_of(step).get(option):
-                raise _invalid(f"workflow.steps[{index}].job.{option}", "is not for steps: give it to the workflow")
+        if "for_each" in step and "items" in step:
+            raise invalid(f"workflow.steps[{index}].items", "is given together with for_each: keep one")
     needs = needs_of(steps)
     if len(needs) < len(steps):
-        raise _invalid("workflow.steps", "has a name twice: rename one of the steps")
+        raise invalid("workflow.steps", "has a name twice: rename one of the steps")
     if unknown := {name for needed in needs.values() for name in needed} - needs.keys():
-        raise _invalid("workflow.steps", f"needs {min(unknown)!r}, which is no step")
+        raise invalid("workflow.steps", f"needs {min(unknown)!r}, which is no step")
     try:
         graphlib.TopologicalSorter(needs).prepare()
     except graphlib.CycleError as error:
-        raise _invalid("workflow.steps", f"make a cycle, {', '.join(error.args[1])}: remove a need") from None
+        raise invalid("workflow.steps", f"make a cycle, {', '.join(error.args[1])}: remove a need") from None
 
 
 def find_obstacle(spec: JobSpec) -> str | None:

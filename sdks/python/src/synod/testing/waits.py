@@ -38,6 +38,8 @@ class InMemoryWaits(InMemoryCleanUps):
                 ready = next((job for job in self._needed_by(job_id) if self._can_start(job)), None)
                 if ready is None and not self._skip_time(job_id, until_signal=until_signal):
                     return
+                if ready is not None and self._expire_if_late(ready.job_id):
+                    continue
             if ready is not None:
                 yield ready.job_id
 

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import json
 from collections import Counter, deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 from typing import Any, cast
 
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod._warnings import warn_once
-from synod.client._job_id import JobId
 from synod.errors import JobFailedError
 from synod.handlers import Handler
 from synod.models import (
     CancelResult,
     DeleteResult,
-    HasSpec,
     Job,
     JobSpec,
     JobState,
@@ -28,8 +26,8 @@ from synod.models import (
     StepStatus,
 )
 from synod.testing import steps
-from synod.testing.jobs import InMemoryJobs, RunningAttempt, _checked_spec, needs_cluster
-from synod.worker.handlers.options import snapshot
+from synod.testing.filters import check_filter, matches
+from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster, stored_spec
 
 _MAX_RESULT_CHARACTERS = 2 * 2**20
 """How much a workflow keeps of the results that later steps get."""
@@ -71,21 +69,12 @@ class InMemoryWorkflows(InMemoryJobs):
         self._children: dict[str, _Children] = {}
         self._ready: dict[str, deque[str]] = {}
         """For each outermost parent, the ids of the jobs that call a handler, in the order in which they got ready."""
-        self._dates: dict[str, str] = {}
-
-    def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
-        jobs = [snapshot(job) for job in jobs]
-        for spec in map(_checked_spec, jobs):
-            if "workflow" in spec:
-                steps.check_workflow(spec)
-        return super().submit(jobs, key)
 
     def submit_run(self, spec: JobSpec, schedule_id: str, date: str) -> str:
         """Submits a job as a run of a schedule."""
         with self._lock:
-            job_id = self._add(_checked_spec(spec))
-            self._update(job_id, schedule_id=schedule_id, nominal=datetime.now(timezone.utc))
-            self._dates[job_id] = date
+            job_id = self._add(stored_spec(spec))
+            self._update(job_id, schedule_id=schedule_id, nominal=datetime.now(timezone.utc), date=date)
         return job_id
 
     def get(self, job_id: str) -> Job:
@@ -96,15 +85,26 @@ class InMemoryWorkflows(InMemoryJobs):
             return replace(job, parts=self._parts_of(job_id)) if job_id in self._children else job
 
     def matching(self, options: ListOptions) -> list[Job]:
-        """As in a cluster, child jobs are listed only by their `parent`, and then in their order."""
-        parent, schedule = options.get("parent"), options.get("schedule")
-        others = cast(ListOptions, {**options, "parent": None, "schedule": None})
+        """Returns the children or the called jobs of `parent` in their order, and other jobs newest first."""
+        check_filter(options)
         with self._lock:
-            if parent:
+            if parent := options.get("parent"):
                 self._begin(_root_of(parent))
-            found = [job for job in super().matching(others) if job.parent == (parent or None)]
-            found = [self.get(job.job_id) for job in found if not schedule or job.schedule_id == schedule]
-        return found[::-1] if parent else found
+            elif options.get("child_jobs"):
+                for root in [job.job_id for job in self._jobs.values() if job.parent is None]:
+                    self._begin(root)
+            found = [self.get(job_id) for job_id in list(self._jobs) if self.is_match(job_id, options)]
+        return found if parent else found[::-1]
+
+    def is_match(self, job_id: str, options: Mapping[str, Any]) -> bool:
+        job = self._jobs[job_id]
+        if job.parent is None:
+            return matches(job, options)
+        # A cluster creates a child job only when it is to run.
+        if not (job.attempts or job_id in self._children or job.state in ("ready", "running", "expired")):
+            return False
+        run = self._jobs[_root_of(job_id)]
+        return matches(replace(self.get(job_id), schedule_id=run.schedule_id, date=run.date), options)
 
     def cancel(self, job_id: str, reason: str) -> CancelResult:
         with self._lock:
@@ -120,7 +120,12 @@ class InMemoryWorkflows(InMemoryJobs):
     def delete(self, job_id: str) -> DeleteResult:
         if self.get(job_id).parent is not None:
             raise needs_cluster("deleting a child job")
-        return super().delete(job_id)
+        with self._lock:
+            result = super().delete(job_id)
+            if job_id in self._children:
+                for child_id in [other for other in self._jobs if _root_of(other) == job_id]:
+                    del self._jobs[child_id]
+        return result
 
     def to_drain(self) -> Iterator[str]:
         """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
@@ -171,7 +176,7 @@ class InMemoryWorkflows(InMemoryJobs):
             root = self._jobs[_root_of(job_id)]
             if root.schedule_id:
                 context.schedule_id, context.nominal = root.schedule_id, root.nominal
-                context.date = self._dates[root.job_id]
+                context.date = root.date
             while job.parent is not None and job.part is not None:
                 context.parent_id = job.parent
                 children = self._children[job.parent]
@@ -190,7 +195,7 @@ class InMemoryWorkflows(InMemoryJobs):
         """Starts a workflow or an array, if it is ready and can run here. Raises NotFoundError."""
         job = super().get(root)
         is_parent = "workflow" in job.spec or "array" in job.spec
-        if not is_parent or job.state != "ready" or steps.find_obstacle(job.spec):
+        if not is_parent or job.state != "ready" or steps.find_obstacle(job.spec) or self._expire_if_late(root):
             return
         self._ready[root] = deque()
         if "workflow" in job.spec:
@@ -277,8 +282,9 @@ class InMemoryWorkflows(InMemoryJobs):
                 state = self._end_of_items(job.part, items, children)
             if state != "succeeded" and self._may_fail(job, state):
                 children.allowed_failures[job.part] = 1
-            children.outcomes[job.part] = "skipped" if job.skipped else cast(PartState, state)
-            children.failed += state == "failed"
+            outcome = "failed" if state == "expired" else cast(PartState, state)
+            children.outcomes[job.part] = "skipped" if job.skipped else outcome
+            children.failed += outcome == "failed"
             for name in children.dependents.get(job.part, ()):
                 children.unfinished_needs[name] -= 1
                 if children.unfinished_needs[name] == 0:
@@ -387,6 +393,8 @@ class InMemoryWorkflows(InMemoryJobs):
             return _failed_items_text(items)
         if job.finished_at is None or job.state == "succeeded":
             return ""
+        if job.state == "expired":
+            return "no worker started it in time"
         failure = self._children[job_id].failure if job_id in self._children else ""
         message = job.attempts[-1].message if job.attempts else ""
         return (job.cancel_reason or failure or message)[:_MAX_REASON_CHARACTERS]
@@ -447,4 +455,4 @@ def _spec_of_step(workflow: JobSpec, step: Step) -> JobSpec:
     job = steps.job_of(step)
     inherited = {name: workflow.get(name) for name in ("queue", "priority", "params", "param_values")}
     labels = {**workflow.get("labels", {}), **job.get("labels", {})}
-    return _checked_spec(cast(JobSpec, {**inherited, **job, "labels": labels}))
+    return stored_spec(cast(JobSpec, {**inherited, **job, "labels": labels}))

@@ -1,0 +1,100 @@
+- name: each filter selects its jobs, newest first
+  actions:
+    - submitMany:
+        - { script: [], labels: { team: red, tier: gold }, uniqueKey: a }
+        - { script: [{ fail: broken }], labels: { team: red } }
+        - { script: [{ signal: go }] }
+        - { script: [], queue: $own-other }
+      as: [done, failed, waiting, other]
+    - wait: $done
+    - wait: $failed
+    - { until: $waiting, expect: { waitReason: signal } }
+    - { list: { pageSize: 1 }, expect: &all [$waiting, $failed, $done] }
+    - { list: { states: [], text: '', childJobs: false }, expect: *all }
+    - { list: { queue: $own-other }, expect: [$other] }
+    - { list: { states: [failed, waiting] }, expect: [$waiting, $failed] }
+    - { list: { labels: { team: red, tier: gold } }, expect: [$done] }
+    - { list: { uniqueKey: a }, expect: [$done] }
+    - { list: { awaitingSignal: true }, expect: [$waiting] }
+    - { list: { sinceMs: 1000, untilMs: { inMs: 3600000 } }, expect: *all }
+    - { list: { sinceMs: { inMs: 3600000 } }, expect: [] }
+    - { list: { untilMs: 1000 }, expect: [] }
+    - { list: { outdated: true }, expect: [] }
+    - { count: { awaitingSignal: true }, expect: { total: 1 } }
+    - count: {}
+      with: { groupBy: state }
+      expect: { total: 3, groups: [{ key: failed, count: 1 }, { key: succeeded }, { key: waiting }] }
+
+- name: jobs are found by their worker and by a text, which never matches a secret
+  except: { python: it refuses these filters }
+  actions:
+    - submitMany:
+        - { script: [{ value: Needle }] }
+        - { script: [{ value: Needle }], handler: { secretPayload: true } }
+        - { workflow: { steps: [{ name: needles, job: { script: [] } }] } }
+      as: [open, secret, flow]
+    - wait: $open
+    - { list: { text: NEEDLE }, expect: [$flow, $open] }
+    - { list: { worker: nobody }, expect: [] }
+
+- name: a filter that a test client lacks is refused
+  except: { cluster: it has all filters, typescript: it has all filters }
+  actions:
+    - { list: { text: needle }, refused: { code: unimplemented } }
+    - { cancelMany: { worker: nobody }, refused: { code: unimplemented } }
+
+- name: an invalid filter is refused
+  actions:
+    - { list: { state: failed }, refused: &invalid { code: invalidArgument } }
+    - { list: { states: [done] }, refused: *invalid }
+    - { list: { uniqueKey: '' }, refused: *invalid }
+    - { list: { date: yesterday }, refused: *invalid }
+    - { list: { pageSize: 1001 }, refused: *invalid }
+    - { count: { awaitingSignal: true, states: [failed] }, refused: *invalid }
+
+- name: steps are listed on request, once they have had their turn
+  actions:
+    - setSchedule: $own
+      with:
+        job:
+          workflow:
+            steps:
+              - { name: first, job: { script: [] } }
+              - { name: skipped, job: { script: [] }, needs: { first: failed } }
+              - { name: asking, job: { script: [{ note: asking }, { signal: go }] }, needs: { first: succeeded } }
+              - { name: last, job: { script: [] }, needs: { asking: succeeded } }
+    - { trigger: $own, with: { date: '2026-03-01' }, as: run }
+    - { until: $run.asking, expect: { waitReason: signal } }
+    - { list: { schedule: $own, date: '2026-03-01' }, expect: [$run] }
+    - { list: { schedule: $own-other }, expect: [] }
+    - { list: { date: '2026-03-02' }, expect: [] }
+    - { listJobs: { awaitingSignal: true }, expect: [{ part: asking }] }
+    - { listJobs: { childJobs: true, schedule: $own, date: '2026-03-01' }, expect: [{ part: asking }, { part: first }] }
+    - { listJobs: { parent: $run }, expect: [{ part: first }, { part: asking }] }
+
+- name: called jobs are listed with the others, and by their caller
+  actions:
+    - {
+        submit: { script: [{ callAll: both, jobs: [{ script: [{ value: 1 }] }, { script: [{ value: 2 }] }] }] },
+        as: caller,
+      }
+    - wait: $caller
+    - { listJobs: { parent: $caller }, expect: [{ result: [1] }, { result: [2] }] }
+    - { list: { parent: $caller, states: [failed] }, expect: [] }
+    - { count: {}, expect: { total: 3 } }
+
+- name: a bulk action changes only the jobs that match and suit it
+  actions:
+    - submitMany: [{ script: [] }, { script: [{ signal: go }] }, { script: [{ receive: next }] }]
+      as: [done, asking, idle]
+    - wait: $done
+    - { until: $asking, expect: { waitReason: signal } }
+    - { cancelMany: {}, with: { dryRun: true }, expect: { jobIds: [$idle, $asking] } }
+    - { cancelMany: { untilMs: 1000 }, expect: { jobIds: [] } }
+    - { cancelMany: {}, with: { jobIds: [] }, expect: { jobIds: [] } }
+    - { cancelMany: { awaitingSignal: true }, with: { reason: stale }, expect: { jobIds: [$asking] } }
+    - { wait: $asking, expect: { state: cancelled, cancelReason: stale } }
+    - deleteMany: {}
+      with: { jobIds: [$done, $idle, $asking] }
+      expect: { jobIds: [$done, $asking], skipped: [{ jobId: $idle }] }
+    - { list: {}, expect: [$idle] }

@@ -1,0 +1,44 @@
+- name: a schedule is created, changed, paused and deleted
+  actions:
+    - {
+        setSchedule: $own,
+        with: &rare { cron: 0 0 29 2 *, job: { script: [{ signal: go }] } },
+        expect: { change: created },
+      }
+    - { setSchedule: $own, with: *rare, expect: { change: unchanged } }
+    - { setSchedule: $own, with: { <<: *rare, timeZone: Asia/Tokyo }, expect: { change: updated } }
+    - { pauseSchedule: $own, with: { ifRevision: 999999 }, refused: { reason: REVISION_MISMATCH } }
+    - { pauseSchedule: $own, with: { reason: audit } }
+    - { getSchedule: $own, expect: { paused: true, pauseReason: audit } }
+    - resumeSchedule: $own
+    - deleteSchedule: $own
+    - { trigger: $own, refused: { code: notFound, reason: SCHEDULE_UNKNOWN } }
+
+- name: by default, runs overlap only if their schedule has no timing
+  actions:
+    - { setSchedule: $own-timed, with: *rare }
+    - { trigger: $own-timed, expect: { outcome: fired, reason: due } }
+    - { trigger: $own-timed, expect: { outcome: skipped, reason: overlap } }
+    - { setSchedule: $own, with: { timeZone: Asia/Tokyo, job: { script: [{ signal: go }] } } }
+    - { trigger: $own, expect: { outcome: fired } }
+    - { trigger: $own, expect: { outcome: fired } }
+
+- name: a run gets the date and the values of its trigger, which must be valid
+  actions:
+    - setSchedule: $own
+      with: { params: [{ name: rows, type: integer }], job: { script: [{ read: date }, { read: params }] } }
+    - { trigger: $own, refused: &invalid { code: invalidArgument } }
+    - { trigger: $own, with: { params: { rows: many } }, refused: *invalid }
+    - { trigger: $own, with: { params: { rows: 5 }, date: '2026-02-30' }, refused: *invalid }
+    - { trigger: $own, with: { params: { rows: 5 }, date: '2026-02-28' }, as: run }
+    - { wait: $run, expect: { scheduleId: $own, date: '2026-02-28', result: ['2026-02-28', { rows: 5 }] } }
+
+- name: a schedule with a mistake is refused
+  actions:
+    - { setSchedule: two words, with: *rare, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, params: [{ name: rows }] }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, keepRuns: 10001 }, refused: *invalid }
+    - { setSchedule: $own, with: { job: { script: [], uniqueKey: a } }, refused: *invalid }
+    - { setSchedule: $own, with: { job: { script: [], runAtMs: 1000 } }, refused: *invalid }
+    - { setSchedule: $own, with: { job: { script: [], params: [{ name: a, default: b }] } }, refused: *invalid }
+    - { setSchedule: $own, with: { job: { workflow: { steps: [] } } }, refused: *invalid }

@@ -1,0 +1,34 @@
+- name: duplicates of a started job are dropped, or merged into one pending job
+  actions:
+    - { submit: { script: [{ signal: go }], uniqueKey: a }, as: first }
+    - { until: $first, expect: { waitReason: signal } }
+    - { submit: { script: [], uniqueKey: a, onDuplicate: drop }, expect: { jobId: $first, duplicate: true } }
+    - { submit: { script: [{ note: old }], uniqueKey: a }, as: next, expect: { duplicate: false } }
+    - { submit: { script: [{ note: new }], uniqueKey: a, onDuplicate: replace }, expect: { jobId: $next } }
+    - { submit: { script: [{ note: ignored }], uniqueKey: a }, expect: { jobId: $next, duplicate: true } }
+    - { submit: { script: [], uniqueKey: a, queue: $own-other }, expect: { duplicate: false } }
+    - { get: $next, expect: { state: waiting, waitReason: uniqueKey } }
+    - signal: $first.go
+    - wait: $first
+    - wait: $next
+    - ran: [new]
+    - { submit: { script: [], uniqueKey: a, onDuplicate: drop }, expect: { duplicate: false } }
+
+- name: duplicates within a batch are merged
+  actions:
+    - submitMany:
+        - { script: [{ note: old }], uniqueKey: a }
+        - { script: [{ note: new }], uniqueKey: a, onDuplicate: replace }
+      as: [job]
+      expect: [{ duplicate: false }, { duplicate: true }]
+    - wait: $job
+    - ran: [new]
+
+- name: a message needs a valid topic, and a job that can receive it
+  actions:
+    - { send: { script: [] }, refused: &invalid { code: invalidArgument } }
+    - { send: { script: [], uniqueKey: a, mode: atMostOnce }, refused: *invalid }
+    - { send: { script: [], uniqueKey: a, array: { size: 2 } }, refused: *invalid }
+    - { send: { script: [], uniqueKey: a }, topic: '', refused: *invalid }
+    - { send: { script: [], uniqueKey: a }, data: { characters: 70000 }, refused: *invalid }
+    - { list: {}, expect: [] }

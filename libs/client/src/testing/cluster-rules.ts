@@ -1,0 +1,62 @@
+// The coordinator's own code, as far as a test client uses it (ADR 0093). In the npm package, this module is a separate
+// file that only `@synod/client/testing` loads. So it imports nothing from the client, and other modules may use
+// `clusterRules` only inside their functions.
+import {
+  cancelJobFromWire,
+  cancelJobsFromWire,
+  checkScheduleValues,
+  ContractError,
+  countJobsFromWire,
+  deleteJobsFromWire,
+  jobSpecFromWire,
+  jobStates,
+  listJobsFromWire,
+  sendMessageFromWire,
+  setScheduleFromWire,
+  submitJobFromWire,
+  submitJobsFromWire,
+  triggerScheduleFromWire,
+} from '@synod/contracts';
+import { CronError, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
+import { expiryMs, matchesFilter, notBeforeMs, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
+import type { WireSetScheduleRequest } from '@synod/wire';
+
+export type { Selection } from '@synod/contracts';
+export type { JobFilter as CheckedFilter, Parameter, Task } from '@synod/jobs';
+
+export const clusterRules = {
+  cancelJobFromWire,
+  cancelJobsFromWire,
+  checkScheduleValues,
+  ContractError,
+  countJobsFromWire,
+  deleteJobsFromWire,
+  expiryMs,
+  jobSpecFromWire,
+  jobStates,
+  listJobsFromWire,
+  matchesFilter,
+  notBeforeMs,
+  readSchedule,
+  sendMessageFromWire,
+  submitJobFromWire,
+  submitJobsFromWire,
+  triggerScheduleFromWire,
+  withoutTraceContext,
+};
+
+/** Validates a schedule together with its timing. */
+function readSchedule(request: WireSetScheduleRequest): Omit<ScheduleSpec, 'timing'> {
+  const query = setScheduleFromWire(request);
+  const { spec } = query.command(undefined);
+  try {
+    if (query.when) nominalTimes(query.when.timing);
+    else offsetMsAt(0, spec.timeZone ?? 'UTC');
+  } catch (error) {
+    if (!(error instanceof CronError)) throw error;
+    const field = query.when?.names[timingFieldOf(error.facts)] ?? 'spec.time_zone';
+    const violations = [{ field, description: error.message }];
+    throw new ContractError({ code: 'invalidRequest', violations }, error.message);
+  }
+  return spec;
+}

@@ -1,0 +1,37 @@
+import type { WireJobSpec } from '@synod/wire';
+import { clusterRules, type CheckedFilter, type Task } from './cluster-rules.js';
+import { hasStarted, inputsOf, type TestJob } from './test-job.js';
+
+/** Applies a coordinator's filter to a job of a test client. */
+export function matches(found: TestJob, filter: CheckedFilter): boolean {
+  const { spec, job, place, children } = found;
+  // A cluster creates a child job only when it is to run.
+  if (place && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
+  const { scheduleId, date } = inputsOf(found);
+  const filtered = {
+    state: clusterRules.jobStates.fromWire(job.state) ?? 'ready',
+    submittedAtMs: Number(job.submittedAtMs),
+    spec: {
+      queue: spec.queue,
+      labels: spec.labels,
+      uniqueKey: spec.uniqueKey,
+      inputs: { date },
+      // Only a text search needs this conversion.
+      get task() {
+        return taskOf(spec);
+      },
+    },
+    firing: job.scheduleId ? { scheduleId } : undefined,
+    part: place && { parent: place.parent.job.jobId, index: place.index, step: place.step?.name ?? '', scheduleId },
+    parts: children ?? spec.workflow ?? spec.array ?? undefined,
+    waitReason: job.waitReason === 'WAIT_REASON_SIGNAL' ? ('signal' as const) : undefined,
+    attempts: job.attempts.map(({ workerId = '' }) => ({ workerId })),
+  };
+  return clusterRules.matchesFilter(filtered, { ...filter, dateOfParent: () => date });
+}
+
+function taskOf(spec: WireJobSpec): Task {
+  if (!spec.handler) return clusterRules.jobSpecFromWire({ ...spec, labels: {} }).task;
+  const { handler, payload, secretPayload } = spec.handler;
+  return { kind: 'handler', handler, payload: secretPayload ? '' : Buffer.from(payload).toString('base64') };
+}

@@ -1,0 +1,111 @@
+"""Refuses the requests that a coordinator refuses, by the rules that are generated from its code (ADR 0093).
+
+All functions take the JSON of the HTTP API. A `prefix` is the path of that JSON in the request, and ends with a dot.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from synod._retries import DEFAULT_MAX_ATTEMPTS
+from synod.client._problems import _with_python_names
+from synod.errors import InvalidArgumentError
+from synod.testing._rules import FIELD_RULES, OPTION_RULES
+
+Json = Mapping[str, Any]
+
+_TASKS = ("exec", "handler", "http", "workflow", "wait")
+
+
+def invalid(field: str, problem: str) -> InvalidArgumentError:
+    error = InvalidArgumentError.for_field(_with_python_names(field), problem)
+    error.reason = "INVALID_REQUEST"
+    return error
+
+
+def check_fields(message: str, fields: Json, prefix: str = "") -> None:
+    """Checks each field of a message, and of the messages in it, against its own limits."""
+    for name, rule in FIELD_RULES.get(message, {}).items():
+        value = fields.get(name, "" if rule.get("mustBeSet") else None)
+        path = prefix + name
+        if value is None:
+            continue
+        if "maxItems" in rule and len(value) > rule["maxItems"]:
+            raise invalid(path, f"has {len(value)} items; at most {rule['maxItems']} are allowed")
+        if isinstance(value, list):
+            for index, item in enumerate(value):
+                _check_value(rule, item, f"{path}[{index}]")
+        elif isinstance(value, dict) and "message" not in rule:
+            for key, item in value.items():
+                _check_value(rule.get("names", {}), key, f'the name of {path}["{key}"]')
+                _check_value(rule.get("entries", {}).get(key, rule), item, f'{path}["{key}"]')
+        else:
+            _check_value(rule, value, path)
+
+
+def _check_value(rule: Json, value: Any, path: str) -> None:
+    if "problem" in rule:
+        raise invalid(path, rule["problem"])
+    if "message" in rule:
+        check_fields(rule["message"], value, f"{path}.")
+    elif "max" in rule:
+        if not rule["min"] <= float(value) <= rule["max"] and not (value == 0 and rule.get("allowsZero")):
+            limits = f"{rule['min']} to {rule['max']} {rule.get('unit', '')}".strip()
+            raise invalid(path, f"must be from {limits}, not {value}")
+    elif value == "":
+        if rule.get("required"):
+            raise invalid(path, "is missing: give a value")
+    elif "pattern" in rule and not re.search(rule["pattern"], value, re.ASCII):
+        raise invalid(path, f"must be {rule['form']}")
+    elif "maxCharacters" in rule:
+        # A coordinator counts the code units of UTF-16.
+        length = len(value.encode("utf-16-le")) // 2
+        if length > rule["maxCharacters"]:
+            raise invalid(path, f"has {length} characters: shorten it to {rule['maxCharacters']}")
+        if "\0" in value:
+            raise invalid(path, "contains a NUL byte: remove it")
+
+
+def check_options(job: Json, role: str = "", prefix: str = "", *, is_loop: bool = False) -> None:
+    """Checks that the options of a job, of its steps and of its `on_failure` job fit together and suit their roles."""
+    kinds = [kind for kind in _TASKS if kind in job]
+    if len(kinds) != 1 or (kinds == ["wait"] and role != "step"):
+        raise invalid(f"{prefix}task", "must be one of exec, handler, http and workflow, or wait in a workflow's step")
+    [kind] = kinds
+    spec = {"mode": "oneLiveHolder", "placement": "leastLoaded", **job, "task": {**job[kind], "kind": kind}}
+    if "retry" in job:
+        spec["retry"] = {"maxAttempts": job["retry"].get("maxAttempts") or DEFAULT_MAX_ATTEMPTS}
+    for rule in (*OPTION_RULES["job"], *OPTION_RULES.get(kind, ()), *OPTION_RULES.get(role, ())):
+        if _refuses(rule, spec):
+            raise invalid(prefix + rule.get("field", rule["option"]), rule["problem"].replace("_ms", ""))
+    if "array" in job and bool(job["array"].get("size")) == bool(is_loop or job.get("broadcast")):
+        raise invalid(f"{prefix}array.size", "must be at least 1, or left out if it follows from items or a broadcast")
+
+    inner = [("onFailure", "onFailure.", job["onFailure"], False)] if "onFailure" in job else []
+    for index, step in enumerate(job.get("workflow", {}).get("steps", ())):
+        has_items = bool(step.get("forEach") or step.get("items"))
+        inner.append(("step", f"workflow.steps[{index}].job.", step.get("job", {}), has_items))
+    for inner_role, path, inner_job, has_items in inner:
+        if option := next(filter(inner_job.get, ("workflow", "onFailure", "params", "paramValues")), None):
+            raise invalid(prefix + path + option, "is only for the outermost job: these do not nest")
+        check_options(inner_job, inner_role, prefix + path, is_loop=has_items)
+
+
+def _refuses(rule: Json, spec: Json) -> bool:
+    given = spec.get(rule["option"])
+    is_empty_message = given == {} and "message" in FIELD_RULES["JobSpec"][rule["option"]]
+    if not (given or is_empty_message) or given != rule.get("value", given):
+        return False
+    return all(_holds(spec, *condition) for condition in rule.get("when", ()))
+
+
+def _holds(spec: Json, path: str, test: str, operand: Any) -> bool:
+    value: Any = spec
+    for name in path.split("."):
+        value = (value or {}).get(name) or None
+    if test in ("is", "isNot"):
+        return bool(value == operand) == (test == "is")
+    other = spec.get(operand, 0)
+    return bool(value < other if test == "isBelow" else value <= other)
