@@ -43,8 +43,8 @@
     - { submit: { script: [{ try: [{ call: late, job: { script: [], expiresAtMs: 1000 } }] }] }, as: caller }
     - { wait: $caller, expect: { result: [{ error: CallFailed }] } }
 
-- name: an array that has expired runs no task
+- name: an array fails when its tasks have expired
   actions:
     - { submit: { script: [{ note: task }], array: { size: 2 }, expiresAtMs: 1000 }, as: array }
-    - { wait: $array, expect: { state: expired } }
+    - { wait: $array, expect: { state: failed, parts: { failed: 2 } } }
     - ran: []

@@ -52,7 +52,7 @@
     - { list: { pageSize: 1001 }, refused: *invalid }
     - { count: { awaitingSignal: true, states: [failed] }, refused: *invalid }
 
-- name: steps are listed on request, once they have had their turn
+- name: a parent lists all of its steps, and other filters find those that have had their turn
   actions:
     - setSchedule: $own
       with:
@@ -70,7 +70,7 @@
     - { list: { date: '2026-03-02' }, expect: [] }
     - { listJobs: { awaitingSignal: true }, expect: [{ part: asking }] }
     - { listJobs: { childJobs: true, schedule: $own, date: '2026-03-01' }, expect: [{ part: asking }, { part: first }] }
-    - { listJobs: { parent: $run }, expect: [{ part: first }, { part: asking }] }
+    - { listJobs: { parent: $run }, expect: [{ part: first }, { part: skipped }, { part: asking }, { part: last }] }
 
 - name: called jobs are listed with the others, and by their caller
   actions:

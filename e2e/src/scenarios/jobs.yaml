@@ -6,7 +6,7 @@
         retry: { maxAttempts: 2, initialMs: 0 }
         onFailure: { script: [{ note: alert }] }
       as: job
-    - { wait: $job, expect: { state: failed, failedAttempts: 2, attempts: [{ state: failed }, { message: broken }] } }
+    - { wait: $job, expect: { state: failed, failedAttempts: 2, attempts: [{ state: failed }, { state: failed }] } }
     - untilRan: [work, work, alert]
     - { count: { labels: { synod.failed-job: $job } }, expect: { total: 1 } }
 

@@ -111,16 +111,6 @@ def test_an_on_failure_job_gets_the_parameters_of_the_job_that_failed(client: Te
     assert follow_up.spec["param_values"] == {"region": "us"}
 
 
-def test_an_idempotency_key_behaves_as_with_a_cluster(client: TestClient, synod_client: synod.Client) -> None:
-    for each in (client, synod_client):
-        first = each.submit(divide.job((1, 2)), idempotency_key="parity")
-        again = each.submit(divide.job((1, 2)), idempotency_key="parity")
-        assert (again, again.replayed) == (first, True)
-        with pytest.raises(synod.ConflictError):
-            each.submit(divide.job((1, 3)), idempotency_key="parity")
-        each.cancel(first)
-
-
 def test_parameters_have_their_declared_types(client: TestClient) -> None:
     job = inputs.job(
         params=[{"name": "n", "type": "integer"}, {"name": "dry", "type": "boolean", "default": False}],

@@ -8,7 +8,8 @@ export const EXPIRY_REASON = 'no worker started it in time';
 export function missesItsStart(found: TestJob): boolean {
   const { spec, job, place } = found;
   const wasRetried = Number(job.revision) > 1;
-  if (hasStarted(found) || hasFinished(found) || wasRetried) return false;
+  // An array doesn't expire, but its tasks do.
+  if (spec.array || hasStarted(found) || hasFinished(found) || wasRetried) return false;
   const times = {
     delayMs: Number(spec.delayMs),
     ...(spec.runAtMs !== undefined && { runAtMs: Number(spec.runAtMs) }),

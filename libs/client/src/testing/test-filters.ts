@@ -5,8 +5,8 @@ import { hasStarted, inputsOf, type TestJob } from './test-job.js';
 /** Applies a coordinator's filter to a job of a test client. */
 export function matches(found: TestJob, filter: CheckedFilter): boolean {
   const { spec, job, place, children } = found;
-  // A cluster creates a child job only when it is to run.
-  if (place && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
+  // A cluster creates a child job only when it is to run. Until then, only its parent lists it.
+  if (place && filter.parent === undefined && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
   const { scheduleId, date } = inputsOf(found);
   const filtered = {
     state: clusterRules.jobStates.fromWire(job.state) ?? 'ready',

@@ -495,7 +495,12 @@ export class TestJobs {
 
 function recordOf(found: TestJob): Job {
   const journal = found.journal.shown(found.spec.handler?.secretPayload === true);
-  const stored = { ...found.job, journal, parts: found.children === undefined ? null : partsOf(found) };
+  const stored = {
+    ...found.job,
+    failedAttempts: found.failedAttempts,
+    journal,
+    parts: found.children === undefined ? null : partsOf(found),
+  };
   const { GetJob } = methods();
   return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
 }

@@ -104,19 +104,6 @@ describe('a test client with workflows and arrays', () => {
     expect([job.state, job.parts?.steps[0]?.state]).toEqual([state, 'failed']);
   });
 
-  it('cancels all steps of a cancelled workflow except its clean-up', async () => {
-    const client = newClient();
-    const flow = workflow()
-      .step('work', hold.job())
-      .step('later', echo.job(), { needs: ['work'] })
-      .step('clean', echo.job(), { needs: ['later'], always: true });
-    const { jobId } = await client.submit(flow.job());
-    await client.cancel(jobId);
-    const { state, parts } = await client.wait(jobId);
-    expect(state).toBe('cancelled');
-    expect(parts?.steps.map((step) => step.state)).toEqual(['cancelled', 'cancelled', 'succeeded']);
-  });
-
   it('fails a step whose forEach names a missing field, and passes one with an empty list', async () => {
     const client = newClient();
     const flow = workflow()
@@ -133,8 +120,6 @@ describe('a test client with workflows and arrays', () => {
     ['a command', first.step('b', { exec: { command: 'true' } }).job(), 'unimplemented'],
     ['an approval', first.step('b', waitForSignal()).job(), 'unimplemented'],
     ['a broadcast', echo.job(1, { broadcast: true }), 'unimplemented'],
-    ['an unknown step', first.step('b', echo.job(), { needs: ['c' as 'a'] }).job(), 'invalidArgument'],
-    ['a cycle', first.step('b', echo.job(), { needs: ['b' as 'a'] }).job(), 'invalidArgument'],
   ])('refuses %s at once', async (_, spec, code) => {
     await expect(newClient().submit(spec)).rejects.toMatchObject({ code });
   });

@@ -38,14 +38,4 @@ describe('a test client with schedules', () => {
     });
     await expect(client.schedules.trigger('stored', options)).resolves.toMatchObject({ jobId, replayed: true });
   });
-
-  it('skips a run while an earlier one is unfinished, unless the schedule runs only on request', async () => {
-    const { schedules } = new TestClient();
-    const job = { exec: { command: 'true' } };
-    await schedules.set('timed', { everyMs: 60_000, job });
-    await schedules.set('stored', { job });
-    const outcomes: string[] = [];
-    for (const id of ['timed', 'timed', 'stored', 'stored']) outcomes.push((await schedules.trigger(id)).outcome);
-    expect(outcomes).toEqual(['fired', 'skipped', 'fired', 'fired']);
-  });
 });

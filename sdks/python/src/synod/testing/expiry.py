@@ -8,7 +8,8 @@ from synod.models import Job
 def misses_its_start(job: Job) -> bool:
     """Whether a job can no longer start in time. Its delay counts, although a test client skips it."""
     was_retried = job.revision > 1
-    if job.attempts or job.state not in ("waiting", "ready") or was_retried:
+    # An array doesn't expire, but its tasks do.
+    if "array" in job.spec or job.attempts or job.state not in ("waiting", "ready") or was_retried:
         return False
     now = datetime.now(timezone.utc)
     # A cluster creates a child job only when its turn has come.

@@ -100,8 +100,9 @@ class InMemoryWorkflows(InMemoryJobs):
         job = self._jobs[job_id]
         if job.parent is None:
             return matches(job, options)
-        # A cluster creates a child job only when it is to run.
-        if not (job.attempts or job_id in self._children or job.state in ("ready", "running", "expired")):
+        # A cluster creates a child job only when it is to run. Until then, only its parent lists it.
+        is_created = job.attempts or job_id in self._children or job.state in ("ready", "running", "expired")
+        if not is_created and not options.get("parent"):
             return False
         run = self._jobs[_root_of(job_id)]
         return matches(replace(self.get(job_id), schedule_id=run.schedule_id, date=run.date), options)
@@ -195,7 +196,7 @@ class InMemoryWorkflows(InMemoryJobs):
         """Starts a workflow or an array, if it is ready and can run here. Raises NotFoundError."""
         job = super().get(root)
         is_parent = "workflow" in job.spec or "array" in job.spec
-        if not is_parent or job.state != "ready" or steps.find_obstacle(job.spec) or self._expire_if_late(root):
+        if not is_parent or job.state != "ready" or steps.find_obstacle(job.spec):
             return
         self._ready[root] = deque()
         if "workflow" in job.spec:
