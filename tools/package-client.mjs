@@ -97,14 +97,15 @@ async function bundleCode() {
     },
   };
   const entries = ENTRIES.map((name) => `export * as ${name} from './${name}.ts';`);
-  const client = await bundle('client.cjs', [...entries, CLUSTER_RULES].join('\n'), [emptyClusterRules]);
-  const rules = await bundle('cluster-rules.cjs', CLUSTER_RULES, []);
+  const client = await bundle('client.cjs', [...entries, CLUSTER_RULES].join('\n'), { plugins: [emptyClusterRules] });
+  // re2js has a method named `eval`, which `checkBundlable` can't tell from the global function.
+  const rules = await bundle('cluster-rules.cjs', CLUSTER_RULES, { mangleProps: /^eval$/ });
   writeEntryPoint('index');
   writeEntryPoint('testing', "Object.assign(all.clusterRules, require('./cluster-rules.cjs').clusterRules);\n");
   return { inputs: { ...client.inputs, ...rules.inputs }, outputs: { ...client.outputs, ...rules.outputs } };
 }
 
-async function bundle(file, contents, plugins) {
+async function bundle(file, contents, { plugins = [], mangleProps }) {
   const { metafile } = await build({
     stdin: { contents, resolveDir: join(source, 'src') },
     outfile: join(target, file),
@@ -114,6 +115,7 @@ async function bundle(file, contents, plugins) {
     format: 'cjs',
     target: 'node20',
     keepNames: true,
+    mangleProps,
     inject: [join(source, 'src/real-time/globals.ts')],
     // grpc-js looks beside itself for the .proto files of services that the client never loads. A user's bundler would
     // try to follow those paths, and an ES module has no `__dirname`.

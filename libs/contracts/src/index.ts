@@ -42,7 +42,7 @@ export {
   workerChanges,
   workerSchedulings,
 } from './enums.js';
-export type { DiskState, MemberRole, PlacementVerdict, WorkerChange } from './enums.js';
+export type { DiskState, EnumCodec, MemberRole, PlacementVerdict, WorkerChange } from './enums.js';
 export { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 export type { ContractFacts, RequestRefusal } from './errors.js';
 export { EVENT_TYPES, eventToWire } from './events.js';

@@ -120,7 +120,7 @@ def test_a_wrapper_with_its_own_parameters_gets_those() -> None:
 
 
 def test_an_option_that_is_none_keeps_the_handlers_default() -> None:
-    defaults: Any = {"mode": "atMostOnce", "timeout": timedelta(seconds=5), "retry": {"max_attempts": 5}}
+    defaults: Any = {"mode": "atLeastOnce", "timeout": timedelta(seconds=5), "retry": {"max_attempts": 5}}
     handler = synod.handler("charge", **defaults)(lambda: None)
     unset: Any = {"mode": None, "timeout": None, "queue": None, "retry": {"max_attempts": None}}
     client = TestClient()

@@ -129,11 +129,13 @@ const ROUTES: Readonly<Record<string, Route>> = {
 const warnings = collectWarnings();
 
 describe.each(Object.entries(ROUTES))('a generated value of a generated type, sent as %s', (routeName, route) => {
+  const handlerPrefix = routeName.replaceAll(' ', '-');
+
   it('arrives equal and without a warning if its type is ordinary', async () => {
     const random = new SeededRandom(SEED);
     for (let index = 0; index < VALUES_PER_TEST; index += 1) {
       const { schema, create } = typeOf(random, ORDINARY);
-      const arrived = await route(`${routeName}, ordinary ${index}`, create(new SeededRandom(index)), schema);
+      const arrived = await route(`${handlerPrefix}-ordinary-${index}`, create(new SeededRandom(index)), schema);
       expect({ index, arrived, warnings }).toStrictEqual({
         index,
         arrived: create(new SeededRandom(index)),
@@ -149,7 +151,7 @@ describe.each(Object.entries(ROUTES))('a generated value of a generated type, se
       const { schema, create } = typeOf(random, [...ORDINARY, ...UNUSUAL]);
       warnings.length = 0;
       try {
-        const arrived = await route(`${routeName}, any ${index}`, create(new SeededRandom(index)), schema);
+        const arrived = await route(`${handlerPrefix}-any-${index}`, create(new SeededRandom(index)), schema);
         const isEqual = isDeepStrictEqual(arrived, create(new SeededRandom(index)));
         outcomes.add(warnings.length > 0 ? 'warning' : isEqual ? 'equal' : `value ${index} changed silently`);
       } catch (error) {

@@ -87,7 +87,7 @@ it('a worker warns of a field that its schema drops, and runs the schema again o
 it.each(['12345', '[1]', '"quoted"', '', null])(
   'a plain handler gets a warning for the result %j, which its caller reads as another value',
   async (result) => {
-    const handler = `returns ${result}`;
+    const handler = `returns-${Buffer.from(String(result)).toString('hex')}`;
     expect(await new TestClient({ handlers: { [handler]: () => result } }).run({ handler: { handler } })).not.toBe(
       result,
     );
