@@ -148,7 +148,7 @@ const RESULTS = {
   SnapshotProgress: {},
   StatsPoint: {},
   RetryResult: { from: 'RetryJobResponse', optional: ['correction', 'plan', 'journal', 'abandonedBy'] },
-  JournalRetry: { optional: ['returnedMessages', 'resumesCleanUp'] },
+  JournalRetry: { optional: ['returnedMessages', 'resumesCleanUp', 'payloadNotice'] },
   RetryPlan: {},
   Outdated: {},
   OutdatedStep: {},

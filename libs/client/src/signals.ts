@@ -1,9 +1,9 @@
-import { randomUUID } from 'node:crypto';
 import { callUnary } from '@synod/rpc';
 import { readSignalJobResponse } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked, invalid } from './convert/checks.js';
 import type { SignalResult } from './generated/api-types.js';
+import { generateKey } from './own-keys.js';
 import { jsonText } from './values/write-json.js';
 
 /** What a signal says. Without any of these options, it approves. */
@@ -16,7 +16,10 @@ export interface SignalOptions extends CallOptions {
   readonly reject?: boolean | undefined;
   /** A comment, which is stored with the signal and in the audit log. */
   readonly reason?: string | undefined;
-  /** With the same key, a repeated call has no effect even if the workflow or job was retried in between. */
+  /**
+   * With the same key, a repeated call has no effect even if the workflow or job was retried in between. After a
+   * handler's restart, an early signal that equals the last round's needs a new key.
+   */
   readonly idempotencyKey?: string | undefined;
 }
 
@@ -49,7 +52,7 @@ export async function signalJob(
 export function signalRequest(
   jobId: string,
   sender: string,
-  { data, dataText, reject = false, reason = '', idempotencyKey = randomUUID(), ...options }: SignalOptions,
+  { data, dataText, reject = false, reason = '', idempotencyKey = generateKey(), ...options }: SignalOptions,
 ): SignalRequest {
   // A misspelt `reject` would approve the step, so an unknown option is an error.
   const { deadlineMs: _deadlineMs, signal: _signal, ...unknown } = options;

@@ -65,9 +65,9 @@ export interface StepOptions<Results> {
 export interface ItemOutcome {
   /** The item's position, also in the step's result. */
   readonly index: number;
-  /** The item of a `forEach`, or the worker of a broadcast. Absent in an array. */
+  /** The item of a `forEach`, or the worker of a broadcast. Absent in an array, and if the item was skipped. */
   readonly item?: string;
-  readonly state: 'succeeded' | 'failed' | 'cancelled';
+  readonly state: 'succeeded' | 'failed' | 'cancelled' | 'skipped';
 }
 
 type OneResult<Spec> = Spec extends { readonly '~result'?: infer Result } ? Result : unknown;
@@ -122,7 +122,8 @@ export class Workflow<Results = object> {
 
   /**
    * Waits for one step of a submitted workflow, and returns its result. The result is a list if the step ran once per
-   * item, with `null` for the items that were allowed to fail. It is undefined if the step was skipped.
+   * item, with `null` for the items that were allowed to fail, and without the skipped ones. It is undefined if the
+   * step was skipped.
    * @throws JobFailedError if the step failed or was cancelled
    */
   async result<Name extends Names<Results>>(
@@ -136,6 +137,7 @@ export class Workflow<Results = object> {
     if (step.parts === undefined) return resultOf(step);
     const results: unknown[] = [];
     for await (const item of client.list({ parent: step.jobId })) {
+      if (item.skipped) continue;
       const isStored = item.attempts.at(-1)?.resultRef !== undefined;
       results.push(item.state === 'succeeded' ? resultOf(isStored ? await client.wait(item.jobId) : item) : null);
     }

@@ -30,3 +30,30 @@ const HANDLER_SIGNAL: Command = {
 export const GOLDEN_SIGNAL_COMMANDS: readonly GoldenCommand[] = [SIGNAL, HANDLER_SIGNAL].map((command) =>
   golden(command, JSON.stringify(command)),
 );
+
+const AFTER_RESTART: readonly Command[] = [
+  { ...HANDLER_SIGNAL, hasUserKey: true },
+  {
+    type: 'retryJob',
+    jobId: 'j1',
+    ifRevision: 4,
+    part: 1,
+    childJournal: {
+      entries: [],
+      keptSignals: [
+        {
+          name: 'ship',
+          signal: { rejected: false, data: '', reason: '', sender: '', principal: '', atMs: 8, key: 'l' },
+        },
+      ],
+      restarts: 1,
+      submitted: { payload: 'e30=' },
+      startedAtMs: 7,
+      usedSignals: [{ name: 'approve', hash: '1 2', key: 'k' }],
+    },
+  },
+];
+
+export const GOLDEN_ROUND_COMMANDS: readonly GoldenCommand[] = AFTER_RESTART.map((command) =>
+  golden(command, JSON.stringify(command)),
+);

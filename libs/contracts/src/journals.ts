@@ -7,6 +7,7 @@ import type {
   JournalWriteResult,
   KeptSignal,
   MailboxMessage,
+  Signal,
 } from '@synod/jobs';
 import { ENUM_NAMES, writeValueRef } from '@synod/wire';
 import type {
@@ -101,7 +102,7 @@ export function journalEntryToWire(entry: JournalEntry): WireJournalEntryInput {
     error: entry.error,
     untilMs: entry.untilMs,
     prompt: entry.prompt,
-    signal: entry.signal,
+    signal: entry.signal && withoutKey(entry.signal),
     children: entry.children?.map(({ jobId, state, result, resultRef, error, fingerprint }) => ({
       jobId,
       state: state && jobStates.toWire[state],
@@ -118,6 +119,10 @@ export function journalEntryToWire(entry: JournalEntry): WireJournalEntryInput {
   };
 }
 
+function withoutKey({ key: _, ...signal }: Signal): Signal {
+  return signal;
+}
+
 function messageToWire({ topic, data, sentAtMs }: MailboxMessage): WireMailboxMessageInput {
   return { topic, data, sentAtMs };
 }
@@ -129,7 +134,7 @@ function keptSignalToWire({ name, signal }: KeptSignal): WireJournalEntryInput {
     state: ENUM_NAMES.JournalEntryState.kept,
     startedAtMs: signal.atMs,
     value: signal.data,
-    signal: { ...signal, data: '' },
+    signal: { ...withoutKey(signal), data: '' },
   };
 }
 

@@ -16,7 +16,7 @@ import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { GOLDEN_JOURNAL_COMMANDS, GOLDEN_JOURNAL_V2_COMMANDS } from './golden-journals.spec-support.js';
 import { GOLDEN_REPAIR_COMMANDS } from './golden-repairs.spec-support.js';
 import { GOLDEN_SECRET_COMMANDS } from './golden-secrets.spec-support.js';
-import { GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
+import { GOLDEN_ROUND_COMMANDS, GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_REFUSED_DELIVERY_COMMANDS, GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
@@ -62,6 +62,7 @@ const GOLDEN = [
   ...GOLDEN_VALUE_STORE_COMMANDS,
   ...GOLDEN_VALUE_REF_COMMANDS,
   ...GOLDEN_REPAIR_COMMANDS,
+  ...GOLDEN_ROUND_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

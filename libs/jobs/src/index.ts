@@ -63,6 +63,7 @@ export {
   ENTRY_BUDGET_LEVEL,
   FINAL_RETURNS_LEVEL,
   RETRY_REPAIRS_LEVEL,
+  ROUNDS_LEVEL,
   RUN_WAITS_LEVEL,
   DAY_TIMES_LEVEL,
   OUTDATED_RUNS_LEVEL,
@@ -252,7 +253,7 @@ export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/worker-hold.js';
 export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';
 export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
-export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX } from './model/records/idempotency-key.js';
+export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/idempotency-key.js';
 export type { KeyDrops, KeyKind } from './model/records/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';
 export type {
@@ -412,7 +413,7 @@ export type { Resources } from './model/records/resources.js';
 export { jobSpec, stepList, workflowStep } from './model/records/job.js';
 export { SpecsHasher } from './model/records/specs-hash.js';
 export type { SpecsHash } from './model/records/specs-hash.js';
-export { submittedSpec } from './model/records/rounds.js';
+export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/records/rounds.js';
 export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/run-times.js';
 export type { RunTimes } from './model/records/run-times.js';
 export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/trace-context.js';

@@ -139,11 +139,7 @@ export const DURABLE_STEP_MUTANTS = [
     title: 'a handler waits for a signal that has already come',
     quietBecause: 'no signal comes early',
     edits: [
-      edit(
-        jobs('features/durable-steps/signals/handler-signals.ts'),
-        "if (result.outcome === 'accepted') useKeptSignal(state, entry, job, wait);",
-        '',
-      ),
+      edit(jobs('features/durable-steps/signals/handler-signals.ts'), 'useKeptSignal(state, entry, job, wait);', ''),
     ],
     dies: [DURABLE_STEPS],
     quiet: JOBS_QUIET,

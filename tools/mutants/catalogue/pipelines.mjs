@@ -40,7 +40,9 @@ export const PIPELINE_MUTANTS = [
     id: 'p25-loop-runs-for-failed-items',
     title: 'a loop over the results of a step also runs for the items that failed',
     quietBecause: 'no failure is allowed',
-    edits: [edit(jobs('features/workflows/decide-step.ts'), 'items.filter((_, at) => !failed.has(at))', 'items')],
+    edits: [
+      edit(jobs('features/workflows/decide-step.ts'), 'failedItemIndexes(parts.noteOf(index))', 'new Set<number>()'),
+    ],
     ...PLACES,
   }),
   mutant({

@@ -62,6 +62,7 @@ function journalNotices(journal: JournalRetry): readonly string[] {
   const { keptFailures = [], returnedMessages, resumesCleanUp } = journal;
   const [firstFailure] = keptFailures;
   const notices: string[] = [];
+  if (journal.payloadNotice) notices.push(journal.payloadNotice);
   if (resumesCleanUp) {
     notices.push('the job only goes on cleaning up, and ends as cancelled again; to start it over, use --fresh');
   }

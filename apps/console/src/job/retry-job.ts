@@ -18,6 +18,7 @@ export async function retryJob(jobId: string, ifRevision?: string): Promise<stri
     listNote('Steps that stay failed or cancelled', plan?.keptFailures),
     listNote('Entries that the journal keeps', journal?.kept),
     listNote('Failures that are kept, because the handler has gone on', journal?.keptFailures),
+    journal?.payloadNotice,
   ];
   return notes.filter(Boolean).join(' ') || undefined;
 }

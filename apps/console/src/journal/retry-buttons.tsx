@@ -80,6 +80,7 @@ function RetryPreview({ retried: { journal, abandonedBy } }: { retried: Retried 
         </p>
       )}
       {journal?.resumesCleanUp && <p class="note warn">{RESUMES_CLEAN_UP}</p>}
+      {journal?.payloadNotice && <p class="note warn">{journal.payloadNotice}</p>}
       <Facts
         of={{
           'Runs again': listed(journal?.removed),

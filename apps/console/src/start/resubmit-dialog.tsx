@@ -23,6 +23,7 @@ interface Props {
 interface Submitted {
   readonly jobId: string;
   readonly duplicate?: boolean;
+  readonly warnings?: readonly string[];
 }
 
 export function ResubmitDialog(props: Props) {
@@ -62,6 +63,12 @@ function ResubmitJob({ job, spec }: Props) {
   return (
     <Dialog title="Resubmit this job" confirm={isChanged ? 'Submit with changes' : 'Submit a copy'} run={run}>
       <p>A new job like this one starts at once. This one stays as it is.</p>
+      {job.journal?.restarts && (
+        <p class="note warn">
+          This job has restarted, and shows the payload of its last round. An unchanged copy repeats all rounds from the
+          submitted payload.
+        </p>
+      )}
       {hasSecretValues(spec) ? (
         <p class="note idle">
           Only an exact copy keeps this job’s secret values. To change its input, submit its job file with the secrets
@@ -97,7 +104,8 @@ function copy({ jobId }: Job, params: Values = {}): Promise<Submitted> {
   return change('POST', path`/v1/jobs/${jobId}:resubmit`, paramsField(params));
 }
 
-function show({ jobId, duplicate }: Submitted): string {
+function show({ jobId, duplicate, warnings = [] }: Submitted): string {
   navigate(path`/jobs/${jobId}`);
-  return duplicate ? 'No job was added, because this pending job has the same unique key.' : 'This is the new job.';
+  if (duplicate) return 'No job was added, because this pending job has the same unique key.';
+  return ['This is the new job.', ...warnings.map((warning) => `Warning: ${warning}.`)].join(' ');
 }

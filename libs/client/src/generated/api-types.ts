@@ -1606,6 +1606,11 @@ export interface JournalRetry {
   readonly returnedMessages?: number | undefined;
   /** True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again. */
   readonly resumesCleanUp?: boolean | undefined;
+  /**
+   * Set if the job, a child job or a called job runs again with the payload of its last restart, even with
+   * `fresh`. The text says so, and how to start from the submitted payload.
+   */
+  readonly payloadNotice?: string | undefined;
 }
 
 /** What the retry of a workflow runs again and what it keeps. Steps are given by name. */

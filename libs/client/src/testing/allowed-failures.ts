@@ -5,12 +5,11 @@ import { hasFinished, hasStarted, type TestJob } from './test-job.js';
 
 /** Returns how many items of a finished step have failed with `allowFailure`, or 1 if a step without items has. */
 export function allowedFailuresOf(step: TestJob): number {
-  const { job, spec, place, children } = step;
+  const { job, place, children } = step;
   if (!place?.step?.allowFailure || !hasFinished(step)) return 0;
   if (children !== undefined) return allowsFailedItems(step) ? unsuccessfulItems(step).length : 0;
-  const hasItems = place.step.forEach !== '' || place.step.items.length > 0 || Boolean(spec.array);
   const wasStopped = job.cancelRequested && place.parent.job.cancelRequested && !place.step.always;
-  if (hasItems || wasStopped) return 0;
+  if (hasItems(step) || wasStopped) return 0;
   return job.state === 'JOB_STATE_FAILED' || (job.state === 'JOB_STATE_CANCELLED' && hasStarted(step)) ? 1 : 0;
 }
 
@@ -29,7 +28,12 @@ export function outcomesText({ children = [] }: TestJob): string {
 
 function outcomeOf(task: TestJob): ItemOutcome['state'] {
   if (hasSucceeded(task)) return 'succeeded';
+  if (task.job.skipped) return 'skipped';
   return task.job.state === 'JOB_STATE_CANCELLED' ? 'cancelled' : 'failed';
+}
+
+export function hasItems({ spec, place }: TestJob): boolean {
+  return Boolean(place?.step?.forEach || place?.step?.items.length || spec.array);
 }
 
 export function hasSucceeded({ job }: TestJob): boolean {
@@ -37,5 +41,5 @@ export function hasSucceeded({ job }: TestJob): boolean {
 }
 
 function unsuccessfulItems({ children = [] }: TestJob): readonly TestJob[] {
-  return children.filter((item) => !hasSucceeded(item));
+  return children.filter((item) => !hasSucceeded(item) && !item.job.skipped);
 }

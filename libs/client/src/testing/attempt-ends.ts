@@ -37,6 +37,7 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
 
 function restartJob(found: TestJob, restart: WireAttemptEndInput['restart']): void {
   const { spec, journal } = found;
+  journal.submitted ??= spec.handler;
   journal.restart();
   Object.assign(found, { failedAttempts: 0, snoozes: 0 });
   if (!restart || !spec.handler) return;

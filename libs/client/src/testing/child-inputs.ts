@@ -2,7 +2,7 @@ import type { WirePartInput } from '@synod/wire';
 import { parseResult } from '../job-result.js';
 import { isObject } from '../values/plain.js';
 import { asJson } from '../worker/stored-values/stored-inputs.js';
-import { allowsFailedItems, hasSucceeded, outcomesText } from './allowed-failures.js';
+import { allowsFailedItems, hasItems, hasSucceeded, outcomesText } from './allowed-failures.js';
 import { needsOf } from './check-workflow.js';
 import { hasFinished, inputsOf, type TestJob } from './test-job.js';
 
@@ -40,7 +40,7 @@ function resultsBefore(step: TestJob): Record<string, string> {
   const results: [name: string, text: string][] = [];
   for (const earlier of reached) {
     if (earlier === step || !hasResult(earlier)) continue;
-    results.push([nameOf(earlier), resultText(earlier)]);
+    results.push([nameOf(earlier), resultText(earlier, hasItems(step) || allowsFailedItems(earlier))]);
     if (allowsFailedItems(earlier)) results.push([`${nameOf(earlier)}.outcomes`, outcomesText(earlier)]);
   }
   return Object.fromEntries(results);
@@ -51,10 +51,11 @@ function hasResult(step: TestJob): boolean {
   return hasSucceeded(step) || (hasFinished(step) && allowsFailedItems(step));
 }
 
-/** The result of an array is the JSON list of its tasks' results. */
-function resultText({ job, children }: TestJob): string {
+/** The result of an array is the JSON list of its tasks' results. With `keepsGaps`, a skipped item is `null` there. */
+function resultText({ job, children }: TestJob, keepsGaps = true): string {
   if (children === undefined) return Buffer.from(job.attempts.at(-1)?.result ?? '').toString();
-  return `[${children.map((child) => (hasSucceeded(child) ? asJson(resultText(child)) : 'null')).join()}]`;
+  const listed = children.filter((child) => keepsGaps || !child.job.skipped);
+  return `[${listed.map((child) => (hasSucceeded(child) ? asJson(resultText(child)) : 'null')).join()}]`;
 }
 
 function hasStoredResult({ job, children }: TestJob): boolean {
@@ -67,8 +68,8 @@ export interface NotRun {
   readonly reason: string;
 }
 
-/** Reads the items of a step from the path in its `forEach`. */
-export function readItems(step: TestJob, forEach: string): readonly string[] | NotRun {
+/** Reads the items of a step from the path in its `forEach`. An item that is to be skipped is undefined. */
+export function readItems(step: TestJob, forEach: string): readonly (string | undefined)[] | NotRun {
   const [source = '', ...path] = forEach.split('.');
   const [earlier] = neededSteps(step).find(([needed]) => nameOf(needed) === source) ?? [];
   if (earlier !== undefined && !hasResult(earlier)) {
@@ -93,7 +94,9 @@ export function readItems(step: TestJob, forEach: string): readonly string[] | N
   if (value === undefined) return { state: 'failed', reason: `the result of ${source} has no ${path.join('.')}` };
   const items = itemsOf(opened(value));
   if (items === undefined) return { state: 'failed', reason: `${forEach} is no list` };
-  return path.length > 0 ? items : items.filter((_, index) => !hasFailed(index));
+  if (path.length > 0) return items;
+  const withGaps = items.map((item, index) => (hasFailed(index) ? undefined : item));
+  return withGaps.some((item) => item !== undefined) ? withGaps : [];
 }
 
 /** A path also leads into a string that holds JSON. */

@@ -85,6 +85,7 @@ describe('a test client with workflows and arrays', () => {
       'succeeded',
     ]);
     await expect(flow.result(client, jobId, 'fetch')).resolves.toEqual(['A', null]);
+    await expect(flow.result(client, jobId, 'parse')).resolves.toEqual(['A']);
     const results = (await flow.result(client, jobId, 'report')) as Record<string, unknown>;
     expect(flow.resultsIn({ results })).toMatchObject({ fetch: ['A', null], parse: ['A'] });
     expect(flow.outcomesIn({ results }, 'fetch')).toEqual([

@@ -23,8 +23,8 @@ export class TestParents {
 
   constructor(private readonly jobs: ChildJobs) {}
 
-  /** Starts a workflow, an array, or a step that has `items`. */
-  start(parent: TestJob, items?: readonly string[]): void {
+  /** Starts a workflow, an array, or a step that has `items`. An item that is undefined is skipped. */
+  start(parent: TestJob, items?: readonly (string | undefined)[]): void {
     const { spec, job } = parent;
     Object.assign(job, { state: 'JOB_STATE_RUNNING', startedAtMs: testTime.wallMs() });
     parent.children = spec.workflow
@@ -32,6 +32,10 @@ export class TestParents {
       : Array.from({ length: items?.length ?? spec.array?.size ?? 0 }, (_, index) =>
           this.addChild(taskSpec(spec), { parent, index, item: items?.[index] }),
         );
+    for (const child of parent.children) {
+      if (items === undefined || child.place?.item !== undefined) continue;
+      this.finishWithoutRunning(child, { state: 'skipped', reason: 'its item has no result in the earlier step' });
+    }
     this.advance(parent);
   }
 

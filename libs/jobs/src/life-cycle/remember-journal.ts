@@ -54,7 +54,7 @@ function rememberItems(parts: ChildrenEntry, index: number, items: ChildrenEntry
     if (exceedsBudget) parts.note(index, { tasks: withLostJournals(note.tasks) });
   } else if (items.journalBytes > 0 || items.missingJournal !== undefined) {
     // Without the items' states, a retry would also repeat the steps of the items that have succeeded.
-    const hasWhollySucceeded = items.states.counts.succeeded === items.states.size;
+    const hasWhollySucceeded = items.states.counts.succeeded + items.states.counts.skipped === items.states.size;
     parts.note(index, { missingJournal: hasWhollySucceeded ? 'dropped' : 'lost' });
   }
 }

@@ -7,6 +7,7 @@ import { EMPTY_JOURNAL } from '../model/records/journal.js';
 import type { Journal } from '../model/records/journal.js';
 import { onlyPayload, withHandlerPayload } from '../model/records/rounds.js';
 import { durableRunStartMs } from '../model/records/run-times.js';
+import { usedSignalsAfterRestart } from '../model/records/used-signals.js';
 import type { ValueRef } from '../model/records/value-ref.js';
 import { summarizeReceives } from '../model/records/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -62,10 +63,12 @@ function rememberedOfRound(job: JobEntry, journal: Journal): Partial<Journal> {
   const { task } = job.spec;
   const startedAtMs = journal.startedAtMs ?? durableRunStartMs(job.toRecord());
   const earlierReceives = job.terms.uniqueKey === undefined ? undefined : summarizeReceives(journal);
+  const usedSignals = usedSignalsAfterRestart(journal);
   return {
     ...(earlierReceives && { earlierReceives }),
     ...(journal.restarts === undefined && task.kind === 'handler' && { submitted: onlyPayload(task) }),
     ...(startedAtMs !== undefined && { startedAtMs }),
+    ...(usedSignals.length > 0 && { usedSignals }),
   };
 }
 

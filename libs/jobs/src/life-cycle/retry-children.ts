@@ -70,7 +70,7 @@ export function resetChildren(spec: JobSpec, parts: ChildrenEntry, selection: Ch
 }
 
 function retriedStates({ size, counts }: ChildStates): readonly PartState[] {
-  return counts.succeeded + counts.skipped < size ? ['failed', 'cancelled'] : ['succeeded', 'skipped'];
+  return counts.succeeded + counts.skipped < size ? ['failed', 'cancelled'] : ['succeeded'];
 }
 
 function resetSteps(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelection): void {

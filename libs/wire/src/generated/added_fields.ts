@@ -377,6 +377,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JournalOutcome.JOURNAL_OUTCOME_UNSPECIFIED",
   "JournalRetry.kept",
   "JournalRetry.keptFailures",
+  "JournalRetry.payloadNotice",
   "JournalRetry.recreatedCalledJobs",
   "JournalRetry.removed",
   "JournalRetry.restartedChildren",

@@ -695,6 +695,7 @@ export interface ReadJournalRetry {
   readonly keptFailures: readonly (string)[];
   readonly returnedMessages: number | undefined;
   readonly resumesCleanUp: boolean | undefined;
+  readonly payloadNotice: string | undefined;
 }
 
 export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
@@ -708,6 +709,7 @@ export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
     keptFailures: wire.keptFailures,
     returnedMessages: wire.returnedMessages,
     resumesCleanUp: wire.resumesCleanUp,
+    payloadNotice: wire.payloadNotice,
   };
 }
 

@@ -6862,6 +6862,11 @@ const schema: unknown = {
                   "oneof": [
                     "resumesCleanUp"
                   ]
+                },
+                "_payloadNotice": {
+                  "oneof": [
+                    "payloadNotice"
+                  ]
                 }
               },
               "fields": {
@@ -6906,6 +6911,13 @@ const schema: unknown = {
                 "resumesCleanUp": {
                   "type": "bool",
                   "id": 172,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "payloadNotice": {
+                  "type": "string",
+                  "id": 203,
                   "options": {
                     "proto3_optional": true
                   }

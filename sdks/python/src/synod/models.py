@@ -1106,7 +1106,8 @@ class SignalOptions(TypedDict, total=False):
     """Who gives the signal, such as `anna@web1`. Stored for information only. At most 256 characters."""
     idempotency_key: str
     """With a key, repeating this request has no effect even if the workflow or job was retried in between.
-    At most 256 characters."""
+    After a handler's restart, an early signal that equals the last round's needs a new key. At most 256
+    characters."""
 
 
 class EventOptions(TypedDict, total=False):
@@ -2098,6 +2099,9 @@ class JournalRetry:
     """How many messages go back into the mailbox, because the entries that had received them are removed."""
     resumes_clean_up: bool | None = None
     """True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again."""
+    payload_notice: str | None = None
+    """Set if the job, a child job or a called job runs again with the payload of its last restart, even
+    with `fresh`. The text says so, and how to start from the submitted payload."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -93,6 +93,7 @@ def test_a_workflow_goes_on_after_allowed_failures_and_says_which_items_failed(c
     job_id = client.submit(flow)
     results = client.result(job_id)
     assert (results["each"], results["bad"]) == ([0.5, None], None)
+    assert results["back"] == [2]
     assert results["report"]["results"] == {
         "each": [0.5, None],
         "each.outcomes": [

@@ -1,4 +1,4 @@
-import { countAllowedFailures, FINAL_JOB_STATES } from '@synod/jobs';
+import { countAllowedFailures, FINAL_JOB_STATES, hasLaterPayload } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
@@ -58,6 +58,9 @@ export class BulkRetry {
   /** Skips a job whose retry would repeat finished work, because a bulk action can't warn about a job it retries. */
   private async retryUnlessWorkRepeats(modules: EndedJobModules, job: JobRecord): Outcome {
     const { jobId, revision, state } = job;
+    if (state === 'succeeded' && hasLaterPayload(job)) {
+      return 'it has restarted, and would repeat only its last round: use synod job retry or synod job resubmit';
+    }
     const asked = { type: 'retryJob', jobId, ifRevision: revision } as const;
     const problem = problemOfLostItems(job, asked);
     if (problem !== undefined) return problem;

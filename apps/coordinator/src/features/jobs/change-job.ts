@@ -1,4 +1,5 @@
 import { cancelJobFromWire, changeJobFromWire, signalRequestFromWire } from '@synod/contracts';
+import { ROUNDS_LEVEL } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { ENUM_NAMES } from '@synod/wire';
@@ -10,6 +11,7 @@ import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
 import { signalJob } from './signal-job.js';
+import { isUserKey } from './signal-keys.js';
 import { untilChildrenChanged } from './waits.js';
 import type { WaitModules } from './waits.js';
 
@@ -62,7 +64,9 @@ export function changeRpcs(context: RpcContext & WaitModules) {
         example: { data: '{"replicas": 3}' },
       },
       handler: unary(async (request, call) => {
-        const { outcome, ...ofHandler } = await signalJob(modulesFor(call), signalRequestFromWire(request));
+        const hasUserKey = () => context.view.featureLevel >= ROUNDS_LEVEL && isUserKey(request.idempotencyKey, call);
+        const modules = { ...modulesFor(call), hasUserKey };
+        const { outcome, ...ofHandler } = await signalJob(modules, signalRequestFromWire(request));
         return { outcome: ENUM_NAMES.SignalOutcome[outcome], ...ofHandler };
       }),
     },

@@ -17,6 +17,7 @@ import {
   carriedInputs,
   lacksSecretResults,
   lacksSecrets,
+  submittedSpec,
   withInputs,
 } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
@@ -101,7 +102,7 @@ function specToResubmit(job: JobRecord, featureLevel: number): JobSpec {
       'JOB_STATE_UNFIT',
       `Job ${job.jobId} is a child job of ${job.part.parent} and would run without its input: retry it, or resubmit its parent.`,
     );
-  const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
+  const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = submittedSpec(job);
   return withInputs(spec, carriedInputs(job, featureLevel));
 }
 

@@ -53,6 +53,7 @@ import { listOutdated } from './list-outdated.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
+import { copyPayloadWarnings } from './round-notices.js';
 import { messageRpcs } from './send-message.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 import type { Submissions, Submitted } from './submissions.js';
@@ -161,7 +162,10 @@ export function jobRpcs(modules: JobRpcModules) {
         const job = withOtherValues(modules.view, await knownJob(modules, jobId, call), request.params);
         const copy = copyOf(job, modules.view.featureLevel);
         const submitted = await submit(modules, { ...submission, ...copy }, call);
-        return { ...singleAnswer(submitted), warnings: copyWarnings(modules.view, job) };
+        return {
+          ...singleAnswer(submitted),
+          warnings: [...copyWarnings(modules.view, job), ...copyPayloadWarnings(job)],
+        };
       }),
     },
 

@@ -1,6 +1,6 @@
 import { describeError } from '@synod/contracts';
 import type { Command, CommandReply, JobId, JobRecord, JobSpec, JournalWrite, RetryJob, Step } from '@synod/jobs';
-import { aSpec, aWorker } from '../../testing/basics.spec-support.js';
+import { anEnd, aSpec, aWorker } from '../../testing/basics.spec-support.js';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { BulkRetry } from './bulk-retry.js';
 import { retryJob } from './ended-jobs.js';
@@ -47,6 +47,13 @@ class Cluster extends TestParent {
     this.apply({ type: 'writeJournal', workerId: 'w2', incarnation: 1, writes });
     const suspension = { outcome: 'snoozed', snoozeMs: 0, suspendedOn: entries.at(-1)?.name ?? '' } as const;
     this.finish(jobId, 'w2', outcome === 'suspended' ? suspension : { outcome });
+  }
+
+  restart(jobId: JobId, restartPayload: string): void {
+    this.assign(jobId, 'w2');
+    const end = anEnd({ outcome: 'failed', restarted: true });
+    const report = { ...this.refOf(jobId), startedAtMs: 1, finishedAtMs: 2, end, restartPayload };
+    this.apply({ type: 'reportAttempts', workerId: 'w2', incarnation: 1, reports: [report] });
   }
 
   async prepare(fields: Partial<RetryJob> = {}) {
@@ -182,4 +189,24 @@ it('the refusal of an unknown name lists the names in the journal', async () => 
 it('even the dry run of a cut is refused below feature level 13', async () => {
   const cluster = new Cluster(HANDLER, 12);
   await expect(cluster.prepare({ fresh: true })).rejects.toMatchObject({ facts: { code: 'featureLevelTooLow' } });
+});
+
+it('the retry of a workflow says that a restarted step keeps its payload, and how to start over', async () => {
+  const cluster = new Cluster(aWorkflow(aStep('load', [], { job: HANDLER as Step['job'] })));
+  const { jobId } = await cluster.job('load');
+  cluster.restart(jobId, 'Mg==');
+  cluster.attempt(jobId, 'failed', step('page'));
+  const { journal } = await cluster.prepare({ fresh: true });
+  expect(journal?.payloadNotice).toContain(`synod job resubmit ${cluster.jobId}`);
+});
+
+it.each([
+  ['failed', 'ready'],
+  ['succeeded', 'succeeded'],
+] as const)('after a bulk retry, a restarted job that has %s is %s', async (outcome, state) => {
+  const cluster = new Cluster(HANDLER);
+  cluster.restart(cluster.jobId, 'Mg==');
+  cluster.attempt(cluster.jobId, outcome, step('page'));
+  await new BulkRetry(cluster.findJob, cluster.journals).retry(cluster.changing, await cluster.job());
+  expect((await cluster.job()).state).toBe(state);
 });

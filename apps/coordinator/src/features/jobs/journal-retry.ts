@@ -6,6 +6,7 @@ import {
   EMPTY_JOURNAL,
   findCalledJobs,
   hasHandlers,
+  hasLaterPayload,
   isEmptyJournal,
   lacksSecretResults,
   lacksSecrets,
@@ -18,6 +19,7 @@ import type { CalledBy, Journal, JobId, JobRecord, JobsView, RetryJob } from '@s
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { secretResultsNotKept } from './ended-jobs.js';
+import { retryPayloadNotice } from './round-notices.js';
 
 /** The most that the records of called jobs may add to a retry command, which must fit into one log entry. */
 const MAX_CALLED_JOBS_BYTES = 2 * 2 ** 20;
@@ -89,6 +91,7 @@ export interface JournalSummary {
   readonly keptFailures: string[];
   readonly returnedMessages?: number;
   readonly resumesCleanUp?: true;
+  readonly payloadNotice?: string;
 }
 
 /**
@@ -112,16 +115,18 @@ export async function prepareJournalRetry(
   const wanted = { ...asked, ...(childJournal && { childJournal }) };
   const plan = planJournalRetry(job, wanted, level);
   if ('code' in plan) throw new CommandRefusedError(plan);
-  const { journals, returnedMessages, resumesCleanUp, ...ofJournals } = plan;
+  const { journals, returnedMessages, resumesCleanUp, laterPayloads, ...ofJournals } = plan;
   if (journals.some(lacksSecretResults)) throw secretResultsNotKept(job.jobId);
   const { kept, removed, resumedChildren, restartedChildren } = plan;
-  const isConcerned = kept.length + removed.length + resumedChildren + restartedChildren > 0 || resumesCleanUp;
+  const isConcerned =
+    kept.length + removed.length + resumedChildren + restartedChildren + laterPayloads > 0 || resumesCleanUp;
   if (!isConcerned && !cutsJournal(asked)) return { command: wanted };
   const called =
     (await readCalledJobs(modules, job.jobId, journals, () => false)) ??
     (await readCalledJobs(modules, job.jobId, journals, hasNeverRun));
   if (called === undefined) throw new CommandRefusedError(retryRefusal(job.jobId, 'calledJobsTooLarge'));
   const { fields, retriedCalledJobs, recreatedCalledJobs } = called;
+  const allLaterPayloads = laterPayloads + called.laterPayloads;
   return {
     // The summary holds only for this revision of the job.
     command: { ...wanted, ...fields, ifRevision: job.revision },
@@ -131,6 +136,7 @@ export async function prepareJournalRetry(
       recreatedCalledJobs,
       ...(returnedMessages > 0 && { returnedMessages }),
       ...(resumesCleanUp && { resumesCleanUp }),
+      ...(allLaterPayloads > 0 && { payloadNotice: retryPayloadNotice(job, allLaterPayloads) }),
     },
   };
 }
@@ -197,5 +203,6 @@ async function readCalledJobs(
     },
     retriedCalledJobs: step.value.retried.length + replaced,
     recreatedCalledJobs: step.value.recreated - replaced,
+    laterPayloads: step.value.retried.filter(hasLaterPayload).length,
   };
 }

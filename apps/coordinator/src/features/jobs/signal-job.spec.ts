@@ -51,6 +51,7 @@ class SignalledJob extends TestParent {
   async signal(suffix: string, request: Partial<WireSignalJobRequest> = {}) {
     const modules = {
       findJob: this.findJob,
+      hasUserKey: () => false,
       readPoint: () => Promise.resolve(),
       propose: (command: Command) => Promise.resolve(this.apply(command).replies[0] as CommandReply),
     };

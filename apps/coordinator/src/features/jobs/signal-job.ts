@@ -11,6 +11,8 @@ import { checkTakesSignals, missingNameError, signalRefusal } from './signal-ref
 interface SignalModules extends EndedJobModules {
   /** Resolves once `findJob` sees every write that was acknowledged before the call. */
   readonly readPoint: () => Promise<unknown>;
+  /** Whether the command is to say that the user chose the idempotency key. That needs feature level 15. */
+  readonly hasUserKey: () => boolean;
 }
 
 /** What became of an accepted signal. The API's message SignalJobResponse describes the fields. */
@@ -35,14 +37,14 @@ export async function signalJob(modules: SignalModules, request: SignalRequest):
 }
 
 async function signalHandler(
-  { propose, findJob }: SignalModules,
+  { propose, findJob, hasUserKey }: SignalModules,
   job: JobRecord,
   name: string,
   request: SignalRequest,
 ): Promise<SignalResult> {
   checkTakesSignals(job, await hasTasks(findJob, job), name);
   checkSignalName(name);
-  const reply = await propose(commandFor(job, name, request));
+  const reply = await propose({ ...commandFor(job, name, request), ...(hasUserKey() && { hasUserKey: true }) });
   // The state machine doesn't know a job that has finished and moved to the job history.
   const isInHistory = reply.type === 'refused' && reply.refusal.code === 'jobUnknown';
   const { outcome, waitsFor } = isInHistory ? ENDED : expectReply(reply, 'jobSignalled');

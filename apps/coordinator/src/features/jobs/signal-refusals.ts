@@ -70,6 +70,12 @@ export function signalRefusal(outcome: SignalOutcome, job: JobRecord, name: stri
       `${name} is ${kind} in the journal of ${jobId}, not a signal. ${advice}`,
     );
   }
+  if (outcome === 'usedBefore') {
+    return failedPrecondition(
+      'SIGNAL_TOO_LATE',
+      `${jobId} has used the same signal ${name} before it restarted, so this one is taken for a repetition. If it is for the new round, give it when the job waits for it, or with a new idempotency key, such as ${name}-round-${(journal?.restarts ?? 0) + 1}.`,
+    );
+  }
   if (outcome === 'tooLarge') {
     const room = `the journal of ${jobId} has room for ${Math.max(0, MAX_JOURNAL_BYTES - journalBytes(journal))}`;
     return failedPrecondition(

@@ -214,6 +214,7 @@ export class ChildReader {
     const hadJob = Boolean(this.notes.get(index)?.jobId) || state === 'succeeded' || (state === 'failed' && !step);
     const isNotKept = hadJob && !this.isMarked(index) && !(state === 'succeeded' && this.leavesNoRecords());
     const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
+    const skipReason = state === 'skipped' ? 'its item has no result in the earlier step' : '';
     return {
       jobId: `${parent}.${childName(part)}`,
       part,
@@ -221,7 +222,7 @@ export class ChildReader {
       submittedAtMs,
       principal,
       spec: step === undefined ? arrayTaskSpec(spec) : stepSpec(spec, step),
-      cancelReason: this.reasonOf(index) || (state === 'cancelled' ? parentReason : ''),
+      cancelReason: this.reasonOf(index) || (state === 'cancelled' ? parentReason : skipReason),
       revision: 0,
       finishedAtMs: undefined,
       cancelRequested: false,

@@ -1,8 +1,8 @@
 // The run of a schedule can be corrected even if it has no steps. Its day needs a success, and a new job would be no
 // run of that schedule.
 import { CommandRefusedError } from '@synod/contracts';
-import { changeOfShape, ChildStates, RETRY_REPAIRS_LEVEL } from '@synod/jobs';
-import type { JobRecord, JobSpec, RetryJob } from '@synod/jobs';
+import { changeOfShape, ChildStates, keepsHandlerInput, RETRY_REPAIRS_LEVEL } from '@synod/jobs';
+import type { JobRecord, RetryJob } from '@synod/jobs';
 import { changedParameters } from './changed-parameters.js';
 import { invalid } from './corrected-retry.js';
 import { listed } from './step-names.js';
@@ -40,7 +40,7 @@ export function retryOfCorrectedRun(
       `changes ${listed(changedParams)}, but some tasks have succeeded with the earlier values. To keep them, use synod workflow retry with --keep-results`,
     );
   }
-  if (spec.task.kind !== 'handler' || (changedParams.length === 0 && hasSameCall(spec, corrected))) return command;
+  if (spec.task.kind !== 'handler' || keepsHandlerInput(run, corrected)) return command;
   if (command.fromEntry !== undefined) {
     throw invalid('from_entry', "can't keep earlier durable steps, because the handler or its input has changed");
   }
@@ -51,14 +51,4 @@ function keepsSucceededTasks({ parts }: JobRecord, { part }: RetryJob): boolean 
   if (parts === undefined) return false;
   const { succeeded } = new ChildStates(parts.size, parts.states).counts;
   return succeeded > 0 && (part !== undefined || succeeded < parts.size);
-}
-
-function hasSameCall({ task: before }: JobSpec, { task: after }: JobSpec): boolean {
-  return (
-    before.kind === 'handler' &&
-    after.kind === 'handler' &&
-    after.handler === before.handler &&
-    after.payload === before.payload &&
-    after.payloadRef?.sha256 === before.payloadRef?.sha256
-  );
 }

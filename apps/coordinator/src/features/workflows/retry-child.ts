@@ -25,11 +25,19 @@ export async function retryOfChild(
   if (outermost !== undefined && !isFinal(outermost)) throw parentUnfinished(command.jobId, outermost);
   const ofParent = { ...command, ifRevision: undefined };
   if (step !== undefined) {
+    if ('skipped' in job) throw itemSkipped(command.jobId, step);
     checkItemKept(outermost, step, index);
     return { ...ofParent, jobId: step.parent, part: step.index, item: index };
   }
   const skipsItems = failedItemsOnly && name !== undefined && view.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
   return { ...ofParent, jobId: parent, part: index, ...(skipsItems && { failedItemsOnly }) };
+}
+
+function itemSkipped(item: string, { parent }: ChildPlace): Error {
+  return failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `${item} was skipped, because its item has failed in an earlier step. To make up for that, run: synod workflow retry ${parent}`,
+  );
 }
 
 function parentUnfinished(child: string, { jobId, state }: JobRecord): Error {

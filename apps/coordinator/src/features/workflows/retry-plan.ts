@@ -130,8 +130,8 @@ function extentsOf(parts: ChildrenEntry, command: RetryJob): readonly Extent[] {
     const { tasks } = parts.noteOf(index);
     if (!first.has(index) || tasks === undefined) return 'afresh';
     if (command.item !== undefined) return 'partial';
-    const { succeeded } = new ChildStates(tasks.size, tasks.states).counts;
-    return retriesAllItems(command) || succeeded === 0 || succeeded === tasks.size ? 'whole' : 'partial';
+    const { succeeded, skipped } = new ChildStates(tasks.size, tasks.states).counts;
+    return retriesAllItems(command) || succeeded === 0 || succeeded + skipped === tasks.size ? 'whole' : 'partial';
   });
 }
 

@@ -84,20 +84,20 @@ export class FailureChecker {
     const items = itemsOf(job);
     // What a stop cuts short is never allowed. Cancelling a step without items is a way to go on without it.
     if (run.isCancelled || (items !== undefined && job.isCancelled)) return;
-    if (items !== undefined) return this.endStepWithItems(job, items.length);
+    if (items !== undefined) return this.endStepWithItems(job, items);
     if (state === 'succeeded' || !step.allowFailure) return;
     this.allowed.add(job);
     this.count(step.job.task.kind === 'wait' ? 'allowedFailure wait' : 'allowedFailure step');
   }
 
-  private endStepWithItems(job: ChildJob, size: number): void {
+  private endStepWithItems(job: ChildJob, items: ReadonlyMap<number, unknown>): void {
     const { jobId, step, state } = job;
-    const items = job.items.slice(0, size);
-    const succeeded = items.filter((item) => item.state === 'succeeded').length;
+    const { size } = items;
+    const succeeded = job.items.filter((item, index) => items.has(index) && item.state === 'succeeded').length;
     const unsuccessful = size - succeeded;
     const isAllowed = step.allowFailure === true && unsuccessful < (step.job.array?.maxFailed || Infinity);
     const mustSucceed = unsuccessful === 0 || (isAllowed && succeeded > 0);
-    const hasExtraItem = job.items.slice(size).some((item) => item.jobId > jobId);
+    const hasExtraItem = job.items.some((item, index) => !items.has(index) && item.jobId > jobId);
     if (hasExtraItem || mustSucceed !== (state === 'succeeded')) {
       throw new Violation(RULES.items, `${jobId} is ${state}, and ${succeeded} of ${size} items succeeded`);
     }
@@ -124,21 +124,22 @@ export class FailureChecker {
   }
 }
 
-/** Returns the items of a step, or undefined if it is no loop. A loop over another step leaves out its failed items. */
-function itemsOf({ run, step }: ChildJob): readonly unknown[] | undefined {
+/** Returns a step's items by index, or undefined if it is no loop. A loop over another step skips its failed items. */
+function itemsOf({ run, step }: ChildJob): ReadonlyMap<number, unknown> | undefined {
   const source = step.forEach === undefined ? undefined : run.stepJobs.get(step.forEach);
-  if (source === undefined) return step.items;
-  return source.items.filter(({ state }) => state === 'succeeded').map(({ result }) => result);
+  if (source === undefined) return step.items && new Map(step.items.entries());
+  return new Map(source.items.flatMap(({ state, result }, index) => (state === 'succeeded' ? [[index, result]] : [])));
 }
 
 function inputsOf(job: ChildJob): Inputs {
   const results: Record<string, unknown> = {};
   for (const name of Object.keys(job.step.needs)) {
     const needed = job.run.stepJobs.get(name) as ChildJob;
-    const items = itemsOf(needed);
-    results[name] = items === undefined ? needed.result : items.map((_, index) => needed.items[index]?.result ?? null);
-    const outcomes = items?.map((item, index) => ({ index, item, state: needed.items[index]?.state }));
+    const byIndex = itemsOf(needed);
+    const items = byIndex && [...byIndex];
+    results[name] = items === undefined ? needed.result : items.map(([index]) => needed.items[index]?.result ?? null);
+    const outcomes = items?.map(([index, item]) => ({ index, item, state: needed.items[index]?.state }));
     results[`${name}.outcomes`] = needed.step.allowFailure ? outcomes : undefined;
   }
-  return { results, item: job.item === undefined ? undefined : itemsOf(job)?.[job.item] };
+  return { results, item: job.item === undefined ? undefined : itemsOf(job)?.get(job.item) };
 }

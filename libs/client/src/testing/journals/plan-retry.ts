@@ -1,11 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import type { WireCalledJob, WireJournalEntry } from '@synod/wire';
+import { isDeepStrictEqual } from 'node:util';
+import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
 import { clientError } from '../../errors.js';
 import type { JournalRetry } from '../../generated/api-types.js';
 import type { TestJob } from '../test-job.js';
 import { pendingChild } from './test-calls.js';
 import { isWaiting } from './test-journal.js';
+
+const PAYLOAD_NOTICE =
+  'The job keeps the payload of the last restart. To start from the submitted payload, submit the job again.';
 
 export interface JournalCut {
   readonly fromEntry?: string | undefined;
@@ -22,7 +26,7 @@ export interface JournalRetryPlan {
 }
 
 /** @throws SynodClientError `invalidArgument` or `failedPrecondition` */
-export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false }: JournalCut): JournalRetryPlan {
+export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = false }: JournalCut): JournalRetryPlan {
   const { entries, binding } = journal;
   if (fresh && fromEntry !== undefined) throw invalid('fromEntry', 'excludes `fresh`: give one of them');
   const isCut = fresh || fromEntry !== undefined || job.state === 'JOB_STATE_SUCCEEDED';
@@ -40,6 +44,7 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
   const retriedJobIds = calledJobs.filter((child) => !hasResult(child)).map(({ jobId }) => jobId);
   const returned = fresh || fromEntry !== undefined ? entries.slice(cutAt).flatMap(({ messages }) => messages) : [];
   const keptNames = new Set(binding.filter((entry) => kept.includes(entry)).map(({ name }) => name));
+  const hasLaterPayload = journal.restarts > 0 && !isSamePayload(journal.submitted, spec.handler);
   const summary = {
     kept: [...keptNames],
     removed: entries.map(({ name }) => name).filter((name) => !keptNames.has(name)),
@@ -50,6 +55,7 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
     keptFailures: kept.filter(({ state }) => state === 'JOURNAL_ENTRY_STATE_FAILED').map(({ name }) => name),
     ...(returned.length > 0 && { returnedMessages: returned.length }),
     ...(resumesCleanUp && { resumesCleanUp }),
+    ...(hasLaterPayload && { payloadNotice: PAYLOAD_NOTICE }),
   };
 
   function apply(): void {
@@ -61,7 +67,7 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
     if (isCut && fromEntry === undefined) journal.keptSignals.clear();
   }
 
-  return { summary: entries.length === 0 ? undefined : summary, retriedJobIds, apply };
+  return { summary: entries.length === 0 && !hasLaterPayload ? undefined : summary, retriedJobIds, apply };
 }
 
 /** Whether an entry has not succeeded, and the handler has not gone on from it. */
@@ -69,6 +75,10 @@ function mayReopen(entry: WireJournalEntry): boolean {
   // A step without options is stored as failed only once the handler has gone on.
   if (entry.kind === 'JOURNAL_ENTRY_KIND_STEP' && !entry.tries && !entry.cancelled) return false;
   return isWaiting(entry) || (entry.state === 'JOURNAL_ENTRY_STATE_FAILED' && !entry.caught);
+}
+
+function isSamePayload(left: WireJobSpec['handler'] | undefined, right: WireJobSpec['handler']): boolean {
+  return isDeepStrictEqual(left?.payload, right?.payload) && left?.payloadRef?.sha256 === right?.payloadRef?.sha256;
 }
 
 function hasResult({ state, error }: WireCalledJob): boolean {

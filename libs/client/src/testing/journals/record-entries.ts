@@ -42,6 +42,7 @@ export function recordSignalWait(
   });
   if (signal.timeoutMs !== '0') wait.untilMs = String(Number(wait.startedAtMs) + Number(signal.timeoutMs));
   const refusal = journal.add(wait);
+  if (refusal === undefined) journal.usedSignals.delete(name);
   const kept = journal.keptSignals.get(name);
   if (refusal !== undefined || kept === undefined) return refusal;
   journal.keptSignals.delete(name);

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { ALWAYS_INLINE_BYTES, JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
 import type {
   WireCalledJob,
+  WireJobSpec,
   WireJournalEntry,
   WireJournalError,
   WireJournalInput,
@@ -25,6 +26,10 @@ export class TestJournal {
   /** The unread messages, oldest first. */
   mailbox: WireMailboxMessage[] = [];
   restarts = 0;
+  /** The handler task that the job had before its first restart. */
+  submitted: WireJobSpec['handler'] | undefined;
+  /** The signals of earlier rounds. Each stays until the handler waits for its name again. */
+  readonly usedSignals = new Map<string, WireJournalEntry>();
   /** The name of the entry that the job is suspended on. */
   waitsFor: string | undefined;
 
@@ -56,6 +61,7 @@ export class TestJournal {
   }
 
   restart(): void {
+    for (const entry of this.entries) if (entry.signal) this.usedSignals.set(entry.name, entry);
     this.entries = [];
     this.scope = randomUUID();
     this.restarts += 1;

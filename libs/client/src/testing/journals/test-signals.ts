@@ -1,4 +1,4 @@
-import { JOURNAL_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
+import { GENERATED_KEY_PREFIX, JOURNAL_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
 import { clientError, type SynodClientError } from '../../errors.js';
 import type { SignalResult } from '../../generated/api-types.js';
@@ -20,7 +20,9 @@ const MAX_KEPT_BYTES = 128 * 1024;
 export function giveSignal(found: TestJob, name: string, request: SignalRequest): SignalResult {
   const { journal, job } = found;
   checkSignal(name, request);
-  if (found.signalKeys.has(request.idempotencyKey)) return resultOf(found, name, 'repeated');
+  const { idempotencyKey } = request;
+  const key = JSON.stringify([idempotencyKey, name, request.reject, request.data]);
+  if (idempotencyKey !== '' && found.signalKeys.has(key)) return resultOf(found, name, 'repeated');
   const wait = journal.find(name);
   const earlier = wait?.signal ? wait : journal.keptSignals.get(name);
   if (hasFinished(found) || (job.cancelRequested && !isCleaningUp(found))) throw tooLate(`job ${job.jobId} has ended`);
@@ -28,18 +30,25 @@ export function giveSignal(found: TestJob, name: string, request: SignalRequest)
     throw clientError('failedPrecondition', `"${name}" is not a wait for a signal in job ${job.jobId}: check the name`);
   }
   if (earlier !== undefined) {
-    const isSame = earlier.value === request.data && earlier.signal?.rejected === request.reject;
-    if (isSame) return resultOf(found, name, 'repeated');
+    if (isSameSignal(earlier, request)) {
+      found.signalKeys.add(key);
+      return resultOf(found, name, 'repeated');
+    }
     const message = `job ${job.jobId} already has a different signal "${name}"`;
     throw clientError('failedPrecondition', message, { reason: 'SIGNAL_CONFLICT' });
   }
   if (wait !== undefined && !isWaiting(wait)) throw tooLate(`the wait "${name}" has timed out`);
+  const hasUserKey = idempotencyKey !== '' && !idempotencyKey.startsWith(GENERATED_KEY_PREFIX);
+  if (!hasUserKey && isSameSignal(journal.usedSignals.get(name), request)) {
+    const advice = 'for the new round, give it when the job waits for it, or with a new idempotency key';
+    throw tooLate(`job ${job.jobId} has used the same signal "${name}" before it restarted; ${advice}`);
+  }
   if (request.data !== '' && journal.bytes + Buffer.byteLength(request.data) > JOURNAL_MAX_BYTES) {
     throw invalid('data', "doesn't fit into the job's journal: keep large data in a store, and send its address");
   }
   const kept = keptSignal(name, request);
   if (wait === undefined) checkRoom(job.jobId, [...journal.keptSignals.values(), kept]);
-  found.signalKeys.add(request.idempotencyKey);
+  found.signalKeys.add(key);
   if (wait === undefined) journal.keptSignals.set(name, kept);
   else deliverSignal(wait, kept);
   return resultOf(found, name, wait === undefined ? 'kept' : 'delivered');
@@ -51,6 +60,10 @@ export function deliverSignal(wait: WireJournalEntry, { value, signal }: WireJou
   if (!signal?.rejected) return finishEntry(wait);
   const reason = signal.reason === '' ? '' : `: ${signal.reason}`;
   finishEntry(wait, journalError('SignalRejected', `the signal "${wait.name}" was rejected${reason}`));
+}
+
+function isSameSignal(earlier: WireJournalEntry | undefined, { data, reject }: SignalRequest): boolean {
+  return earlier?.value === data && earlier.signal?.rejected === reject;
 }
 
 function checkSignal(name: string, { data }: SignalRequest): void {

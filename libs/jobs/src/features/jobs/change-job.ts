@@ -26,6 +26,7 @@ import { cutsJournal } from '../durable-steps/retry/cut-journal.js';
 import { retryRefusal } from '../durable-steps/retry/plan-journal-retry.js';
 import { prepareRetry } from '../durable-steps/retry/prepare-retry.js';
 import type { PreparedRetry } from '../durable-steps/retry/prepare-retry.js';
+import { correctRound } from '../durable-steps/retry/retry-rounds.js';
 import { reopenWithJournals, retryStamp } from '../durable-steps/retry/reopen-with-journals.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.js';
@@ -146,9 +147,11 @@ function reopen(
   prepared: PreparedRetry,
 ): void {
   const { corrected, source, markedSteps } = command;
+  const uncorrected = corrected && job.toRecord();
   if (corrected !== undefined) correctJob(state, job, corrected, { principal, source }, retryStamp(state, entry));
   keepBundlesOfRun(state, job);
   reopenWithJournals(state, entry, job, command, prepared);
+  if (uncorrected !== undefined) correctRound(state, job, uncorrected);
   if (!hasChildren(job)) return;
   if (markedSteps !== undefined) recordAuthorOfMarks(job.parts, markedSteps, principal, entry.timeMs);
   releaseUses(job.parts);

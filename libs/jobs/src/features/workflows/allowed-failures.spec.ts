@@ -107,9 +107,9 @@ describe('items that may fail', () => {
     expect([driver.states(id), countAllowedFailures(driver.job(id))]).toEqual(['succeeded: failed succeeded', 3]);
   });
 
-  it('are left out of a later loop over their results if they failed, but not if their result is null', () => {
+  it('are skipped in a later loop over their results if they failed, but not if their result is null', () => {
     const id = runItems(driver.submitOne(feeds({}, { forEach: 'fetch' })), [1], (index) => (index === 0 ? 'a' : ''));
-    expect(driver.job(driver.part(id, 1)).parts?.items).toEqual(['a', 'null']);
+    expect(driver.states(driver.part(id, 1))).toBe('running: ready skipped ready');
   });
 
   it.each([

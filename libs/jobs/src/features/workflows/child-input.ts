@@ -5,8 +5,9 @@ import { inputsOf } from '../parameters/run-inputs.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
+import { resultWithoutGaps } from '../../model/records/skipped-items.js';
 import { earlierSteps } from '../../model/records/step-graph.js';
-import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
+import { closesGaps, storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
 import type { StoredInputs } from '../../model/tables/jobs/stored-inputs.js';
 
 /** The input that a child job of a workflow or job array receives, in addition to its job spec. */
@@ -48,7 +49,9 @@ function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<str
   for (const at of earlierSteps(parts.steps, index)) {
     if (!parts.hasResult(at)) continue;
     const { name } = parts.steps[at] as Step;
-    const { result, outcomes, values } = parts.noteOf(at);
+    const note = parts.noteOf(at);
+    const { outcomes, values } = note;
+    const result = closesGaps(parts, at, index) ? resultWithoutGaps(note) : note.result;
     // A request gets no stored results, so it must not get their empty placeholders either.
     if (!isRequest || !values?.some((kept) => kept.result !== undefined)) results.push([name, result]);
     if (outcomes !== undefined) results.push([name + OUTCOMES_SUFFIX, outcomes]);

@@ -19,6 +19,7 @@ import { inheritJournal } from '../durable-steps/inherit-journal.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/worker.js';
 import { beginWait } from '../signals/wait-step.js';
+import { beginItems } from './begin-items.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFor } from '../../model/entry-budget.js';
@@ -123,21 +124,12 @@ function createDueSteps(state: JobsState, entry: EntryContext, parent: ParentEnt
     const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
     entry.createdSteps = (entry.createdSteps ?? 0) + 1;
     parts.note(index, { jobId: job.jobId });
-    if (decision.items !== undefined) job.parts?.setItems(decision.items);
-    resumeTasks(parts, index, job);
+    beginItems(parts, index, job, decision, state.featureLevel);
     const { task } = step.job;
     if (task.kind !== 'wait') beginJob(state, entry, job);
     else if (task.schedule === undefined) beginWait(state, entry, parent, index, task);
     else beginRunWait(state, entry, parent, index, task);
   }
-}
-
-/** After a retry, hands the progress that the workflow kept for a step's tasks over to the step's new job. */
-function resumeTasks(parts: ChildrenEntry, index: number, job: JobEntry): void {
-  const { tasks } = parts.noteOf(index);
-  if (tasks === undefined) return;
-  parts.forgetTasks(index);
-  if (job.spec.broadcast || job.parts?.states.size === tasks.size) job.parts?.resume(tasks);
 }
 
 function unitsOfLoops({ parts, spec }: ParentEntry): number {
@@ -183,10 +175,10 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
 }
 
 function wantedReady({ poll }: JobSpec, { states, suspended }: ChildrenEntry): number {
-  const { waiting, ready, running } = states.counts;
+  const { waiting, ready, running, skipped } = states.counts;
   // Tasks count as ready between their checks. They must not keep the later items of a list from being checked.
   if (poll !== undefined) return MAX_ITEMS;
-  if (waiting + ready === states.size && suspended.size === 0) return INITIAL_TASKS;
+  if (waiting + ready + skipped === states.size && suspended.size === 0) return INITIAL_TASKS;
   // Suspended tasks count as ready too, and may sleep for days.
   return suspended.size + Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
 }

@@ -18,7 +18,14 @@ import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/kept-values.js';
 import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { graphOf } from '../../model/records/step-graph.js';
 
-type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
+export interface ReadyStep {
+  readonly state: 'ready';
+  readonly items: readonly string[] | undefined;
+  /** The indexes of the items that don't run. */
+  readonly skipped?: ReadonlySet<number>;
+}
+
+type StepDecision = NotRun | ReadyStep;
 
 /** Decides whether a step whose dependencies have all finished runs, or is skipped, cancelled or failed. */
 export function decideStep(
@@ -128,14 +135,14 @@ function byItems(
   }
   const items = itemsOf(value);
   if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${excerpt(value)}` };
-  if (items.length <= MAX_ITEMS) return { state: 'ready', items: withoutFailedItems(parts, path, items) };
+  if (items.length <= MAX_ITEMS) return skippingFailedItems(parts, path, items);
   return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
 }
 
-/** A loop over the results of another step's items leaves out the items that were allowed to fail, and have none. */
-function withoutFailedItems(parts: ChildrenEntry, source: ResultPath, items: readonly string[]): readonly string[] {
+/** A loop over the results of another step's items skips those that have none. If that leaves none, it has no items. */
+function skippingFailedItems(parts: ChildrenEntry, source: ResultPath, items: readonly string[]): ReadyStep {
   const index = graphOf(parts.steps).indexOf.get(source.step);
-  if (index === undefined || source.path.length > 0) return items;
-  const failed = failedItemIndexes(parts.noteOf(index));
-  return items.filter((_, at) => !failed.has(at));
+  if (index === undefined || source.path.length > 0) return { state: 'ready', items };
+  const skipped = failedItemIndexes(parts.noteOf(index));
+  return skipped.size < items.length ? { state: 'ready', items, skipped } : { state: 'ready', items: [] };
 }

@@ -7,7 +7,7 @@ import type { ParentEntry, Parents } from '../../model/tables/jobs/parents.js';
  */
 export function countFatalFailures(parents: Parents, parent: ParentEntry): number {
   const { parts } = parent;
-  const unsuccessful = parts.states.counts.failed + parts.states.counts.cancelled;
+  const { unsuccessful } = parts.states;
   if (unsuccessful === 0) return 0;
   if (parts.steps.length === 0) return allowsFailedItems(parents, parent, unsuccessful) ? 0 : unsuccessful;
   const allowed = parts.stepsWithAllowedFailures().filter((index) => parts.states.get(index) !== 'succeeded');

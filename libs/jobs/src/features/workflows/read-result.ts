@@ -6,6 +6,7 @@ import { pathText } from '../../model/records/conditions.js';
 import type { ResultPath } from '../../model/records/conditions.js';
 import { asJson, excerpt, valueAt } from '../../model/records/result-values.js';
 import { storedResultAt } from '../../model/records/kept-values.js';
+import { hasUnexpectedGaps, resultWithoutGaps } from '../../model/records/skipped-items.js';
 import { graphOf } from '../../model/records/step-graph.js';
 
 /** The decision that a step doesn't run. */
@@ -32,7 +33,8 @@ export function readResult(parts: ChildrenEntry, source: ResultPath, isExact: bo
       reason: `${pathText(source)} can't be used, because a result of ${step} (${stored.sizeBytes} bytes) is in the value store, too large to be read by the cluster: add a step that returns only what is needed`,
     };
   }
-  const result = asJson(parts.noteOf(index).result);
+  const note = parts.noteOf(index);
+  const result = path[0] === 'length' && hasUnexpectedGaps(note) ? resultWithoutGaps(note) : asJson(note.result);
   if (isExact && readsTruncatedBody(parts.steps[index] as Step, result, path)) {
     return {
       state: 'failed',

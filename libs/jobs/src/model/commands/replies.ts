@@ -56,12 +56,23 @@ export type FireRefusal = ValueOf<typeof fireRefusal>;
 const scheduleChange = word('created', 'updated', 'unchanged', 'paused', 'resumed', 'deleted');
 export type ScheduleChange = ValueOf<typeof scheduleChange>;
 
-const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended', 'noRoom', 'tooLarge', 'nameTaken');
+const signalOutcome = word(
+  'delivered',
+  'kept',
+  'repeated',
+  'conflict',
+  'ended',
+  'noRoom',
+  'tooLarge',
+  'nameTaken',
+  'usedBefore',
+);
 /**
  * What became of a signal. Only a `delivered` or `kept` signal was accepted. With `repeated` or `conflict`, the step
  * already had the same signal or a different one. With `ended`, the step has ended, with or without a signal. With
- * `noRoom`, the workflow or job can keep no more early signals. The last two are only for handlers: the data is
- * `tooLarge` for what is left of the journal, or the journal has a step, sleep or call with that name (`nameTaken`).
+ * `noRoom`, the workflow or job can keep no more early signals. The last three are only for handlers: the data is
+ * `tooLarge` for what is left of the journal, the journal has a step, sleep or call with that name (`nameTaken`), or an
+ * earlier round has had the same signal (`usedBefore`).
  */
 export type SignalOutcome = ValueOf<typeof signalOutcome>;
 

@@ -29,7 +29,7 @@ interface ItemOutcome {
 export function countAllowedFailures({ state, part, parts }: Pick<JobRecord, 'state' | 'part' | 'parts'>): number {
   if (parts === undefined) return 0;
   if (part === undefined) return parts.notes.reduce((sum, { allowedFailures = 0 }) => sum + allowedFailures, 0);
-  return state === 'succeeded' ? parts.size - new ChildStates(parts.size, parts.states).counts.succeeded : 0;
+  return state === 'succeeded' ? new ChildStates(parts.size, parts.states).unsuccessful : 0;
 }
 
 /**
@@ -38,13 +38,16 @@ export function countAllowedFailures({ state, part, parts }: Pick<JobRecord, 'st
  */
 export function outcomesText({ states, items }: EndedItems): string | undefined {
   if (states.size > MAX_ITEMS) return undefined;
-  const outcomeAt = (index: number): ItemOutcome => ({ index, item: items[index], state: states.get(index) });
+  const outcomeAt = (index: number): ItemOutcome => {
+    const state = states.get(index);
+    return { index, item: state === 'skipped' ? undefined : items[index], state };
+  };
   return JSON.stringify(Array.from({ length: states.size }, (_, index) => outcomeAt(index)));
 }
 
 /** Returns the positions in a step's result that stand for items which didn't succeed. */
-export function failedItemIndexes({ allowedFailures, outcomes }: ChildNote): ReadonlySet<number> {
-  if (allowedFailures === undefined || outcomes === undefined) return new Set();
+export function failedItemIndexes({ allowedFailures, outcomes, skippedItems }: ChildNote): ReadonlySet<number> {
+  if (allowedFailures === undefined || outcomes === undefined) return new Set(skippedItems);
   const all = JSON.parse(outcomes) as readonly ItemOutcome[];
   return new Set(all.filter(({ state }) => state !== 'succeeded').map(({ index }) => index));
 }
@@ -97,7 +100,7 @@ export function failedItemsText({ states, items }: EndedItems): string {
 function firstFailedIndexes(states: ChildStates): readonly number[] {
   const indexes: number[] = [];
   for (const { from, length, state } of states.runs()) {
-    if (state === 'succeeded') continue;
+    if (state === 'succeeded' || state === 'skipped') continue;
     for (let index = from; index < from + length; index += 1) {
       indexes.push(index);
       if (indexes.length === MAX_NAMED_ITEMS) return indexes;

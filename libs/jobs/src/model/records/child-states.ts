@@ -63,6 +63,11 @@ export class ChildStates {
     if (total !== size) throw damaged('does not hold the state of each child job');
   }
 
+  /** How many children have failed or were cancelled. */
+  get unsuccessful(): number {
+    return this.counts.failed + this.counts.cancelled;
+  }
+
   get(index: number): PartState {
     return STATES[this.bytesAround(index)[index % CHUNK_SIZE] as number] as PartState;
   }

@@ -157,6 +157,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
       'a restart keeps the submitted payload and the first start',
+      'a signal that repeats one of an earlier round is refused',
+      'items keep their indexes after an allowed failure',
     ],
   },
 ];
@@ -307,6 +309,9 @@ export const JOURNALS_V2_LEVEL = 14;
 
 /** The feature level from which a restart remembers how its job began, and which signals the job has used. */
 export const ROUNDS_LEVEL = 15;
+
+/** The feature level from which a loop over another step's items skips those that failed, and renumbers nothing. */
+export const SKIPPED_ITEMS_LEVEL = 15;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;

@@ -12,7 +12,7 @@ export function hidesJournal({ task }: Pick<JobSpec, 'task'>): boolean {
 }
 
 /** Returns the journal without its values, results and error messages. Names, times and the types of errors stay. */
-export function journalWithoutValues({ payloadRef: _, ...journal }: Journal): Journal {
+export function journalWithoutValues({ payloadRef: _ref, usedSignals: _hashes, ...journal }: Journal): Journal {
   return {
     ...journal,
     ...(journal.mailbox && { mailbox: journal.mailbox.map(messageWithoutData) }),

@@ -19,9 +19,9 @@ export function keptSignalBytes(signals: readonly KeptSignal[]): number {
   return bytes;
 }
 
-/** Returns the size of a signal's sender and principal. They don't count towards a job's journal or signal limits. */
-export function senderBytes({ sender, principal }: Signal): number {
-  return utf8Length(sender) + utf8Length(principal);
+/** Returns the size of a signal's sender, principal and key. They don't count towards a job's journal or signal limits. */
+export function senderBytes({ sender, principal, key = '' }: Signal): number {
+  return utf8Length(sender) + utf8Length(principal) + key.length;
 }
 
 /** Returns the signal that a job was given under this name, whether it is kept or was delivered. */

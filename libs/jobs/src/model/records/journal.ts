@@ -114,6 +114,16 @@ const keptSignal = record({ name: text, signal: signalRecord });
 /** A signal that came before the handler waited for it. */
 export type KeptSignal = ValueOf<typeof keptSignal>;
 
+const usedSignal = record({
+  name: text,
+  /** A hash of the signal's decision and data. */
+  hash: text,
+  /** As in `Signal`. */
+  key: optional(text),
+});
+/** A signal that the handler has got before a restart. */
+export type UsedSignal = ValueOf<typeof usedSignal>;
+
 const cleanUp = record({
   state: word('running', 'finished', 'failed', 'timedOut', 'aborted'),
   deadlineMs: count,
@@ -165,6 +175,8 @@ export const journal = record({
   passedOn: added(since(15, record({ jobId: text, count })), 'passedOn'),
   /** Set once a retry has made the job take turns with other jobs of its unique key. */
   sharesKey: added(since(15, only(true)), 'sharesKey'),
+  /** The signals of earlier rounds, oldest first. Each stays until the handler waits for its name again. */
+  usedSignals: added(since(15, list(usedSignal)), 'usedSignals'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

@@ -1,6 +1,7 @@
 import { keptSignalBytes, senderBytes } from './journal-signals.js';
 import { entryBytes, receivedBytes, referenceBytes, VALUE_REF_BYTES } from './journal-sizes.js';
 import type { Journal } from './journal.js';
+import { usedSignalBytes } from './used-signals.js';
 import type { ChildNote } from './workflow.js';
 
 // A retry gives a workflow's step or an array's task a new job, so the parent keeps the journals of the child jobs that
@@ -23,6 +24,7 @@ export function keptJournalBytes({
   mailbox = [],
   payload = '',
   payloadRef,
+  usedSignals,
 }: Journal): number {
   let bytes = ITEM_BYTES + keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
   for (const message of mailbox) bytes += receivedBytes(message);
@@ -32,6 +34,7 @@ export function keptJournalBytes({
     if (entry.signal !== undefined) bytes += ITEM_BYTES + senderBytes(entry.signal);
   }
   for (const { signal } of keptSignals) bytes += ITEM_BYTES + senderBytes(signal);
+  if (usedSignals !== undefined) bytes += usedSignalBytes(usedSignals);
   for (const key of signalKeys) bytes += key.length;
   return bytes;
 }

@@ -3,13 +3,38 @@ import type { JobSpec } from './job.js';
 import { withValuesNeeded } from './journal-needs.js';
 import type { HandlerPayload, Journal } from './journal.js';
 
+interface JobWithJournal {
+  readonly spec: JobSpec;
+  readonly journal?: Journal | undefined;
+}
+
 /**
  * Returns the job's spec with the payload that was submitted. A job that first restarted below feature level 15 has only
  * its current payload. A stored payload may have expired if the job has been in the history.
  */
-export function submittedSpec(job: { readonly spec: JobSpec; readonly journal?: Journal | undefined }): JobSpec {
+export function submittedSpec(job: JobWithJournal): JobSpec {
   const submitted = job.journal?.submitted;
   return submitted === undefined ? job.spec : withHandlerPayload(job.spec, submitted);
+}
+
+/** Whether a restart has given the job another payload than the submitted one, or may have below feature level 15. */
+export function hasLaterPayload(job: JobWithJournal): boolean {
+  if (job.journal?.restarts === undefined) return false;
+  return job.journal.submitted === undefined || submittedSpec(job) !== job.spec;
+}
+
+/** Whether a corrected spec gives the job's handler the input that was submitted, or that of its current round. */
+export function keepsHandlerInput(job: JobWithJournal, { task, inputs }: JobSpec): boolean {
+  const before = job.spec.task;
+  if (before.kind !== 'handler' || task.kind !== 'handler' || task.handler !== before.handler) return false;
+  // A secret payload never goes to the value store, and the payload of a secret round must stay hidden.
+  if (job.journal?.submitted !== undefined && task.secretPayload !== before.secretPayload) return false;
+  const isKnownPayload = isSamePayload(task, before) || isSamePayload(task, job.journal?.submitted ?? before);
+  return isKnownPayload && valuesText(inputs) === valuesText(job.spec.inputs);
+}
+
+function valuesText(inputs: JobSpec['inputs']): string {
+  return JSON.stringify((inputs?.params ?? []).map(({ name, value }) => `${name}=${value}`).sort());
 }
 
 /** Returns a handler job's spec with this payload. A spec that has the payload already is returned unchanged. */

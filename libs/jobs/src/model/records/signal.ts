@@ -36,6 +36,8 @@ export const signalRecord = record({
   /** The name of the authenticated caller. Empty if the caller was not authenticated. */
   principal: text,
   atMs: count,
+  /** For a handler's signal, the `key` of its command, if the user chose the idempotency key. */
+  key: added(since(15, text), 'key'),
 });
 /** The signal that a `wait` step or a handler was given. */
 export type Signal = ValueOf<typeof signalRecord>;
@@ -65,6 +67,8 @@ export const signalHandlerCommand = record({
   /** Identifies the request, so that a repetition is recognized even after a retry of the job. */
   key: optional(text),
   ...signalContent,
+  /** Set if the user chose the idempotency key, which a library otherwise generates for each call. */
+  hasUserKey: added(since(15, only(true)), 'hasUserKey'),
 });
 /** Gives a job's handler a signal, or keeps the signal until the handler waits for it. Available since level 13. */
 export type SignalHandler = ValueOf<typeof signalHandlerCommand>;

@@ -174,6 +174,8 @@ const childNote = record({
    * has passed in another way. A retry of the step removes it.
    */
   use: added(waitUse, 'use'),
+  /** The indexes of the step's skipped items, which are `null` in `result`. Available since feature level 15. */
+  skippedItems: added(hashedOnce(list(count)), 'skippedItems'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

@@ -3,6 +3,7 @@
 //
 // A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
+import { usedSignalBytes } from '../records/used-signals.js';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
 import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
 import {
@@ -112,6 +113,7 @@ function measureJournal({
   payload = '',
   payloadRef,
   submitted,
+  usedSignals,
 }: Journal): number {
   let bytes = keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
   if (submitted !== undefined) bytes += submitted.payloadRef ? VALUE_REF_BYTES : submitted.payload.length;
@@ -123,6 +125,7 @@ function measureJournal({
   }
   for (const { signal } of keptSignals) bytes += signalCharge(signal);
   for (const topic of earlierReceives?.topics ?? []) bytes += topic.length;
+  if (usedSignals !== undefined) bytes += usedSignalBytes(usedSignals);
   for (const key of signalKeys) bytes += key.length;
   return bytes;
 }

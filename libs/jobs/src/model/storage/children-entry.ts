@@ -9,6 +9,7 @@ import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js
 import { unitsOfKeptValues } from '../records/kept-values.js';
 import { waitsForRun } from '../records/marked-steps.js';
 import { isParent } from '../records/is-parent.js';
+import { SKIPPED_ITEM_UNITS } from '../records/skipped-items.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 import type { HeldBack } from '../records/day-uses.js';
@@ -323,6 +324,7 @@ export class ChildrenEntry {
   private countNote(note: ChildNote | undefined, sign: 1 | -1): void {
     if (note === undefined) return;
     this.resultUnits += sign * (note.result.length + (note.outcomes?.length ?? 0));
+    if (note.skippedItems !== undefined) this.resultUnits += sign * SKIPPED_ITEM_UNITS * note.skippedItems.length;
     if (note.values !== undefined) {
       const units = sign * unitsOfKeptValues(note.values);
       this.valueUnits += units;

@@ -765,6 +765,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "kept_failures": Field("keptFailures", "string", is_list=True),
         "returned_messages": Field("returnedMessages", "int32", has_presence=True),
         "resumes_clean_up": Field("resumesCleanUp", "bool", has_presence=True),
+        "payload_notice": Field("payloadNotice", "string", has_presence=True),
     },
     "DeleteResult": {
         "parent": Field("parent", "string", has_presence=True),

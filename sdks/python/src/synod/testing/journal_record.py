@@ -28,6 +28,12 @@ class JournalRecord:
     waits_for: str | None = None
     mailbox: list[MailboxMessage] = field(default_factory=list)
     restarts: int = 0
+    submitted_payload: bytes | None = None
+    """The payload that the job had before its first restart."""
+    used_signals: dict[str, tuple[bool, str]] = field(default_factory=dict)
+    """Whether each signal of an earlier round rejected, and its data, until the handler waits for its name again."""
+    signal_keys: set[tuple[str, str, bool, str]] = field(default_factory=set)
+    """The idempotency key, name, decision and data of each accepted signal that had a key."""
     clean_up_time_left: timedelta = timedelta(0)
 
     @property

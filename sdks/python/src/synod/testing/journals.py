@@ -195,6 +195,8 @@ class InMemoryJournals(InMemoryWorkflows):
         if isinstance(write, CallWrite):
             self._check_call(job_id, write)
         record.put_last(entry)
+        if isinstance(write, SignalWrite):
+            record.used_signals.pop(write.name, None)
         if isinstance(write, CallWrite):
             self._create_children(job_id, write)
         elif isinstance(write, SignalWrite) and write.name in record.kept_signals:

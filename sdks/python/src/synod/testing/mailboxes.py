@@ -102,6 +102,9 @@ class InMemoryMailboxes(InMemoryJournals):
     def _restart(self, job: Job, payload: bytes) -> None:
         self._cancel_called_jobs(job.job_id, f"its caller {job.job_id} has restarted")
         record = self._records[job.job_id]
+        if record.submitted_payload is None:
+            record.submitted_payload = job.spec["handler"].get("payload", b"")
+        record.used_signals |= {it.name: (it.signal.rejected, it.value) for it in record.entries.values() if it.signal}
         record.entries.clear()
         record.scope = new_scope()
         record.restarts += 1

@@ -20,6 +20,10 @@ from synod.testing.journal_record import JournalRecord, new_scope, now
 from synod.testing.journals import is_handler_job
 from synod.testing.waits import TIMERS, InMemoryWaits
 
+_PAYLOAD_NOTICE = (
+    "The job keeps the payload of the last restart. To start from the submitted payload, submit the job again."
+)
+
 
 class InMemoryRetries(InMemoryWaits):
     def retry(self, job_id: str, options: RetryOptions) -> RetryResult:
@@ -37,7 +41,9 @@ class InMemoryRetries(InMemoryWaits):
             if not options.get("from_entry") and not _starts_afresh(job, options):
                 self._refuse_if_undone(job)
             result = RetryResult(
-                revision=job.revision, journal=plan if record.entries else None, abandoned_by=self._abandoned_call(job)
+                revision=job.revision,
+                journal=plan if record.entries or plan.payload_notice else None,
+                abandoned_by=self._abandoned_call(job),
             )
             if options.get("dry_run"):
                 return result
@@ -137,12 +143,14 @@ def _plan_of(job: Job, record: JournalRecord, options: RetryOptions) -> JournalR
         removed = _names_to_reopen(list(record.entries.values()))
     kept = [entry for entry in record.entries.values() if entry.state != "interrupted" and entry.name not in removed]
     received = sum(len(record.entries[name].messages) for name in removed)
+    has_later_payload = record.restarts > 0 and record.submitted_payload != job.spec["handler"].get("payload")
     return JournalRetry(
         kept=[entry.name for entry in kept],
         removed=removed,
         kept_failures=[entry.name for entry in kept if entry.state == "failed" and not entry.cancelled],
         returned_messages=received if received and (from_entry or options.get("fresh")) else None,
         resumes_clean_up=any(entry.cancelled for entry in kept) or None,
+        payload_notice=_PAYLOAD_NOTICE if has_later_payload else None,
     )
 
 

@@ -117,18 +117,18 @@ def steps_before(name: str, needs: Mapping[str, Mapping[str, str]]) -> list[str]
     return list(found)[:limit]
 
 
-def read_items(path: str, sources: Mapping[str, str]) -> list[str] | NotRun:
-    """Returns the items of a `for_each`. `sources` has the text of each result that the path may start with."""
+def read_items(path: str, sources: Mapping[str, str], failed: Container[str]) -> list[str | None] | NotRun:
+    """Returns the items of a `for_each`, with None for each that is to be skipped.
+
+    `sources` has the text of each result that the path may start with. `failed` has the indexes of the items of that
+    step which have no result.
+    """
     source, *keys = path.split(".")
     if source not in sources:
         return NotRun("skipped", f"{source} has no result")
-    outcomes = json.loads(sources.get(f"{source}.outcomes", "[]"))
-    failed = {str(outcome["index"]) for outcome in outcomes if outcome["state"] != "succeeded"}
     if keys and keys[0] in failed:
         return NotRun("skipped", f"{source}.{keys[0]} has no result")
     value = parse_result(sources[source])
-    if failed and not keys:
-        value = [each for index, each in enumerate(value) if str(index) not in failed]
     for key in keys:
         value = _opened(value)
         try:
@@ -146,7 +146,8 @@ def read_items(path: str, sources: Mapping[str, str]) -> list[str] | NotRun:
         items = [line for line in text.replace("\r\n", "\n").split("\n") if line]
     if len(items) > _MAX_ITEMS:
         return NotRun("failed", f"{path} has {len(items)} items; at most {_MAX_ITEMS} are allowed")
-    return items
+    with_gaps = [item if keys or str(index) not in failed else None for index, item in enumerate(items)]
+    return with_gaps if any(item is not None for item in with_gaps) else []
 
 
 def _opened(value: Any) -> Any:

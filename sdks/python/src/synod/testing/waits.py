@@ -62,7 +62,14 @@ class InMemoryWaits(InMemoryCleanUps):
         with self._lock:
             if not is_handler_job(self.get(job_id)):
                 raise needs_cluster("a signal for a step of a workflow")
-            result = self._give_signal(job_id, name, signal)
+            known_keys = self._records.setdefault(job_id, JournalRecord()).signal_keys
+            key = options.get("idempotency_key") or ""
+            request = (key, name, signal.rejected, signal.data)
+            if request in known_keys:
+                return SignalResult(outcome="repeated", name=name)
+            result = self._give_signal(job_id, name, signal, has_new_key=bool(key))
+            if key:
+                known_keys.add(request)
             self._publish(job_id)
             return result
 
@@ -139,8 +146,8 @@ class InMemoryWaits(InMemoryCleanUps):
             record.end_wait(entry)
         self._publish(job.job_id)
 
-    def _give_signal(self, job_id: str, name: str, signal: Signal) -> SignalResult:
-        record = self._records.setdefault(job_id, JournalRecord())
+    def _give_signal(self, job_id: str, name: str, signal: Signal, *, has_new_key: bool) -> SignalResult:
+        record = self._records[job_id]
         if earlier := record.signal_of(name):
             if (earlier.rejected, earlier.data) != (signal.rejected, signal.data):
                 raise ConflictError(f"{job_id}.{name} already has a different signal", reason="SIGNAL_CONFLICT")
@@ -152,6 +159,12 @@ class InMemoryWaits(InMemoryCleanUps):
         if entry and is_awaited:
             record.deliver(entry, signal)
             return SignalResult(outcome="delivered", name=name)
+        if not has_new_key and record.used_signals.get(name) == (signal.rejected, signal.data):
+            raise ConflictError(
+                f"job {job_id} has used the same signal {name} before it restarted: "
+                "for the new round, give it when the job waits for it, or with a new idempotency key",
+                reason="SIGNAL_TOO_LATE",
+            )
         record.kept_signals[name] = signal
         waits_for = record.waits_for if self._jobs[job_id].wait_reason == "signal" else None
         return SignalResult(outcome="kept", name=name, waits_for=waits_for)

@@ -7,6 +7,7 @@ from collections import Counter, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
+from itertools import zip_longest
 from typing import Any, cast
 
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
@@ -42,13 +43,16 @@ class _Children:
     names: Sequence[str]
     steps: Mapping[str, Step] = field(default_factory=dict)
     needs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
-    items: Sequence[str] = ()
+    items: Sequence[str | None] = ()
+    """An item that is None is skipped."""
     dependents: dict[str, list[str]] = field(default_factory=dict)
     unfinished_needs: Counter[str] = field(default_factory=Counter)
     due: deque[str] = field(default_factory=deque)
     """The steps whose needs have all finished, and that are not decided yet."""
     outcomes: dict[str, PartState] = field(default_factory=dict)
     results: dict[str, str] = field(default_factory=dict)
+    results_without_gaps: dict[str, str] = field(default_factory=dict)
+    """The lists of results without their skipped items, as a step gets them that has no items itself."""
     stored_characters: dict[str, int] = field(default_factory=dict)
     """For each result that a cluster would keep in its value store, in whole or in part, the size of that part."""
     allowed_failures: dict[str, int] = field(default_factory=dict)
@@ -185,6 +189,8 @@ class InMemoryWorkflows(InMemoryJobs):
                     earlier = steps.steps_before(job.part, children.needs)
                     names = [name for step in earlier for name in (step, f"{step}.outcomes")]
                     results = children.results
+                    if not steps.has_items(children.steps[job.part]):
+                        results = results | children.results_without_gaps
                     context.result_texts = {name: results[name] for name in names if name in results}
                 else:
                     context.array_index, context.array_size = int(job.part), len(children.names)
@@ -218,12 +224,15 @@ class InMemoryWorkflows(InMemoryJobs):
                 children.due.append(name)
         self._advance(job.job_id)
 
-    def _begin_array(self, job: Job, size: int, items: Sequence[str] = ()) -> None:
+    def _begin_array(self, job: Job, size: int, items: Sequence[str | None] = ()) -> None:
         children = _Children([str(index) for index in range(size)], items=items)
         self._children[job.job_id] = children
         self._update(job.job_id, state="running")
         spec = cast(JobSpec, {name: value for name, value in job.spec.items() if name not in _OPTIONS_OF_WHOLE_ARRAY})
         self._ready[_root_of(job.job_id)] += [self._add_child(job, name, spec, "ready") for name in children.names]
+        for child_id in [f"{job.job_id}.{index}" for index, item in enumerate(items) if item is None]:
+            self._update(child_id, cancel_reason="its item has no result in the earlier step", skipped=True)
+            self._record_end(child_id, "cancelled")
         self._advance(job.job_id)
 
     def _add_child(self, parent: Job, name: str, spec: JobSpec, state: JobState) -> str:
@@ -255,7 +264,7 @@ class InMemoryWorkflows(InMemoryJobs):
             self._update(job.job_id, state="ready")
             self._ready[parent_id].append(job.job_id)
 
-    def _items_of(self, parent_id: str, step: Step) -> Sequence[str] | steps.NotRun | None:
+    def _items_of(self, parent_id: str, step: Step) -> Sequence[str | None] | steps.NotRun | None:
         if "for_each" not in step:
             return step.get("items")
         spec, children = self._jobs[parent_id].spec, self._children[parent_id]
@@ -265,7 +274,9 @@ class InMemoryWorkflows(InMemoryJobs):
             reason = f"the result of {source} is in the value store, where for_each can't read it: return less"
             return steps.NotRun("failed", reason)
         params = {} if "params" in children.steps else {"params": json.dumps(values)}
-        return steps.read_items(step["for_each"], params | children.results)
+        items = self._children.get(f"{parent_id}.{source}", _Children([]))
+        failed = {index for index, outcome in items.outcomes.items() if outcome != "succeeded"}
+        return steps.read_items(step["for_each"], params | children.results, failed)
 
     def _finish(self, job_id: str, state: JobState) -> None:
         self._record_end(job_id, state)
@@ -298,7 +309,7 @@ class InMemoryWorkflows(InMemoryJobs):
         if failures == 0:
             return "succeeded"
         workflow.allowed_failures[name] = failures
-        if failures < len(items.names):
+        if "succeeded" in items.outcomes.values():
             return "succeeded"
         items.failure = _failed_items_text(items)
         return "failed"
@@ -325,7 +336,7 @@ class InMemoryWorkflows(InMemoryJobs):
     def _keep_result(self, job: Job, name: str, children: _Children) -> bool:
         """Stores a child's result for later steps. Returns False if the workflow has no room for it."""
         if tasks := self._children.get(job.job_id):
-            result = f"[{','.join(tasks.results.get(index) or 'null' for index in tasks.names)}]"
+            result = _results_text(tasks, tasks.names)
             stored_characters = sum(tasks.stored_characters.values())
         else:
             result = job.attempts[-1].result.decode()
@@ -345,6 +356,9 @@ class InMemoryWorkflows(InMemoryJobs):
         children.results[name] = result
         if tasks and children.steps[name].get("allow_failure"):
             children.results[f"{name}.outcomes"] = _outcomes_text(tasks)
+        elif tasks and None in tasks.items:
+            not_skipped = [index for index in tasks.names if tasks.outcomes[index] != "skipped"]
+            children.results_without_gaps[name] = _results_text(tasks, not_skipped)
         return True
 
     def _advance(self, job_id: str) -> None:
@@ -432,18 +446,22 @@ def _fatal_outcomes(children: _Children) -> dict[str, PartState]:
 
 
 def _count_unsuccessful(items: _Children) -> int:
-    return sum(outcome != "succeeded" for outcome in items.outcomes.values())
+    return sum(outcome in ("failed", "cancelled") for outcome in items.outcomes.values())
 
 
 def _failed_items_text(items: _Children) -> str:
     return f"{_count_unsuccessful(items)} of {len(items.names)} items failed"
 
 
+def _results_text(items: _Children, indexes: Iterable[str]) -> str:
+    return f"[{','.join(items.results.get(index) or 'null' for index in indexes)}]"
+
+
 def _outcomes_text(items: _Children) -> str:
     """Returns the list that later steps receive as `NAME.outcomes`."""
     outcomes = [
-        {"index": index, **({"item": items.items[index]} if items.items else {}), "state": items.outcomes[name]}
-        for index, name in enumerate(items.names)
+        {"index": index, **({} if item is None else {"item": item}), "state": items.outcomes[name]}
+        for index, (name, item) in enumerate(zip_longest(items.names, items.items))
     ]
     return json.dumps(outcomes, separators=(",", ":"), ensure_ascii=False)
 

@@ -14,6 +14,7 @@ import {
   valuesOfJob,
   valuesOfJournal,
 } from '../../../model/records/named-values.js';
+import { keepsHandlerInput } from '../../../model/records/rounds.js';
 import type { ValueRef } from '../../../model/records/value-ref.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import { isStored } from '../../values/uploaders.js';
@@ -51,7 +52,10 @@ function needsOfJob(job: JobRecord, command: RetryJob, featureLevel: number): re
     const parts = childrenAfterRetry(job, command);
     return [...needsOfInputs(parts), ...needsOfChildren(parts)];
   }
-  return needsOfJournal(cutJournal(journalForRetry(job, featureLevel), job.state === 'succeeded', command), '');
+  const needs = needsOfJournal(cutJournal(journalForRetry(job, featureLevel), job.state === 'succeeded', command), '');
+  // A corrected spec has the submitted payload, and so the payload of the current round has not been checked.
+  const keepsRound = command.corrected !== undefined && keepsHandlerInput(job, command.corrected);
+  return keepsRound ? [{ use: 'payload', name: '', values: valuesOf({ task: job.spec.task }) }, ...needs] : needs;
 }
 
 /** Returns the results and outputs that the steps which run again get from the steps and items which don't. */

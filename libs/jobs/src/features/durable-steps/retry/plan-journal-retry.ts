@@ -15,6 +15,7 @@ import type { CarriedJournals } from './carry-journals.js';
 import { compareJournals, cutJournal, cutsJournal, isCleanedUp } from './cut-journal.js';
 import type { JournalChanges } from './cut-journal.js';
 import { hasHandlers } from './has-handlers.js';
+import { countLaterPayloads } from './retry-rounds.js';
 
 /** The most names in a refusal, which is stored with the replies. */
 const MAX_NAMES = 20;
@@ -23,6 +24,8 @@ const MAX_NAMES = 20;
 export interface JournalPlan extends JournalChanges {
   readonly resumedChildren: number;
   readonly restartedChildren: number;
+  /** How many jobs run again with the payload of a restart. Called jobs are not counted. */
+  readonly laterPayloads: number;
   /** The journals from which jobs resume. Their open calls name the called jobs that the retry concerns. */
   readonly journals: readonly Journal[];
 }
@@ -35,6 +38,7 @@ const NO_JOURNALS: JournalPlan = {
   resumesCleanUp: false,
   resumedChildren: 0,
   restartedChildren: 0,
+  laterPayloads: 0,
   journals: [],
 };
 
@@ -64,13 +68,18 @@ export function planJournalRetry(
   const journal = journalForRetry(job, featureLevel);
   const after = cutJournal(journal, job.state === 'succeeded', command);
   if (isCleanedUp(after, command)) return retryRefusal(jobId, 'cleanedUp');
-  const plan = { ...NO_JOURNALS, ...compareJournals(journal, after), journals: hasEntries(after) ? [after] : [] };
+  const plan = {
+    ...NO_JOURNALS,
+    ...compareJournals(journal, after),
+    laterPayloads: countLaterPayloads(job, command.corrected),
+    journals: hasEntries(after) ? [after] : [],
+  };
   return refuseUnknownEntry(journal, command) ?? plan;
 }
 
 function planForChildren(job: JobRecord, command: RetryJob): JournalPlan | CommandRefusal {
   const spec = command.corrected ?? job.spec;
-  const carried = hasHandlers(spec) ? retryOnCopy(job, command).carried : undefined;
+  const { carried, parts } = hasHandlers(spec) ? retryOnCopy(job, command) : {};
   if (carried?.isLost) return retryRefusal(job.jobId, 'journalLost');
   if (carried?.isCleanedUp) return retryRefusal(job.jobId, 'cleanedUp');
   const named = carried?.named;
@@ -88,6 +97,7 @@ function planForChildren(job: JobRecord, command: RetryJob): JournalPlan | Comma
       ...names,
       resumedChildren: carried.resumed.length - (isResumed ? 1 : 0),
       restartedChildren: carried.restarted,
+      laterPayloads: countLaterPayloads(job, command.corrected, parts),
       journals: carried.resumed,
     }
   );

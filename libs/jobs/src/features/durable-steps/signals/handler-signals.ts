@@ -33,8 +33,17 @@ export function beginSignalWait(
     ...(prompt === '' ? {} : { prompt }),
   };
   const result = recordEntry(state, job, wait);
-  if (result.outcome === 'accepted') useKeptSignal(state, entry, job, wait);
+  if (result.outcome !== 'accepted') return result;
+  forgetUsedSignal(state, job, name);
+  useKeptSignal(state, entry, job, wait);
   return result;
+}
+
+function forgetUsedSignal(state: JobsState, job: JobEntry, name: string): void {
+  const { usedSignals = [], ...journal } = job.journal as Journal;
+  const others = usedSignals.filter((used) => used.name !== name);
+  if (others.length === usedSignals.length) return;
+  replaceJournal(state, job, others.length === 0 ? journal : { ...journal, usedSignals: others });
 }
 
 /**

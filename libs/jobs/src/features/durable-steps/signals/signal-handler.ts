@@ -14,6 +14,7 @@ import { findEntry } from '../../../model/records/journal.js';
 import type { Journal, KeptSignal } from '../../../model/records/journal.js';
 import { isSameSignal } from '../../../model/records/signal.js';
 import type { SignalHandler } from '../../../model/records/signal.js';
+import { findUsedSignal } from '../../../model/records/used-signals.js';
 import { refuseOverBudget } from '../../backlog/limits.js';
 import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { withSignal } from './handler-signals.js';
@@ -24,7 +25,7 @@ import type { Recipient } from './recipient.js';
 export function signalHandler(
   state: JobsState,
   entry: EntryContext,
-  { jobId, part, name, key, rejected, data, reason, sender }: SignalHandler,
+  { jobId, part, name, key, hasUserKey, rejected, data, reason, sender }: SignalHandler,
   { principal, stampMs }: CommandEnvelope,
 ): StoredReply {
   const recipient = findRecipient(state, jobId, part);
@@ -37,8 +38,11 @@ export function signalHandler(
   if (job !== undefined && wait?.kind === 'signal') finishWaitIfDue(state, entry, job, wait);
 
   // The state machine's time stands still while a restored cluster is held, so the command's timestamp may be later.
-  const signal = { rejected, data, reason, sender, principal, atMs: Math.max(entry.timeMs, stampMs) };
+  const atMs = Math.max(entry.timeMs, stampMs);
+  const signal = { rejected, data, reason, sender, principal, atMs, ...(hasUserKey && key !== undefined && { key }) };
   const obstacle = obstacleOf(journalOf(recipient), { name, signal });
+  // If this request came again after a restart, its key would otherwise pass for a new one.
+  if (obstacle === 'repeated') rememberKey(state, recipient, signal.key);
   if (obstacle !== undefined) return replyOf(recipient, name, obstacle);
   if (job === undefined || wait?.state !== 'waiting') return keepSignal(state, recipient, { name, signal }, key);
   finishWait(state, entry, job, withSignal(wait, signal));
@@ -55,6 +59,9 @@ function obstacleOf(journal: Journal, { name, signal }: KeptSignal): SignalOutco
   const earlier = findSignal(journal, name);
   if (earlier !== undefined) return isSameSignal(earlier, signal) ? 'repeated' : 'conflict';
   if (wait !== undefined && wait.state !== 'waiting') return 'ended';
+  const used = findUsedSignal(journal, { name, signal });
+  if (used !== undefined && signal.key === undefined) return 'usedBefore';
+  if (used !== undefined && signal.key === used.key) return 'repeated';
   // A signal without data is never too large, so that a job with a full journal can still be approved or rejected.
   if (signal.data !== '' && journalBytes(journal) + utf8Length(signal.data) > MAX_JOURNAL_BYTES) return 'tooLarge';
   return undefined;

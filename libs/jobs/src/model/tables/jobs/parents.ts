@@ -8,6 +8,7 @@ import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflow.js';
 import { keptValuesOfEnd, NO_KEPT_VALUES, unitsOfKeptValues } from '../../records/kept-values.js';
 import type { ChildPlace, KeptValues } from '../../records/workflow.js';
 import { asJson, resultText } from '../../records/result-values.js';
+import { SKIPPED_ITEM_UNITS, skippedIndexes } from '../../records/skipped-items.js';
 import { graphOf } from '../../records/step-graph.js';
 import { resultOfWait } from '../../records/awaited-run.js';
 import { storedInputsOf } from './stored-inputs.js';
@@ -182,15 +183,15 @@ function onlyOutputs(values: readonly KeptValues[]): readonly KeptValues[] {
 
 /** Records the end of a step whose items were allowed to fail. Returns `failed` if all did, and otherwise `succeeded`. */
 function endStepWithItems(parts: ChildrenEntry, { index }: ChildPlace, { parts: items }: ParentEntry): JobState {
-  const { size, counts } = items.states;
-  if (counts.succeeded === size) {
+  const { unsuccessful, counts } = items.states;
+  if (unsuccessful === 0) {
     parts.end(index, 'succeeded', '');
     return 'succeeded';
   }
   const final = counts.succeeded > 0 ? 'succeeded' : 'failed';
   const reason = failedItemsText(items);
   if (final === 'failed') items.failure = reason;
-  parts.note(index, { allowedFailures: size - counts.succeeded });
+  parts.note(index, { allowedFailures: unsuccessful });
   parts.end(index, final, reason);
   return final;
 }
@@ -203,11 +204,14 @@ function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry, 
   const result = resultOf(job);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   const outcomes = parts.steps[index]?.allowFailure && job.parts && outcomesText(job.parts);
-  if (parts.resultUnits + valueUnits + result.length + (outcomes?.length ?? 0) > MAX_RESULT_UNITS) {
+  const skippedItems = skippedIndexes(job.parts?.states);
+  const units = result.length + (outcomes?.length ?? 0) + SKIPPED_ITEM_UNITS * skippedItems.length;
+  if (parts.resultUnits + valueUnits + units > MAX_RESULT_UNITS) {
     return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
   }
   if (result !== '') parts.note(index, { result });
   if (outcomes !== undefined) parts.note(index, { outcomes });
+  if (skippedItems.length > 0) parts.note(index, { skippedItems });
   return '';
 }
 

@@ -1,7 +1,9 @@
 import type { Step } from '../../records/job.js';
+import { hasUnexpectedGaps, positionsWithoutGaps } from '../../records/skipped-items.js';
 import { earlierSteps, graphOf } from '../../records/step-graph.js';
 import type { Output, ValueRef } from '../../records/value-ref.js';
 import type { KeptValues } from '../../records/workflow.js';
+import { hasItems } from '../../storage/children-entry.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 
 /** The result of an earlier step, or of one of its items, in the value store. */
@@ -31,7 +33,7 @@ const inputsByValues = new WeakMap<readonly KeptValues[], StoredInputs>();
 export function storedInputsOf(parts: ChildrenEntry, index: number): StoredInputs | undefined {
   if (parts.valueUnits === 0) return undefined;
   const { ofResults, ofOutputs } = sourcesOf(parts.steps, index);
-  const storedResults = ofResults.flatMap((at) => inputsFrom(parts, at).storedResults);
+  const storedResults = ofResults.flatMap((at) => storedResultsFor(parts, at, index));
   const outputs = ofOutputs.flatMap((at) => inputsFrom(parts, at).outputs);
   return storedResults.length + outputs.length === 0 ? undefined : { storedResults, outputs };
 }
@@ -49,6 +51,22 @@ export function sourcesOf(
     ofResults: kind === 'exec' || kind === 'handler' ? [...earlierSteps(steps, index)] : [],
     ofOutputs: kind === 'exec' ? (graphOf(steps).before[index] ?? []) : [],
   };
+}
+
+/**
+ * Whether the step `reader` gets the results of the step `source` without its skipped items. A step that has items
+ * itself, or gets the items' files, matches the results by index, and so keeps the gaps.
+ */
+export function closesGaps(parts: ChildrenEntry, source: number, reader: number): boolean {
+  if (!hasUnexpectedGaps(parts.noteOf(source)) || hasItems(parts.steps[reader] as Step)) return false;
+  return inputsFrom(parts, source).outputs.length === 0 || !sourcesOf(parts.steps, reader).ofOutputs.includes(source);
+}
+
+function storedResultsFor(parts: ChildrenEntry, source: number, reader: number): readonly StoredResult[] {
+  const { storedResults } = inputsFrom(parts, source);
+  if (!closesGaps(parts, source, reader)) return storedResults;
+  const positionOf = positionsWithoutGaps(parts.noteOf(source));
+  return storedResults.map(({ step, index = 0, value }) => ({ step, index: positionOf(index), value }));
 }
 
 const NO_INPUTS: StoredInputs = { storedResults: [], outputs: [] };

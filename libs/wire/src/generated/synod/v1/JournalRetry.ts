@@ -11,8 +11,10 @@ export interface JournalRetry {
   'keptFailures'?: readonly (string)[] | undefined;
   'returnedMessages'?: (number) | undefined;
   'resumesCleanUp'?: (boolean) | undefined;
+  'payloadNotice'?: (string) | undefined;
   '_returnedMessages'?: "returnedMessages" | undefined;
   '_resumesCleanUp'?: "resumesCleanUp" | undefined;
+  '_payloadNotice'?: "payloadNotice" | undefined;
 }
 
 export interface JournalRetry__Output {
@@ -25,6 +27,8 @@ export interface JournalRetry__Output {
   'keptFailures': (string)[];
   'returnedMessages'?: (number);
   'resumesCleanUp'?: (boolean);
+  'payloadNotice'?: (string);
   '_returnedMessages'?: "returnedMessages";
   '_resumesCleanUp'?: "resumesCleanUp";
+  '_payloadNotice'?: "payloadNotice";
 }
