@@ -18,6 +18,8 @@
       expect: { state: succeeded, parts: { allowedFailures: 1 } }
     - get: $flow.send
       expect: { parts: { size: 3, succeeded: 2, skipped: 1, allowedFailures: 0 } }
+    - listJobs: { parent: $flow.send }
+      expect: [{ part: '1' }, { part: '2' }]
     - get: $flow.check.0
       expect: { state: cancelled, skipped: true, cancelReason: { contains: no result } }
     - get: $flow.check.2

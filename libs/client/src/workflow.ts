@@ -137,7 +137,6 @@ export class Workflow<Results = object> {
     if (step.parts === undefined) return resultOf(step);
     const results: unknown[] = [];
     for await (const item of client.list({ parent: step.jobId })) {
-      if (item.skipped) continue;
       const isStored = item.attempts.at(-1)?.resultRef !== undefined;
       results.push(item.state === 'succeeded' ? resultOf(isStored ? await client.wait(item.jobId) : item) : null);
     }

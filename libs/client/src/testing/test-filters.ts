@@ -5,6 +5,7 @@ import { hasStarted, inputsOf, type TestJob } from './test-job.js';
 /** Applies a coordinator's filter to a job of a test client. */
 export function matches(found: TestJob, filter: CheckedFilter): boolean {
   const { spec, job, place, children } = found;
+  if (job.skipped && place?.step === undefined) return false;
   // A cluster creates a child job only when it is to run. Until then, only its parent lists it.
   if (place && filter.parent === undefined && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
   const { scheduleId, date } = inputsOf(found);

@@ -1,7 +1,7 @@
 import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
-import type { JobRecord, JobState, ChildStates } from '@synod/jobs';
+import type { JobRecord, PartState, ChildStates } from '@synod/jobs';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 import { JOB_STATES, ChildReader } from './child-reader.js';
@@ -11,7 +11,10 @@ import type { ChildReaderModules } from './child-reader.js';
 const MAX_SCANNED = 2_000;
 const SCANNED_PER_TURN = 100;
 
-/** Returns a page of a job's children, in index order. */
+/**
+ * Returns a page of a job's children, in index order. Skipped items are left out, because clients collect a step's
+ * results from this list.
+ */
 export async function listChildren(
   modules: ChildReaderModules,
   parent: JobRecord,
@@ -25,7 +28,11 @@ export async function listChildren(
   let bytes = 0;
   let scanned = 0;
   let next: number | undefined;
-  for (const index of indexesIn(reader.states, filter.states, Number(query.beforeJobId ?? 0))) {
+  const hasSteps = parent.spec.task.kind === 'workflow';
+  const isListed = (state: PartState) =>
+    (hasSteps || state !== 'skipped') &&
+    (filter.states.length === 0 || JOB_STATES[state].some((it) => filter.states.includes(it)));
+  for (const index of indexesIn(reader.states, isListed, Number(query.beforeJobId ?? 0))) {
     if (found.length === query.limit || bytes >= PAGE_MAX_BYTES || scanned === MAX_SCANNED) {
       next = index;
       break;
@@ -45,9 +52,9 @@ export async function listChildren(
   return { jobs, nextPageToken: String(found[jobs.length]?.part?.index ?? next ?? '') };
 }
 
-function* indexesIn(states: ChildStates, wanted: readonly JobState[], first: number): Generator<number> {
+function* indexesIn(states: ChildStates, isListed: (state: PartState) => boolean, first: number): Generator<number> {
   for (const { from, length, state } of states.runs()) {
-    if (wanted.length > 0 && !JOB_STATES[state].some((it) => wanted.includes(it))) continue;
+    if (!isListed(state)) continue;
     for (let index = Math.max(from, first); index < from + length; index += 1) yield index;
   }
 }

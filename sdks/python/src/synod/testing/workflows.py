@@ -104,6 +104,8 @@ class InMemoryWorkflows(InMemoryJobs):
         job = self._jobs[job_id]
         if job.parent is None:
             return matches(job, options)
+        if job.skipped and not self._children[job.parent].steps:
+            return False
         # A cluster creates a child job only when it is to run. Until then, only its parent lists it.
         is_created = job.attempts or job_id in self._children or job.state in ("ready", "running", "expired")
         if not is_created and not options.get("parent"):

@@ -142,11 +142,7 @@ async def _collect(list_jobs: ListJobs, load_result: LoadResult, job: Job, decod
 
     children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [
-            await _collect(list_jobs, load_result, await load_result(child), decoder)
-            async for child in children
-            if not child.skipped
-        ]
+        return [await _collect(list_jobs, load_result, await load_result(child), decoder) async for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     async for child in children:
         name = child.part or ""

@@ -145,11 +145,7 @@ def _collect(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: Re
 
     children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [
-            _collect(list_jobs, load_result, load_result(child), decoder)
-            for child in children
-            if not child.skipped
-        ]
+        return [_collect(list_jobs, load_result, load_result(child), decoder) for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     for child in children:
         name = child.part or ""
