@@ -24,7 +24,7 @@ export function receiveMessages(
   if (stored !== undefined && stored.state !== 'waiting') return WRITE_ACCEPTED;
   // The handler's code may have changed during the wait, so the topics of the latest write count.
   const { topics: earlierTopics = [], ...started } = stored ?? newWait(entry, job, write);
-  const wait = write.topics.length === 0 ? started : { ...started, topics: write.topics };
+  const wait: JournalEntry = write.topics.length === 0 ? started : { ...started, topics: write.topics };
   const journal = withEntry(job.journal, wait);
   const { mailbox = [] } = journal;
   const wanted = mailbox.filter(({ topic }) => takesTopic(wait, topic)).slice(0, Math.max(1, write.max));
