@@ -1,5 +1,5 @@
 import type { WireAttemptEndInput, WireAttemptInput, WireJobSpec } from '@synod/wire';
-import { hasMissedMessages } from './journals/test-mailbox.js';
+import { reopenLastReceive } from './journals/test-mailbox.js';
 import { isCleaningUp, maxTriesOf, type FinalState, type TestJob } from './test-job.js';
 import { restartOutcome, snoozeOutcome, suspensionOutcome } from './test-snooze.js';
 import { receivedRef } from './test-values.js';
@@ -18,14 +18,16 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
     if (!found.attemptCleansUp)
       return journal.entries.length > 0 || journal.restarts > 0 ? 'start' : 'JOB_STATE_CANCELLED';
   }
-  const mustReadOn = hasSucceeded && spec.uniqueKey !== '' && !job.cancelRequested && hasMissedMessages(journal);
-  const restarts = Boolean(restart) || mustReadOn;
-  if (restarts) Object.assign(attempt, restartOutcome(journal.restarts));
+  const isConsumerReturn = hasSucceeded && spec.uniqueKey !== '' && !job.cancelRequested && !job.cleanUp;
+  const reopened = isConsumerReturn ? reopenLastReceive(journal) : undefined;
+  if (reopened !== undefined)
+    Object.assign(attempt, suspensionOutcome(reopened), { result: Buffer.alloc(0), resultRef: null });
+  if (restart) Object.assign(attempt, restartOutcome(journal.restarts));
   if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));
   if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
   if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
     job.snoozedAttempts = (job.snoozedAttempts ?? 0) + 1;
-    if (restarts) restartJob(found, restart);
+    if (restart) restartJob(found, restart);
     return suspendedOn === undefined ? 'start' : 'suspend';
   }
   if (attempt.state === 'ATTEMPT_STATE_SUCCEEDED') return 'JOB_STATE_SUCCEEDED';

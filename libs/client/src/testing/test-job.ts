@@ -25,6 +25,8 @@ export interface TestJob {
   attemptCleansUp?: boolean;
   /** Whether the job was cancelled with `force`, which its child jobs and called jobs then are too. */
   isForced?: boolean;
+  /** Whether a retry has made the job take turns with other jobs of its unique key. */
+  sharesKey?: boolean;
   /** Set for a job that a handler has called. */
   caller?: TestJob;
   /** Set for a step or an array task. */
@@ -47,8 +49,8 @@ export interface ChildPlace {
 /** The schedule and the time that a job runs for. */
 export type Firing = Pick<WireJobInput, 'scheduleId' | 'nominalMs' | 'date'>;
 
-export function hasStarted({ job, children }: TestJob): boolean {
-  return job.attempts.length > 0 || children !== undefined;
+export function hasStarted({ job, children, sharesKey }: TestJob): boolean {
+  return job.attempts.length > 0 || children !== undefined || sharesKey === true;
 }
 
 export function hasFinished({ job }: TestJob): boolean {

@@ -44,6 +44,7 @@ import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
 import { missesItsStart } from './test-expiry.js';
 import { matches } from './test-filters.js';
+import { awaitsTurn, checkKeyForRetry, isKeyBusy, nextAfterRound, shareKey, waitForKey } from './shared-keys.js';
 import {
   hasFinished,
   hasStarted,
@@ -234,11 +235,14 @@ export class TestJobs {
       const message = `job ${jobId} has not finished, so it can't be retried yet: wait for it, or cancel it`;
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
     }
+    const others = this.withKeyOf(spec);
+    checkKeyForRetry(found, others);
     const plan = planRetry(found, cut);
     const called = plan.retriedJobIds.map((childId) => this.find(childId));
     const abandonedBy = abandoningCall(found);
     if (!dryRun) {
       plan.apply();
+      shareKey(found, others);
       Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
       Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
       if (plan.summary?.resumesCleanUp) beginCleanUp(found);
@@ -351,7 +355,7 @@ export class TestJobs {
     const unfinished = this.withKeyOf(spec);
     const pending = unfinished.find((other) => !hasStarted(other));
     if (pending !== undefined || spec.onDuplicate !== 'DUPLICATE_POLICY_DROP') return pending;
-    return unfinished.find(({ job }) => !job.cancelRequested);
+    return unfinished.findLast(({ job }) => !job.cancelRequested);
   }
 
   private addOrMerge(spec: WireJobSpec): SubmitResult {
@@ -403,8 +407,7 @@ export class TestJobs {
     if (missesItsStart(found)) return this.finish(jobId, 'JOB_STATE_EXPIRED');
     if (!isRunnable(spec) || hasStarted(found) || hasFinished(found)) return;
     if (this.withKeyOf(spec).some(hasStarted)) {
-      job.state = 'JOB_STATE_WAITING';
-      job.waitReason = 'WAIT_REASON_UNIQUE_KEY';
+      waitForKey(found);
     } else {
       delete job.waitReason;
       if (spec.workflow || spec.array) this.parents.start(found);
@@ -420,6 +423,7 @@ export class TestJobs {
     if (missesItsStart(found)) return this.finish(jobId, 'JOB_STATE_EXPIRED');
     if (isCleanUpOverdue(found)) return this.timeOutCleanUp(found);
     journal.waitsFor = undefined;
+    if (found.sharesKey && isKeyBusy(found, this.withKeyOf(spec))) return waitForKey(found);
     delete job.waitReason;
     found.attemptCleansUp = isCleaningUp(found);
     const fencingToken = String(this.nextToken++);
@@ -459,11 +463,26 @@ export class TestJobs {
     Object.assign(attempt, { startedAtMs, finishedAtMs });
     this.runner.acknowledged(String(fencingToken));
     this.attemptEnded();
+    const { hasReceivedInRound } = found.journal;
     const next = recordEnd(found, attempt, end);
-    if (end.resultRef) attempt.result = this.values.get(end.resultRef.sha256 ?? '');
-    if (next === 'start') this.start(jobId);
+    if (attempt.resultRef) attempt.result = this.values.get(attempt.resultRef.sha256 ?? '');
+    if (next === 'start' && end.restart && found.sharesKey) this.startNextRound(found, hasReceivedInRound);
+    else if (next === 'start') this.start(jobId);
     else if (next === 'suspend') this.journals.suspend(found, end.suspendedOn ?? '');
     else this.finish(jobId, next);
+    if (next === 'suspend') this.passTurn(found);
+  }
+
+  private startNextRound(restarted: TestJob, hasReceived: boolean): void {
+    const next = nextAfterRound(restarted, this.withKeyOf(restarted.spec), hasReceived);
+    waitForKey(restarted);
+    this.start(next.job.jobId);
+  }
+
+  /** Starts the oldest job that waits for a shared key, unless the key is still busy. */
+  private passTurn({ sharesKey, spec }: TestJob): void {
+    const next = sharesKey ? this.withKeyOf(spec).find(awaitsTurn) : undefined;
+    if (next !== undefined) this.start(next.job.jobId);
   }
 
   private attemptEnded(): void {
@@ -478,6 +497,7 @@ export class TestJobs {
     const found = this.find(jobId);
     const state = settleCleanUp(found, reached);
     const { spec, job, end, place } = found;
+    if (state === 'JOB_STATE_SUCCEEDED') this.messages.passOn(found);
     Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined });
     end();
     this.journals.jobFinished(found);
@@ -489,6 +509,7 @@ export class TestJobs {
       this.begin(nextId);
     }
     if (place !== undefined) this.parents.advance(place.parent);
+    this.passTurn(found);
     for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }
 }

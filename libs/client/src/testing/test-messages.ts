@@ -5,7 +5,7 @@ import type { SendResult } from '../generated/api-types.js';
 import type { OutgoingMessage, Recipient } from '../messages.js';
 import { unlessThrown } from '../values/text-of.js';
 import { clusterRules } from './cluster-rules.js';
-import { appendMessage } from './journals/test-mailbox.js';
+import { appendMessage, messagesToPassOn } from './journals/test-mailbox.js';
 import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
 import { hasFinished, hasStarted, type TestJob } from './test-job.js';
@@ -39,7 +39,7 @@ export class TestMessages {
     if (hasFinished(found)) throw undeliverable(`job ${jobId} has finished`);
     if (!canReceive(found.spec) || found.children)
       throw undeliverable(`job ${jobId} has no handler that can receive it`);
-    appendMessage(found, message);
+    appendMessage(found, message, 'spec' in to);
     const result = { jobId, created, replayed: false };
     this.jobs.keys.remember(idempotencyKey, content, result);
     if (created) this.jobs.begin(jobId);
@@ -47,16 +47,40 @@ export class TestMessages {
     return result;
   }
 
+  /** Moves the unread messages for a job's unique key to that key's next job, just before the job succeeds. */
+  passOn(found: TestJob): void {
+    const { spec, journal, job } = found;
+    const passed = messagesToPassOn(journal);
+    if (passed.length === 0 || job.cancelRequested) return;
+    const withKey = this.jobs.withKeyOf(spec);
+    const others = withKey.filter((other) => other !== found && !other.job.cancelRequested);
+    const existing = others.find(hasStarted) ?? others[0];
+    if (existing !== undefined && !canTakeOver(existing.spec, spec)) return;
+    const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, ...options } = spec;
+    const next = existing ?? this.jobs.add({ ...options, ...(journal.submitted && { handler: journal.submitted }) });
+    const isNextOlder = existing !== undefined && withKey.indexOf(existing) < withKey.indexOf(found);
+    if (isNextOlder) next.journal.mailbox.push(...passed);
+    else next.journal.mailbox.unshift(...passed);
+    journal.mailbox = journal.mailbox.filter(({ byKey }) => !byKey);
+    journal.passedOn = { jobId: next.job.jobId, count: passed.length };
+    this.jobs.resumeIfDue(next);
+  }
+
   /** Finds the recipient's job, or creates it. */
   private jobFor(to: Recipient): { readonly found: TestJob; readonly created: boolean } {
     if ('jobId' in to) return { found: this.jobs.find(to.jobId), created: false };
     const spec = receivedSpec(to.spec);
     const holders = this.jobs.withKeyOf(spec).filter(({ job }) => !job.cancelRequested);
-    const found = holders.find(hasStarted) ?? holders[0];
+    const found = holders.findLast(hasStarted) ?? holders[0];
     if (found === undefined) return { found: this.jobs.add(spec), created: true };
     if (found.spec.handler?.handler === spec.handler?.handler) return { found, created: false };
     throw undeliverable(`job ${found.job.jobId} has the unique key, but another handler`);
   }
+}
+
+function canTakeOver(next: WireJobSpec, { handler }: WireJobSpec): boolean {
+  const revealsSecrets = handler?.secretPayload && !next.handler?.secretPayload;
+  return canReceive(next) && next.handler?.handler === handler?.handler && !revealsSecrets;
 }
 
 function canReceive({ handler, array, mode }: WireJobSpec): boolean {

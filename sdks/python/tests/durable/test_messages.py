@@ -79,7 +79,7 @@ def test_a_retry_gets_the_unread_messages_and_a_fresh_one_also_the_received(fres
     assert client.result(job_id) == expected
 
 
-def test_a_consumer_restarts_for_a_message_that_arrives_while_it_ends() -> None:
+def test_a_consumer_receives_a_message_that_arrives_while_it_ends() -> None:
     client = TestClient()
 
     @synod.task(unique_key="account")

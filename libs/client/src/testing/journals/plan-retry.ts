@@ -62,6 +62,7 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
     // A reopened step or wait is removed, and starts again when the handler reaches it. A reopened call keeps its
     // entry, which holds the ids of the called jobs.
     journal.entries = [...kept, ...reopened.filter(({ children }) => children.length > 0).map(reopenedCall)];
+    journal.passedOn = undefined;
     journal.mailbox.unshift(...returned);
     if (isCut) journal.scope = randomUUID();
     if (isCut && fromEntry === undefined) journal.keptSignals.clear();

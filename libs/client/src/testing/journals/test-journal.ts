@@ -16,6 +16,8 @@ export const CALL_RESERVE_BYTES = 512;
 /** What a received message takes of a journal besides its topic and its data. */
 const MESSAGE_OVERHEAD_BYTES = 32;
 
+export type TestMessage = WireMailboxMessage & { readonly byKey?: boolean };
+
 /** The journal of one job of a test client. */
 export class TestJournal {
   /** The text from which the keys of steps are derived. */
@@ -24,7 +26,12 @@ export class TestJournal {
   /** The signals that have come before the handler waited for them. */
   readonly keptSignals = new Map<string, WireJournalEntry>();
   /** The unread messages, oldest first. */
-  mailbox: WireMailboxMessage[] = [];
+  mailbox: TestMessage[] = [];
+  /** The job's first `receive`, and whether any has taken a message. Both outlast a restart. */
+  firstReceive: WireJournalEntry | undefined;
+  hasReceived = false;
+  /** The job that got the unread messages when this one succeeded, and their number. */
+  passedOn: { readonly jobId: string; readonly count: number } | undefined;
   restarts = 0;
   /** The handler task that the job had before its first restart. */
   submitted: WireJobSpec['handler'] | undefined;
@@ -32,6 +39,10 @@ export class TestJournal {
   readonly usedSignals = new Map<string, WireJournalEntry>();
   /** The name of the entry that the job is suspended on. */
   waitsFor: string | undefined;
+
+  get hasReceivedInRound(): boolean {
+    return this.entries.some(({ messages }) => messages.length > 0);
+  }
 
   get bytes(): number {
     return this.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
@@ -77,6 +88,8 @@ export class TestJournal {
       waitsFor: this.waitsFor,
       hidden,
       unreadMessages: hidden ? mailbox.map(withoutData) : mailbox,
+      passedOnTo: this.passedOn?.jobId,
+      passedOnCount: this.passedOn?.count,
       unreadCount: mailbox.length || undefined,
       restarts: restarts || undefined,
     };

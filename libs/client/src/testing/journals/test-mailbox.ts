@@ -4,13 +4,20 @@ import { clientError } from '../../errors.js';
 import type { OutgoingMessage } from '../../messages.js';
 import type { TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
-import { bytesOfMessages, finishEntry, newEntry, receivedBytes, type TestJournal } from './test-journal.js';
+import {
+  bytesOfMessages,
+  finishEntry,
+  newEntry,
+  receivedBytes,
+  type TestJournal,
+  type TestMessage,
+} from './test-journal.js';
 
 const RECEIVE = 'JOURNAL_ENTRY_KIND_RECEIVE';
 
 /** @throws SynodClientError `resourceExhausted` */
-export function appendMessage({ job, journal }: TestJob, { topic, data }: OutgoingMessage): void {
-  const mailbox = [...journal.mailbox, { topic, data, sentAtMs: String(testTime.wallMs()) }];
+export function appendMessage({ job, journal }: TestJob, { topic, data }: OutgoingMessage, byKey: boolean): void {
+  const mailbox = [...journal.mailbox, { topic, data, byKey, sentAtMs: String(testTime.wallMs()) }];
   if (mailbox.length > MAILBOX_MAX_MESSAGES || bytesOfMessages(mailbox) > MAILBOX_MAX_BYTES) {
     const message = `the mailbox of job ${job.jobId} is full: send the message again when the job has received some`;
     throw clientError('resourceExhausted', message, { reason: 'MAILBOX_FULL' });
@@ -19,14 +26,25 @@ export function appendMessage({ job, journal }: TestJob, { topic, data }: Outgoi
 }
 
 /** Lists the unread messages that an entry asks for. Only a `receive` asks for any. */
-export function messagesFor({ mailbox }: TestJournal, { kind, topics }: WireJournalEntry): WireMailboxMessage[] {
+export function messagesFor({ mailbox }: TestJournal, { kind, topics }: WireJournalEntry): TestMessage[] {
   return kind === RECEIVE ? mailbox.filter(({ topic }) => topics.length === 0 || topics.includes(topic)) : [];
 }
 
-/** Whether the journal's last `receive` would now return something. */
-export function hasMissedMessages(journal: TestJournal): boolean {
-  const last = journal.entries.findLast(({ kind }) => kind === RECEIVE);
-  return last !== undefined && messagesFor(journal, last).length > 0;
+/** Reopens the last entry if it is a `receive` that found nothing and now has a message. Returns its name if so. */
+export function reopenLastReceive(journal: TestJournal): string | undefined {
+  const last = journal.entries.at(-1);
+  if (last?.state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' || last.messages.length > 0) return undefined;
+  if (messagesFor(journal, last).length === 0) return undefined;
+  last.state = 'JOURNAL_ENTRY_STATE_WAITING';
+  delete last.finishedAtMs;
+  return last.name;
+}
+
+/** Lists the unread messages that go on to the key's next job when this one succeeds. */
+export function messagesToPassOn(journal: TestJournal): TestMessage[] {
+  const { firstReceive, hasReceived, mailbox } = journal;
+  const isWanted = hasReceived && firstReceive && messagesFor(journal, firstReceive).some(({ byKey }) => byKey);
+  return isWanted ? mailbox.filter(({ byKey }) => byKey) : [];
 }
 
 /** Begins or repeats a `receive`, and moves messages into its entry. Returns why it is refused, if it is. */
@@ -48,6 +66,8 @@ export function recordReceive(
     return `the next message for "${name}" doesn't fit into the job's journal: call restart before the journal is full`;
   }
   wait.messages = taken;
+  journal.firstReceive ??= wait;
+  journal.hasReceived ||= taken.length > 0;
   journal.mailbox = journal.mailbox.filter((message) => !taken.includes(message));
   if (taken.length > 0 || timeoutMs === '0') finishEntry(wait);
   return undefined;

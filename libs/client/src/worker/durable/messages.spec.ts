@@ -39,15 +39,15 @@ it('a full mailbox refuses a message', async () => {
   await expect(send()).rejects.toMatchObject({ facts: { reason: 'MAILBOX_FULL' } });
 });
 
-it('a job with a unique key restarts instead of succeeding if a message came after its last receive', async () => {
+it('a job with a unique key keeps its result, and passes a late message on to a new job', async () => {
   const client = clientOf(async ({ receive, step }): Promise<unknown> => {
     const [message] = await receive('next');
     if (message?.data === 1) await step('send', () => client.send(keyed, 'add', 2));
     return message?.data;
   });
   const job = await client.wait((await client.send(keyed, 'add', 1)).jobId);
-  expect(resultOf(job)).toBe(2);
-  expect(job.journal?.restarts).toBe(1);
+  expect(resultOf(job)).toBe(1);
+  expect(resultOf(await client.wait(job.journal?.passedOnTo ?? ''))).toBe(2);
 });
 
 it('a fresh retry puts received messages back into the mailbox', async () => {

@@ -11,11 +11,11 @@ from synod.models import (
     CleanUpState,
     Job,
 )
+from synod.testing.consumers import InMemoryConsumers
 from synod.testing.journal_record import now
-from synod.testing.mailboxes import InMemoryMailboxes
 
 
-class InMemoryCleanUps(InMemoryMailboxes):
+class InMemoryCleanUps(InMemoryConsumers):
     """Only the waits that a test client skips count towards `clean_up_timeout`, so a slow test has the same outcome."""
 
     def cancel(self, job_id: str, reason: str, *, force: bool = False) -> CancelResult:

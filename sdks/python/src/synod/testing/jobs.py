@@ -249,12 +249,15 @@ class InMemoryJobs:
         unfinished = (job for job in self._jobs.values() if job.finished_at is None)
         return [job for job in unfinished if job.spec.get("unique_key") == key and job.spec["queue"] == spec["queue"]]
 
+    def _has_started(self, job: Job) -> bool:
+        return job.state == "running" or bool(job.attempts)
+
     def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
         for job in self._with_key_of(spec):
             self._expire_if_late(job.job_id)
         others = self._with_key_of(spec)
         for job in reversed(others):
-            is_pending = job.state != "running" and not job.attempts
+            is_pending = not self._has_started(job)
             if is_pending or (spec.get("on_duplicate") == "drop" and not job.cancel_requested):
                 if spec.get("on_duplicate") == "replace":
                     self._update(job.job_id, spec=spec)
@@ -282,7 +285,10 @@ class InMemoryJobs:
 
     def _finish(self, job_id: str, state: JobState) -> None:
         self._update(job_id, state=state, finished_at=_now(), wait_reason=None)
-        for job in self._with_key_of(self.get(job_id).spec):
+        self._release_key(self.get(job_id).spec)
+
+    def _release_key(self, spec: JobSpec) -> None:
+        for job in self._with_key_of(spec):
             if job.wait_reason == "uniqueKey":
                 self._update(job.job_id, state="ready", wait_reason=None)
 

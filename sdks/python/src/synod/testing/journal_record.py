@@ -27,6 +27,15 @@ class JournalRecord:
     """The signals that came before the handler waited for them."""
     waits_for: str | None = None
     mailbox: list[MailboxMessage] = field(default_factory=list)
+    first_receive: JournalEntry | None = None
+    has_received: bool = False
+    """Whether any `receive` has taken a message. Like `first_receive`, it outlasts a restart."""
+    sent_by_key: dict[int, MailboxMessage] = field(default_factory=dict)
+    """The messages that were sent to the job's unique key, by `id()`, because different messages can be equal."""
+    shares_key: bool = False
+    """Whether a retry has made the job take turns with other jobs of its unique key."""
+    passed_on_to: str | None = None
+    passed_on_count: int | None = None
     restarts: int = 0
     submitted_payload: bytes | None = None
     """The payload that the job had before its first restart."""
@@ -40,6 +49,10 @@ class JournalRecord:
     def awaited(self) -> JournalEntry | None:
         return None if self.waits_for is None else self.entries[self.waits_for]
 
+    @property
+    def has_received_in_round(self) -> bool:
+        return any(entry.messages for entry in self.entries.values())
+
     def view(self) -> Journal | None:
         kept = [
             JournalEntry(name=name, kind="signal", state="kept", started_at=it.at, value=it.data, signal=it)
@@ -52,6 +65,8 @@ class JournalRecord:
             entries=entries,
             waits_for=self.waits_for,
             unread_messages=list(self.mailbox),
+            passed_on_to=self.passed_on_to,
+            passed_on_count=self.passed_on_count,
             unread_count=len(self.mailbox) or None,
             restarts=self.restarts or None,
         )

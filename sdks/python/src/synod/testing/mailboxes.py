@@ -40,6 +40,8 @@ class InMemoryMailboxes(InMemoryJournals):
             else:
                 job_id = JobId(target, duplicate=True) if isinstance(target, str) else self._job_of_key(target)
                 self._append(self.get(job_id), message)
+                if not isinstance(target, str):
+                    self._records[job_id].sent_by_key[id(message)] = message
             if key:
                 self._submissions[key] = _Submission([], [job_id], content)
         return SendResult(job_id=str(job_id), created=not job_id.duplicate, replayed=earlier is not None)
@@ -53,7 +55,7 @@ class InMemoryMailboxes(InMemoryJournals):
         candidates = [job for job in self._with_key_of(spec) if not job.cancel_requested]
         if not candidates:
             return self.submit([spec], None)[0]
-        job = min(candidates, key=lambda job: job.wait_reason == "uniqueKey")
+        job = next(filter(self._has_started, reversed(candidates)), candidates[0])
         if _handler_of(job.spec) != _handler_of(spec):
             raise _undeliverable(job, "has this unique key, but another handler")
         return JobId(job.job_id, duplicate=True)
@@ -86,18 +88,8 @@ class InMemoryMailboxes(InMemoryJournals):
         payload = context._open_journal().restart_payload
         if outcome == "snoozed" and payload is not None:
             self._restart(job, payload)
-        elif outcome == "succeeded" and self._has_missed_message(job):
-            self._restart(job, job.spec["handler"].get("payload", b""))
         else:
             super()._conclude(job, context, is_retried=is_retried)
-
-    def _has_missed_message(self, job: Job) -> bool:
-        """Whether the job is the consumer of a unique key, and its last `receive` would now return something."""
-        if not job.spec.get("unique_key") or job.cancel_requested:
-            return False
-        record = self._records[job.job_id]
-        last = next((entry for entry in reversed(record.entries.values()) if entry.kind == "receive"), None)
-        return last is not None and bool(record.unread_for(last))
 
     def _restart(self, job: Job, payload: bytes) -> None:
         self._cancel_called_jobs(job.job_id, f"its caller {job.job_id} has restarted")
@@ -127,6 +119,8 @@ def _take_messages(record: JournalRecord, write: ReceiveWrite) -> None:
             raise Refused("the next message doesn't fit into the journal: call restart() after each batch")
         taken.append(message)
         record.mailbox.remove(message)
+    record.first_receive = record.first_receive or entry
+    record.has_received |= bool(taken)
     if taken or write.timeout_ms == 0:
         record.end_wait(replace(entry, messages=taken))
 

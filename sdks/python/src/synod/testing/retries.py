@@ -37,6 +37,7 @@ class InMemoryRetries(InMemoryWaits):
             record = self._records.setdefault(job_id, JournalRecord())
             if job.finished_at is None:
                 return self._retry_unfinished(job, options)
+            self._check_key_for_retry(job, record)
             plan = _plan_of(job, record, options)
             if not options.get("from_entry") and not _starts_afresh(job, options):
                 self._refuse_if_undone(job)
@@ -62,6 +63,8 @@ class InMemoryRetries(InMemoryWaits):
             cancel_reason="",
             clean_up=None,
         )
+        self._share_key(job)
+        record.passed_on_to = record.passed_on_count = None
         if _starts_afresh(job, options):
             record.kept_signals.clear()
         if options.get("from_entry") or _starts_afresh(job, options):

@@ -85,6 +85,9 @@ class InMemoryWaits(InMemoryCleanUps):
     def _needed_by(self, job_id: str) -> Iterator[Job]:
         """Yields the jobs that must go on for this job to finish. A caller is replaced by its unfinished children."""
         for job in self._unfinished_handler_jobs(job_id):
+            if job.wait_reason == "uniqueKey" and (active := self._active_sharers(job.spec)):
+                yield from self._needed_by(active[0].job_id)
+                continue
             if job.wait_reason != "call":
                 yield job
                 continue

@@ -1,0 +1,69 @@
+"""Decides what becomes of the unread messages of a test client's job with a unique key when its handler returns."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from synod.context import Context
+from synod.models import Job
+from synod.testing.jobs import _handler_of
+from synod.testing.journal_record import JournalRecord
+from synod.testing.journals import is_handler_job
+from synod.testing.shared_keys import InMemorySharedKeys
+
+
+class InMemoryConsumers(InMemorySharedKeys):
+    def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
+        if job.attempts[-1].state == "succeeded" and job.spec.get("unique_key") and not job.cancel_requested:
+            if self._reopen_last_receive(job):
+                return
+            self._pass_messages_on(job)
+        super()._conclude(job, context, is_retried=is_retried)
+
+    def _reopen_last_receive(self, job: Job) -> bool:
+        """Reopens the last entry if it is a `receive` that found nothing and now has a message. Returns True if so."""
+        record = self._records[job.job_id]
+        last = next(reversed(record.entries.values()), None)
+        if last is None or last.kind != "receive" or last.state != "succeeded":
+            return False
+        if last.messages or not record.unread_for(last):
+            return False
+        record.entries[last.name] = replace(last, state="waiting", finished_at=None)
+        attempts = [*job.attempts[:-1], replace(job.attempts[-1], state="snoozed", result=b"")]
+        self._update(job.job_id, attempts=attempts, snoozed_attempts=(job.snoozed_attempts or 0) + 1)
+        self._publish(job.job_id)
+        return True
+
+    def _pass_messages_on(self, job: Job) -> None:
+        record = self._records[job.job_id]
+        if not record.has_received or record.first_receive is None:
+            return
+        if not any(id(message) in record.sent_by_key for message in record.unread_for(record.first_receive)):
+            return
+        others = [it for it in self._with_key_of(job.spec) if it.job_id != job.job_id and not it.cancel_requested]
+        successor = next(filter(self._has_started, others), others[0]) if others else self._add_successor(job)
+        if not _can_take_over(successor, job):
+            return
+        passed = [message for message in record.mailbox if id(message) in record.sent_by_key]
+        record.mailbox = [message for message in record.mailbox if id(message) not in record.sent_by_key]
+        record.passed_on_to = successor.job_id
+        record.passed_on_count = len(passed)
+        target = self._records.setdefault(successor.job_id, JournalRecord())
+        target.mailbox = passed + target.mailbox if self._is_older(job, successor) else target.mailbox + passed
+        target.sent_by_key.update({id(message): message for message in passed})
+        self._publish(successor.job_id)
+
+    def _add_successor(self, job: Job) -> Job:
+        spec = job.spec.copy()
+        spec.pop("run_at", None)
+        spec.pop("expires_at", None)
+        if (payload := self._records[job.job_id].submitted_payload) is not None:
+            spec["handler"] = {**spec["handler"], "payload": payload}
+        return self._jobs[self._add(spec)]
+
+
+def _can_take_over(successor: Job, job: Job) -> bool:
+    if not is_handler_job(successor) or successor.spec.get("mode") == "atMostOnce":
+        return False
+    reveals_secrets = job.spec["handler"].get("secret_payload") and not successor.spec["handler"].get("secret_payload")
+    return _handler_of(successor.spec) == _handler_of(job.spec) and not reveals_secrets
