@@ -74,16 +74,14 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-retry-ignores-key',
     title: 'a job from the history is retried although its key is taken',
     quietBecause: 'nobody retries a job',
-    edits: [
-      edit(jobs('features/jobs/change-job.ts'), 'refuseTakenKey(state, command.corrected ?? ended.spec)', 'undefined'),
-    ],
+    edits: [edit(jobs('features/jobs/change-job.ts'), 'refuseRetryOnTakenKey(state, ended, command)', 'undefined')],
     ...IN_STATE,
   }),
   mutant({
     id: 'p22-redrive-doubles-key',
     title: 'a redrive retries two dead letters with the same key',
     quietBecause: 'no job fails',
-    edits: [edit(jobs('features/jobs/redrive-queue.ts'), 'foundKeys.has(uniqueKey) || ', '')],
+    edits: [edit(jobs('features/jobs/redrive-queue.ts'), 'foundByKey.get(uniqueKey)', 'undefined')],
     ...IN_STATE,
   }),
   mutant({
