@@ -111,6 +111,11 @@ export const WORKFLOWS = [
         '; more fail the job',
       ],
       [
+        'The journal and the called jobs of a job that cleans up',
+        count(WIRE, 'CLEAN_UP_ROOM_FACTOR'),
+        ' times their usual limits',
+      ],
+      [
         'What a received message takes of the journal',
         'its topic, its data and ',
         bytes(`${RECORDS}/journal-sizes.ts`, 'RECEIVED_MESSAGE_BYTES'),

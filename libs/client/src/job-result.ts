@@ -16,11 +16,10 @@ const NOT_TEXT = valueChanged(`is binary, and is changed when it is read as text
 export class JobFailedError extends SynodClientError {
   constructor(readonly job: Job) {
     const { jobId, state, cancelReason, attempts } = job;
-    const last = attempts.at(-1);
-    const cause = state === 'failed' && last !== undefined && last.state !== 'succeeded' ? causeOf(last) : undefined;
+    const cause = state === 'failed' ? causeOfFailure(job) : undefined;
     const why = state === 'cancelled' ? cancelReason : (job.parts?.failure ?? cause?.text ?? cancelReason);
     const tryCount = attempts.filter((attempt) => attempt.state !== 'snoozed').length;
-    const tries = state === 'failed' && tryCount > 1 ? ` after ${tryCount} attempts` : '';
+    const tries = state === 'failed' && tryCount > 1 && !job.cleanUp ? ` after ${tryCount} attempts` : '';
     const facts = { reason: '', addresses: [], violations: [], retryAfterMs: undefined, idempotencyKey: undefined };
     super(
       { code: 'jobFailed', ...facts },
@@ -30,7 +29,22 @@ export class JobFailedError extends SynodClientError {
   }
 }
 
-function causeOf(last: Attempt): { readonly text: string; readonly error: Error } {
+interface Cause {
+  readonly text: string;
+  readonly error: Error;
+}
+
+/** If the job has cleaned up, its last attempt is not the one that failed it. */
+function causeOfFailure({ cleanUp, attempts }: Job): Cause | undefined {
+  if (cleanUp?.failure) {
+    const { type, message } = cleanUp.failure;
+    return { text: message, error: Object.assign(new Error(message), { name: type }) };
+  }
+  const last = attempts.at(-1);
+  return last === undefined || last.state === 'succeeded' ? undefined : causeOf(last);
+}
+
+function causeOf(last: Attempt): Cause {
   const { state, errorType, exitCode, signal, stderrTail } = last;
   const message = last.message || (exitCode === undefined ? signal : `exit status ${exitCode}`) || state;
   const text = errorType === '' ? message : `${errorType}: ${message}`;

@@ -213,7 +213,7 @@ export interface AssignedAttempt extends AttemptRef {
   readonly failedAttempts?: number | undefined;
   /** Set only on the sending side. */
   readonly journal?: Journal | undefined;
-  /** Set if the job was cancelled, and this attempt cleans up. Set only on the sending side. */
+  /** Set if this attempt cleans up. Set only on the sending side. */
   readonly cleansUp?: true | undefined;
 }
 
@@ -223,6 +223,8 @@ export interface JournalSupport {
   readonly scope: string;
   /** Version 2 adds retries of steps, messages, restarts and cleaning up. */
   readonly version: 1 | 2;
+  /** Whether the cluster's feature level lets a job clean up after its final timeout. */
+  readonly cleansUpAfterTimeout?: boolean | undefined;
   /** The cluster's time, from which the worker computes the rest of a step's back-off. */
   readonly nowMs: number;
 }
@@ -242,14 +244,16 @@ export function assignmentToWire(
   const isAlike =
     input !== undefined &&
     before?.spec === spec &&
+    !(assigned.cleansUp ?? before.cleansUp) &&
     before.input?.parent === input.parent &&
     before.input.step === input.step;
   const inputs = input === undefined ? inputsOf(assigned) : input.inputs;
+  const timed = assigned.cleansUp && journals?.cleansUpAfterTimeout ? withTimeToCleanUp(spec, failedAttempts) : spec;
   const wire: WireAssignmentInput = {
     jobId: assigned.jobId,
     attempt: assigned.attempt,
     fencingToken: fencingTokenToWire(assigned.fencingToken),
-    spec: isAlike ? null : jobSpecToWire(forWorker(withScheduledTime(spec, inputs))),
+    spec: isAlike ? null : jobSpecToWire(forWorker(withScheduledTime(timed, inputs))),
     triesLeft: triesLeft(spec, failedAttempts),
   };
   if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;
@@ -267,6 +271,7 @@ export function assignmentToWire(
     wire.journalVersion = journals.version;
     if (assigned.journal !== undefined) wire.assignedAtMs = journals.nowMs;
     if (assigned.cleansUp) wire.cleansUp = true;
+    else if (spec.cleanUpTimeoutMs !== undefined && journals.cleansUpAfterTimeout) wire.cleansUpAfterTimeout = true;
   }
   if (spec.retry !== undefined) {
     wire.hasRetryPolicy = true;
@@ -279,6 +284,12 @@ export function assignmentToWire(
 export function triesLeft({ retry, mode }: JobSpec, failedAttempts: number): number {
   if (retry === undefined || mode === 'atMostOnce') return 1;
   return Math.max(1, retry.maxAttempts - failedAttempts);
+}
+
+/** The job's timeout may lead to another try of a clean-up, but must not end the clean-up while that has time left. */
+function withTimeToCleanUp(spec: JobSpec, failedAttempts: number): JobSpec {
+  const isTriedAgain = triesLeft(spec, failedAttempts) > 1 && !spec.retry?.notRetriedErrors.includes('timedOut');
+  return isTriedAgain ? spec : { ...spec, startToCloseTimeoutMs: 0 };
 }
 
 const NOT_FOR_WORKERS = [

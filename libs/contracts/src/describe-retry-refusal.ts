@@ -44,7 +44,8 @@ function messageOf({ jobId, cause, names, nameCount }: RetryRefusal): string {
         nameCount === 0
           ? `Job ${jobId}, or one of its child jobs, has`
           : `Jobs that ${jobId} has called (${listed}) have`;
-      return `${subject} cleaned up after a cancellation, so a plain retry would continue work that was undone. To run the durable steps again from one of them, add --from NAME. To run them all again: synod job retry ${jobId} --fresh`;
+      const ofCall = nameCount === 0 ? '' : ' To make the call again with new jobs, add --from NAME.';
+      return `${subject} cleaned up, so this retry would continue work that was undone.${ofCall} To run all durable steps again: synod job retry ${jobId} --fresh`;
     }
     default:
       return unreachable(cause);

@@ -59,6 +59,7 @@ export {
   JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
+  FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
   ENTRY_BUDGET_LEVEL,
   FINAL_RETURNS_LEVEL,
@@ -168,6 +169,7 @@ export {
 export { MAX_MAILBOX_BYTES, MAX_MAILBOX_MESSAGES } from './model/records/mailbox.js';
 export { MAX_EARLIER_RESULT_BYTES } from './model/records/kept-values.js';
 export { specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
+export { freeJournalBytes } from './model/records/journal-limits.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
   CallWrite,

@@ -334,6 +334,8 @@ export const JOURNAL_ERROR_DETAILS_MAX_BYTES = 4 * KIB;
 export const JOURNAL_MAX_ENTRIES = 1_000;
 /** The most that the names, values, results, errors, prompts and reasons in one job's journal may take together. */
 export const JOURNAL_MAX_BYTES = 256 * KIB;
+/** A clean-up multiplies the limits on a journal's entries, bytes and called jobs by this factor. */
+export const CLEAN_UP_ROOM_FACTOR = 3;
 export const TOPIC_MAX_CHARACTERS = 128;
 export const RECEIVE_TOPICS_MAX = 16;
 export const MAILBOX_MAX_MESSAGES = 1_000;

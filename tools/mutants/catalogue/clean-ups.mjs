@@ -37,6 +37,14 @@ export const CLEAN_UP_MUTANTS = [
     quiet,
   }),
   mutant({
+    id: 'p34-timeout-skips-clean-up',
+    title: 'a job fails after its final timeout without cleaning up',
+    quietBecause: 'no job with a clean-up times out',
+    edits: [edit(jobs('life-cycle/transitions.ts'), 'const mayCleanUp =', 'const mayCleanUp = false &&')],
+    dies: [tests('libs/jobs', 'clean-up-journal.spec')],
+    quiet,
+  }),
+  mutant({
     id: 'p34-retry-resumes-undone-work',
     title: 'a plain retry goes on with the work that a clean-up has undone',
     quietBecause: 'no cancelled job is retried',

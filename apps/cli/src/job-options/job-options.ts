@@ -116,7 +116,7 @@ export function addJobFlags(command: Command): Command {
   );
   add(
     '--clean-up-timeout <duration>',
-    'how long a handler may run durable steps after its job is cancelled (default: not at all)',
+    'how long a handler may run durable steps after its job is cancelled or times out (default: not at all)',
     checked('--clean-up-timeout', cleanUpTimeout),
   );
   command.addOption(

@@ -4,7 +4,7 @@ import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
-import { cleanUpLines } from './clean-up-text.js';
+import { cleanUpLines, stoppingText } from './clean-up-text.js';
 import { paintState, type Paint } from './colours.js';
 import { containerLines } from './container-text.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
@@ -73,13 +73,7 @@ export function jobText(
   const labels = Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`);
   const lines: [string, string][] = [
     ['job', job.jobId],
-    [
-      'state',
-      paintState(paint, stateOf(job)) +
-        (job.cancelRequested && job.finishedAtMs === undefined ? ', being cancelled' : '') +
-        stalledText(job) +
-        outdatedMark(job, paint),
-    ],
+    ['state', paintState(paint, stateOf(job)) + stoppingText(job) + stalledText(job) + outdatedMark(job, paint)],
     ...outdatedLines(job),
     ...repairs.map((advice): [string, string] => ['repair', advice]),
     ...notCountedLines(job),
@@ -111,7 +105,8 @@ export function jobText(
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
-  if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
+  if (job.cancelReason !== '')
+    lines.push([job.parent === undefined && !job.cleanUp?.failure ? 'cancelled' : 'reason', job.cancelReason]);
   if (job.attemptsNotKept) lines.push(['attempts', 'no longer kept; see the history in synod cluster status']);
   lines.push(...dataLines(job, progress));
   if (warning !== undefined) lines.push(['warning', warning]);

@@ -64,7 +64,9 @@ function journalNotices(journal: JournalRetry): readonly string[] {
   const notices: string[] = [];
   if (journal.payloadNotice) notices.push(journal.payloadNotice);
   if (resumesCleanUp) {
-    notices.push('the job only goes on cleaning up, and ends as cancelled again; to start it over, use --fresh');
+    notices.push(
+      'the job only goes on cleaning up, and ends as cancelled or failed again; to start it over, use --fresh',
+    );
   }
   if (kept.length > 0) notices.push(`durable steps that are kept: ${named(kept)}`);
   if (firstFailure !== undefined) {

@@ -34,6 +34,10 @@ function outcomeOf(job: Job): JobOutcome {
       line: `job ${job.jobId} has failed: ${job.parts.failure}; see: synod jobs --parent ${job.jobId}${filter}`,
     };
   }
+  const cleanUp = job.cleanUp && job.cleanUp.state !== 'finished' ? '; it has not finished cleaning up' : '';
+  if (job.cleanUp?.failure) {
+    return { status: EXIT.failure, line: `job ${job.jobId} has failed: ${job.cleanUp.failure.message}${cleanUp}` };
+  }
   if (job.state === 'failed' && job.parent !== undefined && !job.cancelRequested && job.cancelReason !== '') {
     return { status: EXIT.failure, line: `job ${job.jobId} has failed: ${job.cancelReason}` };
   }
@@ -52,7 +56,6 @@ function outcomeOf(job: Job): JobOutcome {
   }
   if (job.state === 'cancelled') {
     const reason = job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
-    const cleanUp = job.cleanUp && job.cleanUp.state !== 'finished' ? '; it has not finished cleaning up' : '';
     return { status: EXIT.failure, line: `job ${job.jobId} was cancelled${reason}${cleanUp}` };
   }
   const how = last?.state === 'timedOut' ? 'timed out' : last?.state === 'lost' ? 'was lost' : `has ${job.state}`;

@@ -7,14 +7,16 @@ const CAUSES = {
   aborted: 'the cancellation was forced',
 };
 
-/** Says how far the handler of a cancelled job has come with cleaning up. */
+/** Says how far the handler of a cancelled or failed job has come with cleaning up. */
 export function CleanUpNote({ job: { cleanUp } }: { job: Job }) {
   if (cleanUp?.state === undefined) return null;
   if (cleanUp.state === 'finished') return <p class="note good">The handler has finished cleaning up.</p>;
+  const cause = cleanUp.failure ? 'The job has failed' : 'The job was cancelled';
+  if (cleanUp.awaitsCalledJobs) return <p class="note warn">{cause}, and cleans up when its called jobs have ended.</p>;
   if (cleanUp.state === 'running') {
     return (
       <p class="note warn">
-        The job was cancelled, and its handler is cleaning up. Its time ends <Ago timeMs={cleanUp.deadlineMs} />.
+        {cause}, and its handler is cleaning up. Its time ends <Ago timeMs={cleanUp.deadlineMs} />.
       </p>
     );
   }

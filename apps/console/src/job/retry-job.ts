@@ -5,7 +5,7 @@ import { navigate } from '../shell/router.js';
 
 const MAX_NAMED = 5;
 
-export const RESUMES_CLEAN_UP = 'The job only goes on cleaning up, and ends as cancelled again.';
+export const RESUMES_CLEAN_UP = 'The job only goes on cleaning up, and ends as cancelled or failed again.';
 
 /** Retries what didn't succeed of a job. Returns a note about what the retry keeps, if the user may not expect it. */
 export async function retryJob(jobId: string, ifRevision?: string): Promise<string | undefined> {

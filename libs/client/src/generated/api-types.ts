@@ -324,11 +324,30 @@ export interface Caller {
   readonly methods: readonly string[];
 }
 
-/** The clean-up of a cancelled job. */
+/** The clean-up of a job that was cancelled or has failed. */
 export interface CleanUp {
   readonly state: CleanUpState | 'unknown';
-  /** When the time for cleaning up ends, in Unix milliseconds. */
+  /**
+   * When the time for cleaning up ends, in Unix milliseconds. It is set again when awaited called jobs have
+   * ended.
+   */
   readonly deadlineMs: number;
+  /** Set if a failure has started the clean-up, such as the job's timeout. The job then ends as failed. */
+  readonly failure:
+    | {
+        /** The name of the error or of its class. At most 128 characters. */
+        readonly type: string;
+        /** At most 2,000 characters. */
+        readonly message: string;
+        /**
+         * What the worker needs to throw a similar error again, such as the error's code, as JSON text of at most 4
+         * KiB. May be empty.
+         */
+        readonly details: string;
+      }
+    | undefined;
+  /** True while the clean-up and its time have not begun, because called jobs are still being cancelled. */
+  readonly awaitsCalledJobs: boolean | undefined;
 }
 
 /** The status of one coordinator. */
@@ -950,7 +969,7 @@ export interface Job {
         readonly index: number;
       }
     | undefined;
-  /** Set if the job was cancelled, and its handler was given time to clean up. */
+  /** Set if the job was cancelled or has failed, and its handler was given time to clean up. */
   readonly cleanUp?: CleanUp | undefined;
   /** Set for a run of a schedule that has used a day which has changed since. */
   readonly outdated?: Outdated | undefined;
@@ -1604,7 +1623,10 @@ export interface JournalRetry {
   readonly keptFailures: readonly string[];
   /** How many messages go back into the mailbox, because the entries that had received them are removed. */
   readonly returnedMessages?: number | undefined;
-  /** True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again. */
+  /**
+   * True if the job only goes on with the clean-up that it had not finished, and ends as cancelled or failed
+   * again.
+   */
   readonly resumesCleanUp?: boolean | undefined;
   /**
    * Set if the job, a child job or a called job runs again with the payload of its last restart, even with

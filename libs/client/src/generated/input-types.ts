@@ -677,7 +677,9 @@ export interface JobOptions {
   /**
    * How long a handler with durable steps may clean up after its job is cancelled, in milliseconds. Its current
    * step or wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-   * default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14.
+   * default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From level 15,
+   * the job also cleans up before it fails for a cause that its handler can't catch, such as a timeout or a
+   * crash.
    */
   readonly cleanUpTimeoutMs?: number;
 }

@@ -34,9 +34,11 @@ import { abandoningCall, inlineResultLimit } from './journals/test-calls.js';
 import {
   beginCleanUp,
   endCleanUp,
-  hasUndoneItsWork,
+  failureToCleanUp,
   isCleanUpOverdue,
   settleCleanUp,
+  specOfAttempt,
+  suspendOnStoppingCall,
 } from './journals/test-clean-up.js';
 import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
@@ -239,13 +241,15 @@ export class TestJobs {
     checkKeyForRetry(found, others);
     const plan = planRetry(found, cut);
     const called = plan.retriedJobIds.map((childId) => this.find(childId));
+    this.refuseUndoneJobs(called);
     const abandonedBy = abandoningCall(found);
     if (!dryRun) {
+      const failure = job.cleanUp?.failure;
       plan.apply();
       shareKey(found, others);
       Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
       Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
-      if (plan.summary?.resumesCleanUp) beginCleanUp(found);
+      if (plan.summary?.resumesCleanUp) beginCleanUp(found, failure);
       job.revision = Number(job.revision) + 1;
       for (const child of called) this.resumeCalledJob(child);
       this.start(job.jobId);
@@ -253,9 +257,15 @@ export class TestJobs {
     return { revision: Number(job.revision), scheduleChanged: false, journal: plan.summary, abandonedBy };
   }
 
+  /** @throws SynodClientError if one of these called jobs can't resume, because it has undone its work */
+  private refuseUndoneJobs(called: readonly TestJob[]): void {
+    for (const child of called) {
+      this.refuseUndoneJobs(planRetry(child, {}).retriedJobIds.map((jobId) => this.find(jobId)));
+    }
+  }
+
   private resumeCalledJob(child: TestJob): void {
-    const keepsOutcome = child.job.state === 'JOB_STATE_SUCCEEDED' || hasUndoneItsWork(child);
-    if (keepsOutcome) this.journals.reportToCaller(child);
+    if (child.job.state === 'JOB_STATE_SUCCEEDED') this.journals.reportToCaller(child);
     else if (hasFinished(child)) this.retry(child.job.jobId, {}, false);
   }
 
@@ -421,6 +431,8 @@ export class TestJobs {
     // A called job can cancel its caller, which also cancels the call's jobs that have not started yet.
     if (hasFinished(found)) return;
     if (missesItsStart(found)) return this.finish(jobId, 'JOB_STATE_EXPIRED');
+    if (isCleaningUp(found) && suspendOnStoppingCall(found)) return;
+    if (job.cleanUp?.awaitsCalledJobs) beginCleanUp(found, job.cleanUp.failure);
     if (isCleanUpOverdue(found)) return this.timeOutCleanUp(found);
     journal.waitsFor = undefined;
     if (found.sharesKey && isKeyBusy(found, this.withKeyOf(spec))) return waitForKey(found);
@@ -436,7 +448,7 @@ export class TestJobs {
       jobId,
       attempt,
       fencingToken,
-      spec,
+      spec: specOfAttempt(found),
       part: partInputOf(found),
       gpus: [],
       prefetched: false,
@@ -451,6 +463,7 @@ export class TestJobs {
       inlineResultMaxBytes: inlineResultLimit(found),
       assignedAtMs: String(testTime.wallMs()),
       cleansUp: found.attemptCleansUp,
+      cleansUpAfterTimeout: Number(spec.cleanUpTimeoutMs) > 0 && !found.attemptCleansUp,
       journalScope: journal.scope,
       journal: journal.binding.map((entry) => ({ ...entry, children: [...entry.children] })),
     });
@@ -469,6 +482,7 @@ export class TestJobs {
     if (next === 'start' && end.restart && found.sharesKey) this.startNextRound(found, hasReceivedInRound);
     else if (next === 'start') this.start(jobId);
     else if (next === 'suspend') this.journals.suspend(found, end.suspendedOn ?? '');
+    else if (next === 'JOB_STATE_FAILED') this.failAfterAttempt(found);
     else this.finish(jobId, next);
     if (next === 'suspend') this.passTurn(found);
   }
@@ -483,6 +497,14 @@ export class TestJobs {
   private passTurn({ sharesKey, spec }: TestJob): void {
     const next = sharesKey ? this.withKeyOf(spec).find(awaitsTurn) : undefined;
     if (next !== undefined) this.start(next.job.jobId);
+  }
+
+  private failAfterAttempt(found: TestJob): void {
+    const failure = failureToCleanUp(found);
+    if (failure === undefined) return this.finish(found.job.jobId, 'JOB_STATE_FAILED');
+    beginCleanUp(found, failure);
+    this.journals.cancelWaits(found);
+    this.start(found.job.jobId);
   }
 
   private attemptEnded(): void {

@@ -5,9 +5,16 @@ import type { JobsState } from '../model/jobs-state.js';
 import { CLEAN_RETRIES_LEVEL } from '../model/records/feature-levels.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
-import { cancelWaitingEntries, closeCleanUp, mayHaveWorkToUndo, openCleanUp } from './clean-up-journal.js';
+import {
+  cancelWaitingEntries,
+  closeCleanUp,
+  needsCleanUp,
+  openCleanUp,
+  suspendOnStoppingCall,
+} from './clean-up-journal.js';
 import { wakeJob } from './journal-waits.js';
 import { endWait, finishJob } from './transitions.js';
+import { isStoppingCall } from '../model/records/journal.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
@@ -35,18 +42,26 @@ export function timeOutCleanUp(state: JobsState, entry: EntryContext, job: JobEn
   stopJob(state, entry, job, job.cancelReason, true);
 }
 
+/** Starts a clean-up that awaits its called jobs, and its time, if those jobs have all ended. */
+export function cleanUpAfterCalledJobs(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const { journal } = job;
+  if (!journal?.cleanUp?.awaitsCalledJobs) return;
+  if (journal.entries.some(isStoppingCall)) {
+    suspendOnStoppingCall(state, entry, job);
+    return;
+  }
+  openCleanUp(state, entry, job, journal.cleanUp.failure);
+  if (journal.waitsFor !== undefined) wakeJob(state, entry, job);
+}
+
 /** Makes a retried job go on with the clean-up that its journal has kept, if there is one. */
 export function resumeCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.journal?.cleanUp === undefined) return;
-  openCleanUp(state, entry, job);
-  requestCancel(state, entry, job, 'it was retried to finish cleaning up after its cancellation');
+  const { failure } = job.journal.cleanUp;
+  openCleanUp(state, entry, job, failure);
+  requestCancel(state, entry, job, failure?.message ?? 'it was retried to finish cleaning up after its cancellation');
   // The deadline is running, so the clean-up doesn't wait for other runs of its schedule.
   if (job.waitReason === 'overlap') endWait(state, entry, job);
-}
-
-function needsCleanUp(job: JobEntry): boolean {
-  const { cleanUpTimeoutMs, mode, task } = job.specWithoutPackedPayload;
-  return cleanUpTimeoutMs !== undefined && task.kind === 'handler' && mode !== 'atMostOnce' && mayHaveWorkToUndo(job);
 }
 
 /** Wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
@@ -55,6 +70,7 @@ function interruptForCleanUp(state: JobsState, entry: EntryContext, job: JobEntr
   if (job.waitReason === 'signal') noteWaitEnd(state, job, 'cancelled');
   if (job.state === 'waiting') wakeJob(state, entry, job);
   cancelWaitingEntries(state, entry, job);
+  suspendOnStoppingCall(state, entry, job);
 }
 
 /** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */

@@ -5,10 +5,11 @@ import type { JobsState } from '../model/jobs-state.js';
 import { JOURNALS_V2_LEVEL, VALUES_LEVEL } from '../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../model/records/job.js';
 import { featuresOfJournal } from '../model/records/journal-needs.js';
-import { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../model/records/journal-sizes.js';
+import { journalBytes } from '../model/records/journal-sizes.js';
 import { withEntry } from '../model/records/journal.js';
 import type { Journal, JournalEntry } from '../model/records/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
+import { journalLimits } from '../model/records/journal-limits.js';
 
 /**
  * Gives an unfinished job another journal, or none, and updates the job's charges, class and revision. It checks no
@@ -49,14 +50,15 @@ export function exceededLimit(
   journal: Journal,
   name: string,
 ): string | undefined {
-  if (journal.entries.length > MAX_JOURNAL_ENTRIES) {
+  const limits = journalLimits(journal);
+  if (journal.entries.length > limits.entries) {
     // Replies are part of the state, so their texts depend on the feature level too.
     const advice = featureLevel >= JOURNALS_V2_LEVEL ? 'call restart to empty the journal' : 'continue in another job';
-    return `"${name}" doesn't fit into the job's journal, which holds at most ${MAX_JOURNAL_ENTRIES} steps and waits: do more in each step, or ${advice}`;
+    return `"${name}" doesn't fit into the job's journal, which holds at most ${limits.entries} steps and waits: do more in each step, or ${advice}`;
   }
   const bytes = journalBytes(journal);
-  if (bytes <= MAX_JOURNAL_BYTES) return undefined;
+  if (bytes <= limits.bytes) return undefined;
   const lacksStore = featureLevel >= VALUES_LEVEL && valueStore.record?.marker === undefined;
   const remedy = lacksStore ? ', or start the coordinators with --value-store' : '';
-  return `with "${name}", the job's journal would take ${bytes} bytes, and the limit is ${MAX_JOURNAL_BYTES}: keep large data in a store, and return its address${remedy}`;
+  return `with "${name}", the job's journal would take ${bytes} bytes, and the limit is ${limits.bytes}: keep large data in a store, and return its address${remedy}`;
 }

@@ -8,6 +8,7 @@ import type { WaitReason } from '../model/records/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
+  FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
   LOSS_BACK_OFF_LEVEL,
   RETRY_ADVICE_LEVEL,
@@ -15,7 +16,17 @@ import {
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/job-times.js';
-import { closeCleanUp, hasCancelledEntry, mayHaveWorkToUndo, settleCleanUp } from './clean-up-journal.js';
+import {
+  cancelWaitingEntries,
+  closeCleanUp,
+  hasCancelledEntry,
+  mayHaveWorkToUndo,
+  needsCleanUp,
+  openCleanUp,
+  settleCleanUp,
+  suspendOnStoppingCall,
+  uncatchableFailure,
+} from './clean-up-journal.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
@@ -152,10 +163,14 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
   endWait(state, entry, job);
 }
 
-/** Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started. */
+/**
+ * Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started, or its
+ * clean-up awaits called jobs.
+ */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.waitReason === 'overlap') restartStartTimeout(job, entry.timeMs);
   if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
+  if (job.cancelRequested && suspendOnStoppingCall(state, entry, job)) return;
   makeReady(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
@@ -280,10 +295,27 @@ export function finishAttempt(
       return runAgain(state, entry, job, advice?.delayMs ?? backOffMs(retry, job.failedAttempts, job));
     }
   }
-  finishJob(state, entry, job, finalStateAfter(end.outcome, job.cancelRequested));
+  const final = finalStateAfter(end.outcome, job.cancelRequested);
+  if (final === 'failed') failAfterAttempt(state, entry, job, end);
+  else finishJob(state, entry, job, final);
 }
 
-/** Makes a job ready to clean up, now that the attempt that its cancellation interrupted has ended. */
+/**
+ * Fails a job that gets no further try. If its handler had no chance to undo its work, the job first cleans up, and
+ * counts as being cancelled until it has done so.
+ */
+function failAfterAttempt(state: JobsState, entry: EntryContext, job: JobEntry, end: AttemptEnd): void {
+  const mayCleanUp = state.featureLevel >= FULL_CLEAN_UPS_LEVEL && !job.cancelRequested && needsCleanUp(job);
+  const failure = mayCleanUp ? uncatchableFailure(end) : undefined;
+  if (failure === undefined) return finishJob(state, entry, job, 'failed');
+  job.cancelRequested = true;
+  job.cancelReason = failure.message;
+  openCleanUp(state, entry, job, failure);
+  cancelWaitingEntries(state, entry, job);
+  beginCleanUp(state, entry, job);
+}
+
+/** Makes a job ready to clean up, or wait for its called jobs, now that its interrupted attempt has ended. */
 function beginCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (!mayHaveWorkToUndo(job)) {
     closeCleanUp(state, job, 'finished');
@@ -353,6 +385,7 @@ export function loseAttempt(
   const message = because === '' ? end.message : `${end.message}; ${because}`;
   closeActiveAttempt(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
   if (job.awaitsCleanUp) return beginCleanUp(state, entry, job);
+  if (next === 'failed') return failAfterAttempt(state, entry, job, { ...end, message });
   if (next !== 'ready') return finishJob(state, entry, job, next);
   runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
 }

@@ -18,10 +18,12 @@ function passedOnNote({ journal }: JobRecord): string {
 }
 
 function cleanUpNote({ jobId, journal }: JobRecord): string {
-  const state = journal?.cleanUp?.state;
-  if (state === undefined) return '';
+  if (journal?.cleanUp === undefined) return '';
+  const { state, failure, awaitsCalledJobs } = journal.cleanUp;
+  const cause = failure === undefined ? 'it was cancelled' : `it has failed (${failure.type})`;
+  const progress = awaitsCalledJobs ? 'cleans up when its called jobs have ended' : CLEAN_UP_TEXTS[state];
   const advice = state === 'running' ? ` (to stop that: synod job cancel ${jobId} --force)` : '';
-  return `; it was cancelled, and ${CLEAN_UP_TEXTS[state]}${advice}`;
+  return `; ${cause}, and ${progress}${advice}`;
 }
 
 function unreadNote({ journal, waitReason }: JobRecord): string {

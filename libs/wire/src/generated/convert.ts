@@ -1521,12 +1521,16 @@ export function readMailboxMessage(wire: WireMailboxMessage): ReadMailboxMessage
 export interface ReadCleanUp {
   readonly state: Word<'CleanUpState'> | 'unknown';
   readonly deadlineMs: number;
+  readonly failure: ReadJournalError | undefined;
+  readonly awaitsCalledJobs: boolean | undefined;
 }
 
 export function readCleanUp(wire: WireCleanUp): ReadCleanUp {
   return {
     state: CLEAN_UP_STATE[wire.state] ?? 'unknown',
     deadlineMs: Number(wire.deadlineMs),
+    failure: wire.failure ? readJournalError(wire.failure) : undefined,
+    awaitsCalledJobs: wire.awaitsCalledJobs,
   };
 }
 
@@ -4231,12 +4235,16 @@ export function writeCalledBy(given: GivenCalledBy): WireCalledByInput {
 export interface GivenCleanUp {
   readonly state?: Word<'CleanUpState'> | undefined;
   readonly deadlineMs?: number | string | undefined;
+  readonly failure?: GivenJournalError | null | undefined;
+  readonly awaitsCalledJobs?: boolean | undefined;
 }
 
 export function writeCleanUp(given: GivenCleanUp): WireCleanUpInput {
   return {
     state: given.state && ENUM_NAMES.CleanUpState[given.state],
     deadlineMs: given.deadlineMs,
+    failure: given.failure && writeJournalError(given.failure),
+    awaitsCalledJobs: given.awaitsCalledJobs,
   };
 }
 

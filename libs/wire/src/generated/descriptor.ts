@@ -2799,6 +2799,13 @@ const schema: unknown = {
               }
             },
             "CleanUp": {
+              "oneofs": {
+                "_awaitsCalledJobs": {
+                  "oneof": [
+                    "awaitsCalledJobs"
+                  ]
+                }
+              },
               "fields": {
                 "state": {
                   "type": "CleanUpState",
@@ -2807,6 +2814,17 @@ const schema: unknown = {
                 "deadlineMs": {
                   "type": "int64",
                   "id": 2
+                },
+                "failure": {
+                  "type": "JournalError",
+                  "id": 3
+                },
+                "awaitsCalledJobs": {
+                  "type": "bool",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5823,6 +5841,11 @@ const schema: unknown = {
                   "oneof": [
                     "assignedAtMs"
                   ]
+                },
+                "_cleansUpAfterTimeout": {
+                  "oneof": [
+                    "cleansUpAfterTimeout"
+                  ]
                 }
               },
               "fields": {
@@ -5903,6 +5926,13 @@ const schema: unknown = {
                 "cleansUp": {
                   "type": "bool",
                   "id": 172
+                },
+                "cleansUpAfterTimeout": {
+                  "type": "bool",
+                  "id": 205,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "values": {
                   "type": "bool",

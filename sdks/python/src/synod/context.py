@@ -41,7 +41,10 @@ class Cancelled(BaseException):
 
 
 class JobCancelled(Cancelled):
-    """Raised by the current step or wait of a cancelled job with `clean_up_timeout`. Further steps may then run."""
+    """Raised by the current step or wait of a job with `clean_up_timeout`. Further steps may then run.
+
+    The job was cancelled, or has failed in a way that its handler couldn't catch, such as a timeout.
+    """
 
 
 class Snoozed(BaseException):

@@ -167,6 +167,8 @@ class JobFailedError(SynodError):
         self.failed_child = failed_child
         attempt = _failed_attempt(failed_child or job)
         self.error_type = attempt.error_type if attempt else ""
+        if (clean_up := (failed_child or job).clean_up) and clean_up.failure:
+            self.error_type = clean_up.failure.type
         self.traceback = attempt.stderr_tail.decode(errors="replace").rstrip() if attempt else ""
         if attempt and self.traceback:
             self.__cause__ = RemoteTraceback(f"on worker {attempt.worker_id}\n{self.traceback}")
@@ -176,7 +178,8 @@ class JobFailedError(SynodError):
 
 
 def _failed_attempt(job: Job) -> Attempt | None:
-    if job.state == "failed" and job.attempts and job.attempts[-1].state != "succeeded":
+    """If the job has cleaned up, its last attempt is not the one that failed it."""
+    if job.state == "failed" and not job.clean_up and job.attempts and job.attempts[-1].state != "succeeded":
         return job.attempts[-1]
     return None
 
@@ -184,7 +187,7 @@ def _failed_attempt(job: Job) -> Attempt | None:
 def _describe_job(job: Job) -> str:
     outcome = "was cancelled" if job.state == "cancelled" else str(job.state)
     tries = sum(attempt.state != "snoozed" for attempt in job.attempts)
-    if job.state == "failed" and tries > 1:
+    if job.state == "failed" and tries > 1 and not job.clean_up:
         outcome += f" after {tries} attempts"
 
     if job.parts and job.state != "cancelled":

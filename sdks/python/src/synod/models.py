@@ -384,7 +384,9 @@ class JobSpec(TypedDict, total=False):
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
+    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
+    timeout or a crash."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -839,7 +841,9 @@ class JobOptions(TypedDict, total=False):
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
+    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
+    timeout or a crash."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -953,7 +957,9 @@ class WorkflowOptions(TypedDict, total=False):
     clean_up_timeout: dt.timedelta
     """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
     wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
-    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
+    level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
+    timeout or a crash."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1589,7 +1595,7 @@ class Job:
     called_by: CalledBy | None = None
     """Set if the handler of another job has created this job with `call` or `callAll`."""
     clean_up: CleanUp | None = None
-    """Set if the job was cancelled, and its handler was given time to clean up."""
+    """Set if the job was cancelled or has failed, and its handler was given time to clean up."""
     outdated: Outdated | None = None
     """Set for a run of a schedule that has used a day which has changed since."""
     not_counted: str | None = None
@@ -1903,11 +1909,15 @@ class CalledBy:
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class CleanUp:
-    """The clean-up of a cancelled job."""
+    """The clean-up of a job that was cancelled or has failed."""
 
     state: CleanUpState | Literal["unknown"] = "unknown"
     deadline: dt.datetime = EPOCH
-    """When the time for cleaning up ends."""
+    """When the time for cleaning up ends. It is set again when awaited called jobs have ended."""
+    failure: JournalError | None = None
+    """Set if a failure has started the clean-up, such as the job's timeout. The job then ends as failed."""
+    awaits_called_jobs: bool | None = None
+    """True while the clean-up and its time have not begun, because called jobs are still being cancelled."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2098,7 +2108,8 @@ class JournalRetry:
     returned_messages: int | None = None
     """How many messages go back into the mailbox, because the entries that had received them are removed."""
     resumes_clean_up: bool | None = None
-    """True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again."""
+    """True if the job only goes on with the clean-up that it had not finished, and ends as cancelled or
+    failed again."""
     payload_notice: str | None = None
     """Set if the job, a child job or a called job runs again with the payload of its last restart, even
     with `fresh`. The text says so, and how to start from the submitted payload."""

@@ -1,8 +1,10 @@
 import shutil
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
 
+import synod
 from synod.testing import TestClient
 
 from . import durable_tasks
@@ -68,6 +70,16 @@ def test_a_job_that_is_cancelled_during_a_step_cleans_up_unless_that_is_forced(h
         job = harness.wait(job_id)
         assert job.clean_up and (job.state, job.clean_up.state) == ("cancelled", ending)
     assert (harness.directory / "ran").read_text().split() == ["undo", "undo"]
+
+
+def test_a_step_that_returns_after_the_final_timeout_is_undone_and_its_job_fails(harness: Harness) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks")
+    booking = durable_tasks.booking.with_options(timeout=timedelta(milliseconds=200)).job()
+    with pytest.raises(synod.JobFailedError) as failure:
+        harness.run(booking)
+    assert failure.value.error_type == "timedOut"
+    assert (harness.directory / "ran").read_text().split() == ["undo"]
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])

@@ -3,8 +3,7 @@ import {
   childName,
   findEntry,
   findSignal,
-  journalBytes,
-  MAX_JOURNAL_BYTES,
+  freeJournalBytes,
   MAX_KEPT_SIGNAL_BYTES,
   MAX_KEPT_SIGNALS,
   signalText,
@@ -77,7 +76,7 @@ export function signalRefusal(outcome: SignalOutcome, job: JobRecord, name: stri
     );
   }
   if (outcome === 'tooLarge') {
-    const room = `the journal of ${jobId} has room for ${Math.max(0, MAX_JOURNAL_BYTES - journalBytes(journal))}`;
+    const room = `the journal of ${jobId} has room for ${Math.max(0, freeJournalBytes(journal))}`;
     return failedPrecondition(
       'SIGNAL_TOO_LARGE',
       `The signal's data takes ${Buffer.byteLength(content.data)} bytes, but ${room}: keep large data in a store, and pass its address.`,

@@ -8,7 +8,13 @@ import {
   heldFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
-import { DURABLE_STEPS_LEVEL, JOURNALS_V2_LEVEL, supportsFeature, UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
+import {
+  DURABLE_STEPS_LEVEL,
+  FULL_CLEAN_UPS_LEVEL,
+  JOURNALS_V2_LEVEL,
+  supportsFeature,
+  UNDELIVERED_ATTEMPTS_LEVEL,
+} from '@synod/jobs';
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
 import {
   clusterOutdated,
@@ -434,7 +440,8 @@ export class AgentSession {
     const labels = this.description?.labels ?? {};
     if (featureLevel < DURABLE_STEPS_LEVEL || !supportsFeature(labels, 'journals')) return undefined;
     const version = featureLevel >= JOURNALS_V2_LEVEL && supportsFeature(labels, 'journalsV2') ? 2 : 1;
-    return { scopePrefix: firstClusterId, version, nowMs: view.timeMs };
+    const cleansUpAfterTimeout = featureLevel >= FULL_CLEAN_UPS_LEVEL;
+    return { scopePrefix: firstClusterId, version, cleansUpAfterTimeout, nowMs: view.timeMs };
   }
 
   /**

@@ -34,7 +34,7 @@ const ESCAPED_BYTES = 6;
 export type WithSecretValues = (spec: JobSpec) => JobSpec;
 
 /** How a worker's session supports journals. */
-export interface SessionJournals extends Pick<JournalSupport, 'version' | 'nowMs'> {
+export interface SessionJournals extends Omit<JournalSupport, 'scope'> {
   /** Starts the scope of the steps' keys, so that the keys of two clusters differ even if their jobs have the same ids. */
   readonly scopePrefix: string;
 }
@@ -80,8 +80,8 @@ export function* assignmentMessages(
         attempt = { ...attempt, journal: journalForOlderWorker(attempt.journal) };
       }
       if (journals !== undefined && spec.task.kind === 'handler') {
-        const { scopePrefix, version, nowMs } = journals;
-        support = { scope: `${scopePrefix}/${view.journalScope(active)}`, version, nowMs };
+        const { scopePrefix, version, nowMs, cleansUpAfterTimeout } = journals;
+        support = { scope: `${scopePrefix}/${view.journalScope(active)}`, version, nowMs, cleansUpAfterTimeout };
       }
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
       offerValues?.(wire, active);

@@ -1,18 +1,21 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES } from '@synod/jobs';
+import { FINAL_JOB_STATES, FULL_CLEAN_UPS_LEVEL } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
 import type { JobChange } from './job-changes.js';
 
 /** Checks that a clean-up keeps its deadline, that the cluster acts at the deadline, and that nothing starts afterwards. */
 export function checkCleanUp({ before, after, wasRetried }: JobChange, view: JobsView): void {
   const cleanUp = after.journal?.cleanUp;
-  if (cleanUp === undefined) return;
+  if (cleanUp === undefined) return checkNoneIsMissing(before, after, view);
   const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
   const earlier = wasRetried ? undefined : before?.journal?.cleanUp;
-  const latestMs = earlier?.deadlineMs ?? Infinity;
+  const latestMs = earlier === undefined || earlier.awaitsCalledJobs ? Infinity : earlier.deadlineMs;
   assert(cleanUp.deadlineMs <= latestMs, 'the deadline of a clean-up is never put off', detail);
 
-  if (cleanUp.state === 'running') {
+  if (cleanUp.awaitsCalledJobs) {
+    const lastAttempt = after.attempts.at(-1)?.attempt ?? 0;
+    assert(lastAttempt <= cleanUp.afterAttempt, 'a clean-up starts after its called jobs have ended', detail);
+  } else if (cleanUp.state === 'running') {
     assert(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
     // No timer fires while a restored cluster is held.
     const isWatched =
@@ -21,4 +24,11 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
   } else {
     assert(after.state !== 'waiting' && after.state !== 'ready', 'no attempt follows the end of a clean-up', detail);
   }
+}
+
+function checkNoneIsMissing(before: JobChange['before'], after: JobChange['after'], view: JobsView): void {
+  if (view.featureLevel < FULL_CLEAN_UPS_LEVEL || after.spec.cleanUpTimeoutMs === undefined) return;
+  const hasJustFailed = before?.state === 'running' && after.state === 'failed' && !after.cancelRequested;
+  const hasTimedOut = hasJustFailed && after.attempts.at(-1)?.state === 'timedOut';
+  assert(!hasTimedOut, 'a job cleans up after its final timeout', () => after.jobId);
 }

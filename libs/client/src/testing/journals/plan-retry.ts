@@ -6,7 +6,7 @@ import { clientError } from '../../errors.js';
 import type { JournalRetry } from '../../generated/api-types.js';
 import type { TestJob } from '../test-job.js';
 import { pendingChild } from './test-calls.js';
-import { isWaiting } from './test-journal.js';
+import { finishEntry, isWaiting } from './test-journal.js';
 
 const PAYLOAD_NOTICE =
   'The job keeps the payload of the last restart. To start from the submitted payload, submit the job again.';
@@ -34,8 +34,11 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
   if (cutAt < 0) throw invalid('fromEntry', `names no entry in the journal of job ${job.jobId}`);
   const uncut = isCut ? entries.slice(0, cutAt) : entries;
   const resumesCleanUp = uncut.some(({ cancelled, caught }) => cancelled && (caught || isCut));
-  if (resumesCleanUp && !isCut && job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED') {
-    const message = `job ${job.jobId} has cleaned up after its cancellation: retry it with \`fresh\` or \`fromEntry\``;
+  const isCleanedUp = resumesCleanUp && !isCut && job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED';
+  const removesUndos = !resumesCleanUp && entries.some(({ cancelled, caught }) => cancelled && caught);
+  const keepsWork = uncut.some(({ kind, children }) => kind === 'JOURNAL_ENTRY_KIND_STEP' || children.length > 0);
+  if (isCleanedUp || (removesUndos && keepsWork)) {
+    const message = `job ${job.jobId} has cleaned up, so this retry would continue work that was undone: retry with \`fresh\``;
     throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
   }
   const reopened = isCut ? [] : entries.filter((entry) => mayReopen(entry) && !(resumesCleanUp && entry.cancelled));
@@ -64,6 +67,7 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
     journal.entries = [...kept, ...reopened.filter(({ children }) => children.length > 0).map(reopenedCall)];
     journal.passedOn = undefined;
     journal.mailbox.unshift(...returned);
+    journal.roomFactor = 1;
     if (isCut) journal.scope = randomUUID();
     if (isCut && fromEntry === undefined) journal.keptSignals.clear();
   }
@@ -90,5 +94,8 @@ function reopenedCall({ finishedAtMs: _, cancelled: _cancelled, ...call }: WireJ
   const children = call.children.map((child) =>
     hasResult(child) ? child : { ...child, ...pendingChild(child.jobId) },
   );
-  return { ...call, state: 'JOURNAL_ENTRY_STATE_WAITING', error: null, children };
+  const reopened: WireJournalEntry = { ...call, state: 'JOURNAL_ENTRY_STATE_WAITING', error: null, children };
+  // The jobs of a cancelled call may all have succeeded nevertheless.
+  if (children.every(hasResult)) finishEntry(reopened);
+  return reopened;
 }

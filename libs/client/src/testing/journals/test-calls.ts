@@ -36,8 +36,9 @@ export function problemOfCall(caller: TestJob, name: string, specs: readonly Wir
     return `the call "${name}" would nest calls more than ${CALL_DEPTH_MAX} levels deep: submit the job instead of calling it`;
   }
   const total = caller.journal.entries.reduce((sum, { children }) => sum + children.length, specs.length);
-  if (total > CALLED_JOBS_MAX) {
-    return `with "${name}", the job would have called ${total} jobs, and the limit is ${CALLED_JOBS_MAX}: give each job more work, or let called jobs call further jobs`;
+  const limit = CALLED_JOBS_MAX * caller.journal.roomFactor;
+  if (total > limit) {
+    return `with "${name}", the job would have called ${total} jobs, and the limit is ${limit}: give each job more work, or let called jobs call further jobs`;
   }
   const problem = specs.map(problemOfSpec).find((found) => found !== undefined);
   return problem && `a job of the call "${name}" ${problem}`;
@@ -72,9 +73,9 @@ export function inlineResultLimit({ caller, job }: TestJob): number {
 
 /** Records the outcome of a finished job in its caller's entry, and finishes that entry after its last job. */
 export function recordOutcome(caller: TestJob, call: WireJournalEntry, index: number, finished: TestJob): void {
-  const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, JOURNAL_MAX_BYTES - caller.journal.bytes);
+  const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, caller.journal.maxBytes - caller.journal.bytes);
   call.children[index] = { ...call.children[index], ...outcomeOf(finished, roomBytes, call.children.length) };
-  if (call.children.some(isPending)) return;
+  if (call.cancelled || call.children.some(isPending)) return;
   const failures = call.children.filter(({ error }) => error !== null);
   const [first] = failures;
   if (first === undefined) return finishEntry(call);
@@ -98,9 +99,10 @@ function outcomeOf({ job }: TestJob, roomBytes: number, callSize: number): WireC
     return { ...child, error: journalError('cancelled', job.cancelReason || 'no reason was given') };
   }
   if (job.state === 'JOB_STATE_EXPIRED') return { ...child, error: journalError('expired', EXPIRY_REASON) };
-  const type = last?.errorType || (last?.state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : 'failed');
+  const failure = job.cleanUp?.failure;
+  const type = failure?.type || last?.errorType || (last?.state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : 'failed');
   const maxBytes = Math.min(roomBytes, CALLED_JOB_RESERVE_BYTES + Math.floor(ERRORS_BYTES / callSize));
-  return { ...child, error: journalError(type, validStart(last?.message ?? '', maxBytes)) };
+  return { ...child, error: journalError(type, validStart((failure ?? last)?.message ?? '', maxBytes)) };
 }
 
 function describeFailure({ jobId, state, error }: WireCalledJob): string {

@@ -1,18 +1,52 @@
-import type { WireCleanUpState, WireJournalEntry } from '@synod/wire';
-import { isCleaningUp, type FinalState, type TestJob } from '../test-job.js';
+import { CLEAN_UP_ROOM_FACTOR } from '@synod/wire';
+import type { WireCleanUpState, WireJobSpec, WireJournalEntry, WireJournalErrorInput } from '@synod/wire';
+import { isCleaningUp, triesLeftOf, type FinalState, type TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
+import { isPending } from './test-calls.js';
+import { journalError } from './test-journal.js';
 
-/** Gives a cancelled job its time and its tries for cleaning up. */
-export function beginCleanUp(found: TestJob): void {
+/** Gives a cancelled or failed job its time and its tries for cleaning up. */
+export function beginCleanUp(found: TestJob, failure?: WireJournalErrorInput | null): void {
+  found.journal.roomFactor = CLEAN_UP_ROOM_FACTOR;
+  if (failure) found.job.cancelReason = failure.message;
   found.cleanUpDueMs = testTime.wallMs() + Number(found.spec.cleanUpTimeoutMs);
   found.failedAttempts = 0;
   found.job.cancelRequested = true;
-  found.job.cleanUp = { state: 'CLEAN_UP_STATE_RUNNING', deadlineMs: found.cleanUpDueMs };
+  found.job.cleanUp = { state: 'CLEAN_UP_STATE_RUNNING', deadlineMs: found.cleanUpDueMs, failure };
+}
+
+/** Returns the failure of a job's last attempt if the job must now clean up, because its handler couldn't catch that. */
+export function failureToCleanUp({ spec, job, journal }: TestJob): WireJournalErrorInput | undefined {
+  if (job.cancelRequested || Number(spec.cleanUpTimeoutMs) === 0) return undefined;
+  const { state, errorType, message = '' } = job.attempts.at(-1) ?? {};
+  if (state === 'ATTEMPT_STATE_TIMED_OUT') return journalError('timedOut', `it timed out${message && `: ${message}`}`);
+  const hasWork = journal.entries.length > 0 || journal.restarts > 0;
+  return errorType === 'DurableStepError' && hasWork ? journalError(errorType, message) : undefined;
+}
+
+/** Suspends a job that is to clean up while its called jobs are being cancelled. Returns whether it has done so. */
+export function suspendOnStoppingCall(found: TestJob): boolean {
+  const { job, journal } = found;
+  const call = journal.entries.find(({ cancelled, children }) => cancelled && children.some(isPending));
+  if (call === undefined) return false;
+  found.cleanUpDueMs = undefined;
+  journal.waitsFor = call.name;
+  job.cleanUp = { ...job.cleanUp, awaitsCalledJobs: true };
+  job.state = 'JOB_STATE_WAITING';
+  job.waitReason = 'WAIT_REASON_CALL';
+  return true;
+}
+
+/** Returns the spec for the job's next attempt. The job's timeout doesn't apply to the last try of a clean-up. */
+export function specOfAttempt(found: TestJob): WireJobSpec {
+  const { spec } = found;
+  const isTriedAgain = triesLeftOf(found) > 1 && !spec.retry?.notRetriedErrors.includes('timedOut');
+  return isCleaningUp(found) && !isTriedAgain ? { ...spec, startToCloseTimeoutMs: 0 } : spec;
 }
 
 /** Does nothing unless the job is cleaning up. */
 export function endCleanUp(found: TestJob, state: WireCleanUpState): void {
-  if (isCleaningUp(found)) found.job.cleanUp = { ...found.job.cleanUp, state };
+  if (isCleaningUp(found)) found.job.cleanUp = { ...found.job.cleanUp, state, awaitsCalledJobs: undefined };
   found.cleanUpDueMs = undefined;
 }
 
@@ -30,15 +64,12 @@ export function chargeSkippedWait(found: TestJob, { untilMs }: WireJournalEntry)
 export function settleCleanUp(found: TestJob, state: FinalState): FinalState {
   if (!found.job.cleanUp) return state;
   endCleanUp(found, state === 'JOB_STATE_FAILED' ? 'CLEAN_UP_STATE_FAILED' : 'CLEAN_UP_STATE_FINISHED');
+  if (found.job.cleanUp.failure) {
+    found.job.cancelRequested = false;
+    return 'JOB_STATE_FAILED';
+  }
   const cameTooLate = state === 'JOB_STATE_SUCCEEDED' && !found.journal.entries.some(({ cancelled }) => cancelled);
   if (!cameTooLate) return 'JOB_STATE_CANCELLED';
   found.job.cleanUp = null;
   return state;
-}
-
-/** Whether the handler has gone on from its cancellation and finished cleaning up, so that no plain retry may resume it. */
-export function hasUndoneItsWork({ job, journal }: TestJob): boolean {
-  return (
-    job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED' && journal.entries.some((entry) => entry.cancelled && entry.caught)
-  );
 }

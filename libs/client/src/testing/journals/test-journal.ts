@@ -39,6 +39,12 @@ export class TestJournal {
   readonly usedSignals = new Map<string, WireJournalEntry>();
   /** The name of the entry that the job is suspended on. */
   waitsFor: string | undefined;
+  /** Multiplies the journal's limits. It is more than 1 during a clean-up. */
+  roomFactor = 1;
+
+  get maxBytes(): number {
+    return JOURNAL_MAX_BYTES * this.roomFactor;
+  }
 
   get hasReceivedInRound(): boolean {
     return this.entries.some(({ messages }) => messages.length > 0);
@@ -60,12 +66,13 @@ export class TestJournal {
   /** Appends an entry, in place of any entry with its name. Returns why it doesn't fit, if it doesn't. */
   add(entry: WireJournalEntry): string | undefined {
     const entries = [...this.entries.filter(({ name }) => name !== entry.name), entry];
-    if (entries.length > JOURNAL_MAX_ENTRIES) {
-      return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${JOURNAL_MAX_ENTRIES} steps and waits: do more in each step, or call restart`;
+    const maxEntries = JOURNAL_MAX_ENTRIES * this.roomFactor;
+    if (entries.length > maxEntries) {
+      return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${maxEntries} steps and waits: do more in each step, or call restart`;
     }
     const bytes = entries.reduce((sum, other) => sum + entryBytes(other), 0);
-    if (bytes > JOURNAL_MAX_BYTES) {
-      return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${JOURNAL_MAX_BYTES}: keep large data in a store, and return its address`;
+    if (bytes > this.maxBytes) {
+      return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${this.maxBytes}: keep large data in a store, and return its address`;
     }
     this.entries = entries;
     return undefined;

@@ -94,9 +94,10 @@ export class TestJournals {
 
   /** Marks the open waits of a job that begins to clean up as cancelled, and cancels the jobs that it has called. */
   cancelWaits(found: TestJob): void {
+    found.journal.waitsFor = undefined;
     for (const wait of found.journal.entries.filter(isWaiting)) cancelEntry(wait);
     for (const child of this.awaitedChildren(found)) {
-      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} was cancelled`);
+      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} no longer waits for it`);
     }
   }
 
@@ -115,7 +116,7 @@ export class TestJournals {
     const { name = '', index = 0 } = job.calledBy ?? {};
     const call = caller.journal.find(name);
     const child = call?.children[index];
-    if (call === undefined || call.cancelled || child?.jobId !== job.jobId || !isPending(child)) return;
+    if (call === undefined || child?.jobId !== job.jobId || !isPending(child)) return;
     recordOutcome(caller, call, index, found);
     this.resumeIfDue(caller);
   }

@@ -1,4 +1,4 @@
-import { JOURNAL_MAX_BYTES, MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
+import { MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
 import type { WireJournalEntry, WireMailboxMessage, WireReceive } from '@synod/wire';
 import { clientError } from '../../errors.js';
 import type { OutgoingMessage } from '../../messages.js';
@@ -60,7 +60,7 @@ export function recordReceive(
     const refusal = journal.add(wait);
     if (refusal !== undefined) return refusal;
   }
-  const roomBytes = JOURNAL_MAX_BYTES - journal.bytes;
+  const roomBytes = journal.maxBytes - journal.bytes;
   const taken = firstWithin(messagesFor(journal, wait).slice(0, max), roomBytes / 2);
   if (receivedBytes(taken) > roomBytes) {
     return `the next message for "${name}" doesn't fit into the job's journal: call restart before the journal is full`;

@@ -1,4 +1,4 @@
-import { GENERATED_KEY_PREFIX, JOURNAL_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
+import { GENERATED_KEY_PREFIX, type WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
 import { clientError, type SynodClientError } from '../../errors.js';
 import type { SignalResult } from '../../generated/api-types.js';
@@ -43,7 +43,7 @@ export function giveSignal(found: TestJob, name: string, request: SignalRequest)
     const advice = 'for the new round, give it when the job waits for it, or with a new idempotency key';
     throw tooLate(`job ${job.jobId} has used the same signal "${name}" before it restarted; ${advice}`);
   }
-  if (request.data !== '' && journal.bytes + Buffer.byteLength(request.data) > JOURNAL_MAX_BYTES) {
+  if (request.data !== '' && journal.bytes + Buffer.byteLength(request.data) > journal.maxBytes) {
     throw invalid('data', "doesn't fit into the job's journal: keep large data in a store, and send its address");
   }
   const kept = keptSignal(name, request);

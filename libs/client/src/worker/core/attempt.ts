@@ -434,6 +434,13 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
   }
 
+  /** Whether this attempt has timed out, and the job's next attempt is a clean-up instead of another try. */
+  get cleansUpAfterTimeout(): boolean {
+    if (this.endCause !== 'timedOut' || !this.assignment.cleansUpAfterTimeout) return false;
+    if (this.durableRun?.openTries.takesFailureOf(this)) return false;
+    return !this.retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
+  }
+
   get retries(): AttemptRetries {
     this.knownRetries ??= new AttemptRetries(this.assignment);
     return this.knownRetries;

@@ -94,3 +94,31 @@ it('without cleanUpTimeoutMs, a step after the cancellation is refused with a wa
   expect((await client.wait(jobId)).state).toBe('cancelled');
   expect(warnings).toEqual([expect.stringContaining('"undo" was refused')]);
 });
+
+it('a last step that returns after the timeout is undone, in an attempt without that timeout', async () => {
+  const undo = jest.fn();
+  const client = clientOf(async ({ step, spec }) => {
+    await step('hotel', untilAborted).catch(() => step('undo', () => void undo(spec.startToCloseTimeoutMs ?? 0)));
+  });
+  const job = program.job(null, { cleanUpTimeoutMs: 3_600_000, startToCloseTimeoutMs: 1 });
+  await expect(client.run(job)).rejects.toMatchObject({
+    cause: { name: 'timedOut' },
+    job: { state: 'failed', cleanUp: { state: 'finished' } },
+  });
+  expect(undo.mock.calls).toEqual([[0]]);
+});
+
+it('a job that fills its journal has room to undo every step', async () => {
+  const undo = jest.fn();
+  const client = clientOf(async ({ step }) => {
+    let started = 0;
+    try {
+      for (;;) await step(`book-${started++}`, () => undefined);
+    } catch {
+      while (started > 0) await step(`undo-${--started}`, undo);
+    }
+  });
+  const job = await client.wait((await client.submit(booking)).jobId);
+  expect(job).toMatchObject({ state: 'failed', cleanUp: { state: 'finished' } });
+  expect(undo).toHaveBeenCalledTimes(1_001);
+});

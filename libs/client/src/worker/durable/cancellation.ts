@@ -1,4 +1,4 @@
-import { JOURNAL_MAX_ENTRIES, type WireJournalEntry } from '@synod/wire';
+import type { WireJournalEntry } from '@synod/wire';
 import { textOf } from '../../values/text-of.js';
 import { ENTRY_KINDS, type Method, type StoredEntry } from './entry-names.js';
 import { JobCancelled } from './errors.js';
@@ -40,7 +40,7 @@ export class Cancellation {
   async hit(method: Method, name: string): Promise<StoredEntry> {
     const { entry } = this.run.checkAccepted(await this.run.send({ name, cancelled: ENTRY_KINDS[method] }));
     if (entry === null) throw this.errorAt({ name });
-    return { entry, position: JOURNAL_MAX_ENTRIES };
+    return { entry, position: this.run.host.journal.length };
   }
 
   /** Returns the error that `restart` throws while the job cleans up. */

@@ -37,7 +37,7 @@ export class DurableRun implements DurableProgress {
   private hasWarnedOfUnused = false;
 
   constructor(private readonly host: DurableHost) {
-    this.names = new EntryNames(host.journal);
+    this.names = new EntryNames(host.journal, host.cleansUp);
     this.state = new RunState(host);
     this.gate = new StartGate(this.state);
     this.cancellation = new Cancellation(this.state, this.gate);

@@ -1,4 +1,4 @@
-import { JOURNAL_MAX_ENTRIES, JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
+import { CLEAN_UP_ROOM_FACTOR, JOURNAL_MAX_ENTRIES, JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type { WireJournalEntry, WireJournalEntryKind } from '@synod/wire';
 import { DurableStepError } from './errors.js';
 import type { DurableMethods } from './methods.js';
@@ -29,9 +29,11 @@ export interface StoredEntry {
 export class EntryNames {
   private readonly stored = new Map<string, StoredEntry>();
   private readonly used = new Set<string>();
+  private readonly maxEntries: number;
   private entryCount: number;
 
-  constructor(journal: readonly WireJournalEntry[]) {
+  constructor(journal: readonly WireJournalEntry[], cleansUp: boolean) {
+    this.maxEntries = JOURNAL_MAX_ENTRIES * (cleansUp ? CLEAN_UP_ROOM_FACTOR : 1);
     for (const [index, entry] of journal.entries()) {
       this.stored.set(entry.name, { entry, position: this.positionOf(entry, index) });
     }
@@ -68,15 +70,15 @@ export class EntryNames {
     const after = error ? detailsOf(error).after : undefined;
     const previous = after === '' ? -1 : this.stored.get(after ?? '')?.position;
     // The fraction keeps the order of several errors that follow the same result.
-    return previous === undefined ? index : previous + (index + 1) / (JOURNAL_MAX_ENTRIES + 1);
+    return previous === undefined ? index : previous + (index + 1) / (this.maxEntries + 1);
   }
 
   /** @throws DurableStepError if the journal is full */
   countNewEntry(name: string): void {
     this.entryCount += 1;
-    if (this.entryCount <= JOURNAL_MAX_ENTRIES) return;
+    if (this.entryCount <= this.maxEntries) return;
     throw new DurableStepError(
-      `the journal has no room for "${name}", because a job has at most ${JOURNAL_MAX_ENTRIES} steps and waits: call restart(payload) in a long loop, or move some into called jobs`,
+      `the journal has no room for "${name}", because a job has at most ${this.maxEntries} steps and waits: call restart(payload) in a long loop, or move some into called jobs`,
     );
   }
 }

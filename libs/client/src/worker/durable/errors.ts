@@ -33,7 +33,8 @@ export class StepFailed extends Error {
 }
 
 /**
- * Thrown by the current step or wait of a job with `cleanUpTimeoutMs` when the job is cancelled. The handler may then run
+ * Thrown by the current step or wait of a job with `cleanUpTimeoutMs` when the job is cancelled, or has failed in a way
+ * that its handler couldn't catch, such as a timeout. The handler may then run
  * further steps. A step that throws this error may have done its work.
  */
 export class JobCancelled extends Error {

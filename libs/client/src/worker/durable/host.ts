@@ -32,7 +32,7 @@ export interface DurableHost extends StepOwner {
   readonly payload: Uint8Array;
   /** The job's option, or 0 if it has none. */
   readonly cleanUpTimeoutMs: number;
-  /** Whether the job was cancelled, and this attempt is for cleaning up. */
+  /** Whether this attempt cleans up after the job's cancellation or failure. */
   readonly cleansUp: boolean;
   readonly timers: Timers;
   /** Whether a step's next try starts without its delay, as in a test client. */

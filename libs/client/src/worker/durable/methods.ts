@@ -80,7 +80,7 @@ export type CallResults<Jobs extends readonly HandlerJob[]> = {
  *
  * While the job waits, or after the attempt was told to stop, the promises of these methods never settle. So the
  * handler's `catch` and `finally` blocks don't run. The same holds for a misuse, which fails the job with a
- * {@link DurableStepError}. Only a cancelled job with `cleanUpTimeoutMs` gets an exception, {@link JobCancelled}.
+ * {@link DurableStepError}. Only a job with `cleanUpTimeoutMs` gets an exception, {@link JobCancelled}.
  *
  * Workers always set these methods. They are optional in {@link HandlerContext} only so that a test can build a context
  * without them. A function that needs them takes `HandlerContext & DurableMethods`.

@@ -8,11 +8,11 @@ import {
   MAX_KEPT_SIGNAL_BYTES,
   MAX_KEPT_SIGNALS,
 } from '../../model/records/journal-signals.js';
-import { MAX_JOURNAL_ENTRIES } from '../../model/records/journal-sizes.js';
-import { awaitedEntry, isSuspensionConsistent } from '../../model/records/journal.js';
+import { awaitedEntry, isStoppingCall, isSuspensionConsistent } from '../../model/records/journal.js';
 import type { Journal } from '../../model/records/journal.js';
 import { hasMessageFor } from '../../model/records/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { CLEAN_UP_LIMITS, journalLimits } from '../../model/records/journal-limits.js';
 
 /**
  * Checks the invariants of durable steps:
@@ -23,7 +23,8 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
  * - D3: A workflow or array knows which of its child jobs are suspended.
  * - D4: A job's early signals are bounded, and each name has at most one signal. No wait misses a signal that is kept.
  * - D5: Each message is in one place, and in the order of arrival there. No suspended job has a message that it waits for.
- * - D6: Only a cancelled job has a clean-up or cancelled entries. A cancelled job waits only in order to clean up.
+ * - D6: Only a cancelled or failed job has a clean-up or cancelled entries. A cancelled job waits only in order to
+ *   clean up, and does that after its called jobs have ended.
  */
 export function checkJournals({ jobs }: JobsState): void {
   for (const job of jobs.values()) {
@@ -60,9 +61,15 @@ function checkCleanUp({ jobId, state, journal, cancelRequested, isCleaningUp }: 
     assert(!hasCancelledEntry(journal), 'D6 a cancelled entry belongs to a clean-up', () => jobId);
     return;
   }
-  assert(cancelRequested, 'D6 only a cancelled job has a clean-up', () => jobId);
+  const { failure, awaitsCalledJobs } = journal.cleanUp;
+  assert(cancelRequested === (state !== 'failed'), 'D6 a job that cleans up counts as being cancelled', () => jobId);
+  if (awaitsCalledJobs) {
+    const isHeldBack = isCleaningUp && state !== 'ready' && journal.entries.some(isStoppingCall);
+    assert(isHeldBack, 'D6 a clean-up waits while its called jobs stop', () => jobId);
+  }
   if (!FINAL_JOB_STATES.has(state)) return;
-  assert(state === 'cancelled' && !isCleaningUp, 'D6 a clean-up ends with its job, which is cancelled', () => jobId);
+  const final = failure === undefined ? 'cancelled' : 'failed';
+  assert(state === final && !isCleaningUp, 'D6 a clean-up ends with its job, in the state of its cause', () => jobId);
 }
 
 function checkSignals(jobId: string, { entries, keptSignals, signalKeys = [] }: Journal): void {
@@ -77,12 +84,10 @@ function checkSignals(jobId: string, { entries, keptSignals, signalKeys = [] }: 
 function checkJournal({ jobId, spec, waitsUntilMs }: JobEntry, journal: Journal): void {
   const { entries } = journal;
   assert(spec.task.kind === 'handler', 'D1 only a handler job has a journal', () => jobId);
+  // A retry may have removed the clean-up whose room the journal has used.
+  const limits = spec.cleanUpTimeoutMs === undefined ? journalLimits(journal) : CLEAN_UP_LIMITS;
   const cancelled = entries.filter((entry) => entry.cancelled).length;
-  assert(
-    Math.max(cancelled, entries.length - cancelled) <= MAX_JOURNAL_ENTRIES,
-    'D1 a journal is bounded',
-    () => jobId,
-  );
+  assert(Math.max(cancelled, entries.length - cancelled) <= limits.entries, 'D1 a journal is bounded', () => jobId);
   assert(new Set(entries.map(({ name }) => name)).size === entries.length, 'D1 a name has one entry', () => jobId);
   for (const { name, kind, state, finishedAtMs, error } of entries) {
     const where = () => `${jobId} ${name}`;

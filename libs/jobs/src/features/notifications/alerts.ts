@@ -306,6 +306,7 @@ function allowedFailuresText(parts: ChildrenEntry): string {
 /** Returns the details of a failed job that an alert includes. `host` is the host of the job's last attempt. */
 export function describeFailedJob(job: JobEntry | JobRecord, host: string): FailedJob {
   const { workerId = '', end: last } = job.attempts.at(-1) ?? {};
+  const cause = job.journal?.cleanUp?.failure ?? last;
   return {
     jobId: job.jobId,
     state: job.state,
@@ -314,7 +315,7 @@ export function describeFailedJob(job: JobEntry | JobRecord, host: string): Fail
     host,
     exitCode: last?.exitCode,
     signal: last?.signal ?? '',
-    message: (last?.message ?? (job.parts?.failure || job.cancelReason)).slice(0, MESSAGE_CHARACTERS),
+    message: (cause?.message ?? (job.parts?.failure || job.cancelReason)).slice(0, MESSAGE_CHARACTERS),
     stdoutTail: last?.stdoutTail.slice(-TAIL_CHARACTERS) ?? '',
     stderrTail: last?.stderrTail.slice(-TAIL_CHARACTERS) ?? '',
   };

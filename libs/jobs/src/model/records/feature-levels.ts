@@ -154,6 +154,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a retried consumer takes turns with the other jobs of its unique key',
       'the runs of a repair are cancelled with the runs that they wait for',
       'a run is outdated by the days of a wait that failed or was skipped',
+      'a job cleans up after a timeout or a loss too, after its called jobs, and with more room',
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
       'a restart keeps the submitted payload and the first start',
@@ -312,6 +313,12 @@ export const ROUNDS_LEVEL = 15;
 
 /** The feature level from which a loop over another step's items skips those that failed, and renumbers nothing. */
 export const SKIPPED_ITEMS_LEVEL = 15;
+
+/**
+ * The feature level from which a job also cleans up after a failure that its handler couldn't catch. A clean-up then
+ * waits for the called jobs and has extra room, and no retry keeps the steps that it may have undone.
+ */
+export const FULL_CLEAN_UPS_LEVEL = 15;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;

@@ -129,8 +129,14 @@ const cleanUp = record({
   deadlineMs: count,
   /** The number of the job's last attempt before the cancellation. Only later attempts clean up. */
   afterAttempt: count,
+  /** Set if a failure has started the clean-up, and not a cancellation. The job then ends as failed. */
+  failure: added(since(15, journalError), 'failure'),
+  /** Set until the jobs of the cancelled calls have ended. `deadlineMs` doesn't apply before that, and is then set again. */
+  awaitsCalledJobs: added(since(15, only(true)), 'awaitsCalledJobs'),
+  /** Set if the clean-up has started at feature level 15 or later. See `journalLimits`. */
+  hasExtraRoom: added(since(15, only(true)), 'hasExtraRoom'),
 });
-/** How far the handler of a cancelled job has come with cleaning up. */
+/** How far the handler of a cancelled or failed job has come with cleaning up. */
 export type CleanUp = ValueOf<typeof cleanUp>;
 export type CleanUpState = CleanUp['state'];
 
@@ -159,7 +165,7 @@ export const journal = record({
   restarts: added(since(14, count), 'restarts'),
   /** For a step or an array task, the payload of its last restart, in base64. The job of a retry gets it too. */
   payload: added(since(14, text), 'payload'),
-  /** Set if the job was cancelled, and its handler was given time to clean up. */
+  /** Set if the job was cancelled or has failed, and its handler was given time to clean up. */
   cleanUp: added(since(14, cleanUp), 'cleanUp'),
   /** The last attempt that was checked for having gone on after a failed wait. See `withInferredCatches`. */
   checkedAttempt: added(since(14, count), 'checkedAttempt'),
@@ -239,12 +245,18 @@ export function isSuspensionConsistent(job: {
   const { journal, waitReason } = job;
   if (journal?.waitsFor === undefined) return !HANDLER_REASONS.has(waitReason);
   const wait = awaitedEntry(journal);
+  if (journal.cleanUp?.awaitsCalledJobs) return wait !== undefined && isStoppingCall(wait) && waitReason === 'call';
   return wait?.state === 'waiting' && SUSPENSION_REASONS[wait.kind] === waitReason;
 }
 
 /** Whether the entry is a call that is not over. */
 export function isOpenCall({ state, children }: JournalEntry): boolean {
   return state === 'waiting' && children !== undefined;
+}
+
+/** Whether the entry is a cancelled call that lacks the outcome of one of its jobs. */
+export function isStoppingCall({ cancelled, children = [] }: JournalEntry): boolean {
+  return cancelled === true && children.some(({ state }) => state === undefined);
 }
 
 /** Whether a journal holds nothing that a retry needs. It may still have a scope. */

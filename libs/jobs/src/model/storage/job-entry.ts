@@ -274,7 +274,7 @@ export class JobEntry implements Summed {
     return this.attempts.at(-1)?.attempt ?? this.part?.previous?.lastAttempt ?? 0;
   }
 
-  /** Whether the job was cancelled, and its handler still has time to clean up. */
+  /** Whether the job was cancelled or has failed, and its handler still has time to clean up. */
   get isCleaningUp(): boolean {
     return this.journal?.cleanUp?.state === 'running';
   }
@@ -323,6 +323,7 @@ export class JobEntry implements Summed {
    */
   get nextDueMs(): number | undefined {
     const cleanUp = this.journal?.cleanUp;
+    if (cleanUp?.awaitsCalledJobs) return undefined;
     if (cleanUp?.state === 'running') return Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity);
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const { endTime, canExpire } = waitProperties(this.waitReason);

@@ -685,6 +685,8 @@ FIELDS: dict[str, dict[str, Field]] = {
     "CleanUp": {
         "state": Field("state", "CleanUpState"),
         "deadline": Field("deadlineMs", "time"),
+        "failure": Field("failure", "JournalError", has_presence=True),
+        "awaits_called_jobs": Field("awaitsCalledJobs", "bool", has_presence=True),
     },
     "Outdated": {
         "schedule": Field("schedule", "string"),

@@ -1,4 +1,4 @@
-"""Lets the cancelled jobs of a test client clean up."""
+"""Lets the cancelled and failed jobs of a test client clean up."""
 
 from __future__ import annotations
 
@@ -6,13 +6,16 @@ from dataclasses import replace
 
 from synod.context import Context
 from synod.models import (
+    CalledBy,
     CancelResult,
     CleanUp,
     CleanUpState,
     Job,
+    JournalError,
 )
 from synod.testing.consumers import InMemoryConsumers
 from synod.testing.journal_record import now
+from synod.worker.durable import limits
 
 
 class InMemoryCleanUps(InMemoryConsumers):
@@ -40,10 +43,11 @@ class InMemoryCleanUps(InMemoryConsumers):
                 self._cancel_waits(job_id)
         return CancelResult()
 
-    def _begin_clean_up(self, job_id: str, reason: str) -> None:
+    def _begin_clean_up(self, job_id: str, reason: str, failure: JournalError | None = None) -> None:
         timeout = self._jobs[job_id].spec["clean_up_timeout"]
         self._records[job_id].clean_up_time_left = timeout
-        clean_up = CleanUp(state="running", deadline=now() + timeout)
+        self._records[job_id].room_factor = limits.CLEAN_UP_ROOM_FACTOR
+        clean_up = CleanUp(state="running", deadline=now() + timeout, failure=failure)
         self._update(job_id, cancel_requested=True, cancel_reason=reason, clean_up=clean_up, failed_attempts=0)
 
     def _cancel_waits(self, job_id: str) -> None:
@@ -51,15 +55,56 @@ class InMemoryCleanUps(InMemoryConsumers):
         for entry in list(record.entries.values()):
             if entry.state == "waiting":
                 record.cancel_entry(entry)
-        self._cancel_called_jobs(job_id, f"its caller {job_id} was cancelled")
+        self._cancel_called_jobs(job_id, f"its caller {job_id} no longer waits for it")
+        self._await_called_jobs(job_id)
+
+    def _await_called_jobs(self, job_id: str) -> None:
+        """Suspends a job that is to clean up while its called jobs are being cancelled, and resumes it afterwards."""
+        job, record = self._jobs[job_id], self._records[job_id]
+        assert job.clean_up is not None, "only a clean-up awaits cancelled jobs"
+        cancelled = (entry for entry in record.entries.values() if entry.cancelled)
+        stopping = (call for call in cancelled if any(it.job_id and it.state == "unknown" for it in call.children))
+        record.waits_for = next((call.name for call in stopping), None)
+        if record.waits_for is None:
+            self._begin_clean_up(job_id, job.cancel_reason, job.clean_up.failure)
+        else:
+            clean_up = replace(job.clean_up, awaits_called_jobs=True)
+            self._update(job_id, state="waiting", wait_reason="call", waits_until=None, clean_up=clean_up)
         self._publish(job_id)
 
+    def _child_ended(self, child: Job, call: CalledBy) -> None:
+        super()._child_ended(child, call)
+        if (clean_up := self._jobs[call.job_id].clean_up) and clean_up.awaits_called_jobs:
+            self._await_called_jobs(call.job_id)
+
+    def _failure_to_clean_up(self, job: Job) -> JournalError | None:
+        """Without timeouts and crashes, a misuse is the only failure that a handler can't catch."""
+        record, last = self._records[job.job_id], job.attempts[-1]
+        if job.cancel_requested or not job.spec.get("clean_up_timeout") or last.error_type != "DurableStepError":
+            return None
+        return JournalError(type=last.error_type, message=last.message) if record.entries or record.restarts else None
+
     def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
-        if not is_cleaning_up(job):
+        if job.clean_up is None and not is_retried and (failure := self._failure_to_clean_up(job)):
+            self._begin_clean_up(job.job_id, failure.message, failure)
+            self._cancel_waits(job.job_id)
+        elif job.clean_up is None:
             super()._conclude(job, context, is_retried=is_retried)
-            return
+        elif is_cleaning_up(job):
+            self._conclude_during_clean_up(job, context, is_retried=is_retried)
+        elif job.attempts[-1].state == "succeeded" and not self._is_interrupted(job):
+            self._finish(job.job_id, "succeeded")
+        else:
+            self._finish_after_clean_up(job.job_id, job.clean_up)
+
+    def _is_interrupted(self, job: Job) -> bool:
+        """Whether the job has failed, or its cancellation has hit a step or a wait, so that it can't succeed."""
+        has_failed = job.clean_up is not None and job.clean_up.failure is not None
+        return has_failed or any(entry.cancelled for entry in self._records[job.job_id].entries.values())
+
+    def _conclude_during_clean_up(self, job: Job, context: Context, *, is_retried: bool) -> None:
         record, outcome = self._records[job.job_id], job.attempts[-1].state
-        if outcome == "succeeded" and any(entry.cancelled for entry in record.entries.values()):
+        if outcome == "succeeded" and self._is_interrupted(job):
             self._end_clean_up(job.job_id, "finished")
         elif outcome == "succeeded":
             # The cancellation came too late.
@@ -76,11 +121,19 @@ class InMemoryCleanUps(InMemoryConsumers):
     def _end_clean_up(self, job_id: str, state: CleanUpState) -> None:
         clean_up = self._jobs[job_id].clean_up
         assert clean_up is not None, "only a clean-up that has begun can end"
-        self._update(job_id, clean_up=replace(clean_up, state=state))
+        self._update(job_id, clean_up=replace(clean_up, state=state, awaits_called_jobs=None))
         if job_id in self._running:
             self._running[job_id].request_cancel()
         else:
+            self._finish_after_clean_up(job_id, clean_up)
+
+    def _finish_after_clean_up(self, job_id: str, clean_up: CleanUp) -> None:
+        if clean_up.failure is None:
             self._finish(job_id, "cancelled")
+        else:
+            self._update(job_id, cancel_requested=False)
+            self._finish(job_id, "failed")
+            self._submit_on_failure(self._jobs[job_id])
 
     def _belongs_to(self, job_id: str | None, outer_id: str) -> bool:
         """Whether the job is the outer job, or one of its child jobs or called jobs at any depth."""

@@ -44,6 +44,12 @@ class JournalRecord:
     signal_keys: set[tuple[str, str, bool, str]] = field(default_factory=set)
     """The idempotency key, name, decision and data of each accepted signal that had a key."""
     clean_up_time_left: timedelta = timedelta(0)
+    room_factor: int = 1
+    """Multiplies the journal's limits. It is more than 1 during a clean-up."""
+
+    @property
+    def max_bytes(self) -> int:
+        return limits.MAX_JOURNAL_BYTES * self.room_factor
 
     @property
     def awaited(self) -> JournalEntry | None:
@@ -82,7 +88,7 @@ class JournalRecord:
             for size_bytes in _result_sizes(each):
                 if not limits.is_stored_by_reference(size_bytes, used_bytes):
                     used_bytes += size_bytes
-        return limits.MAX_JOURNAL_BYTES - used_bytes
+        return self.max_bytes - used_bytes
 
     def end_wait(self, entry: JournalEntry, error: JournalError | None = None) -> None:
         state: JournalEntryState = "succeeded" if error is None else "failed"

@@ -191,7 +191,7 @@ class InMemoryJournals(InMemoryWorkflows):
         record = self._records[job_id]
         entry = _entry_of(write, attempt)
         if not record.has_room_for(entry):
-            raise Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: call restart() to empty it")
+            raise Refused(f"the journal would pass {record.max_bytes} bytes: call restart() to empty it")
         if isinstance(write, CallWrite):
             self._check_call(job_id, write)
         record.put_last(entry)
@@ -206,8 +206,9 @@ class InMemoryJournals(InMemoryWorkflows):
 
     def _check_call(self, job_id: str, write: CallWrite) -> None:
         called = sum(len(entry.children) for entry in self._records[job_id].entries.values())
-        if called + len(write.jobs) > limits.MAX_CALLED_JOBS:
-            raise Refused(f"a job can call at most {limits.MAX_CALLED_JOBS} jobs: do more in each job")
+        limit = limits.MAX_CALLED_JOBS * self._records[job_id].room_factor
+        if called + len(write.jobs) > limit:
+            raise Refused(f"a job can call at most {limit} jobs: do more in each job")
         depth, call = 1, self._jobs[job_id].called_by
         while call is not None:
             depth, call = depth + 1, self._jobs[call.job_id].called_by if call.job_id in self._jobs else None
@@ -239,18 +240,18 @@ class InMemoryJournals(InMemoryWorkflows):
     def _child_ended(self, child: Job, call: CalledBy) -> None:
         record = self._records[call.job_id]
         entry = record.entries.get(call.name)
-        if entry is None or entry.state != "waiting":
+        if entry is None or not (entry.state == "waiting" or entry.cancelled):
             return
         children = list(entry.children)
         if call.index >= len(children) or children[call.index].job_id != child.job_id:
             return
         children[call.index] = replace(_outcome_of(child), fingerprint=children[call.index].fingerprint)
         if not record.has_room_for(replace(entry, children=children)):
-            message = f"its result doesn't fit into its caller's journal of {limits.MAX_JOURNAL_BYTES} bytes"
+            message = f"its result doesn't fit into its caller's journal of {record.max_bytes} bytes"
             error = JournalError(type="ResultTooLarge", message=message)
             children[call.index] = replace(children[call.index], result=b"", error=error)
         entry = record.entries[call.name] = replace(entry, children=children)
-        if all(it.state != "unknown" for it in children):
+        if not entry.cancelled and all(it.state != "unknown" for it in children):
             record.end_wait(entry, _failure_of_call(entry))
         self._publish(call.job_id)
 
@@ -278,7 +279,9 @@ def _entry_of(write: _EntryWrite, attempt: int) -> JournalEntry:
 def _outcome_of(job: Job) -> CalledJob:
     if job.state == "succeeded":
         return CalledJob(job_id=job.job_id, state=job.state, result=job.attempts[-1].result)
-    if job.state == "failed":
+    if job.clean_up and job.clean_up.failure:
+        error = job.clean_up.failure
+    elif job.state == "failed":
         error = JournalError(type=job.attempts[-1].error_type, message=job.attempts[-1].message)
     else:
         error = JournalError(type=job.state, message=job.cancel_reason)

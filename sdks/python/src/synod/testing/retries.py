@@ -41,6 +41,8 @@ class InMemoryRetries(InMemoryWaits):
             plan = _plan_of(job, record, options)
             if not options.get("from_entry") and not _starts_afresh(job, options):
                 self._refuse_if_undone(job)
+            elif _keeps_undone_work(record, plan):
+                raise _undone_error(job)
             result = RetryResult(
                 revision=job.revision,
                 journal=plan if record.entries or plan.payload_notice else None,
@@ -75,8 +77,9 @@ class InMemoryRetries(InMemoryWaits):
         else:
             for name in plan.removed:
                 self._reopen(record, record.entries[name])
-        if plan.resumes_clean_up:
-            self._begin_clean_up(job.job_id, job.cancel_reason)
+        record.room_factor = 1
+        if plan.resumes_clean_up and job.clean_up is not None:
+            self._begin_clean_up(job.job_id, job.cancel_reason, job.clean_up.failure)
         self._publish(job.job_id)
 
     def _retry_unfinished(self, job: Job, options: RetryOptions) -> RetryResult:
@@ -102,6 +105,9 @@ class InMemoryRetries(InMemoryWaits):
         record.entries[entry.name] = replace(
             entry, state="waiting", error=None, cancelled=None, finished_at=None, children=children
         )
+        # The jobs of a cancelled call may all have succeeded nevertheless.
+        if all(child.state == "succeeded" for child in children):
+            record.end_wait(record.entries[entry.name])
         for child in children:
             job = self._jobs.get(child.job_id)
             if child.state == "unknown" and job is not None and job.finished_at is not None:
@@ -112,11 +118,7 @@ class InMemoryRetries(InMemoryWaits):
         record = self._records.get(job.job_id, JournalRecord())
         plan = _plan_of(job, record, {})
         if plan.resumes_clean_up and job.clean_up is not None and job.clean_up.state == "finished":
-            raise ConflictError(
-                f"job {job.job_id} has cleaned up after its cancellation, so it can't resume: "
-                "retry with fresh=True or from_entry",
-                reason="JOB_STATE_UNFIT",
-            )
+            raise _undone_error(job)
         for name in plan.removed:
             for child in record.entries[name].children:
                 if child.state != "succeeded" and child.job_id in self._jobs:
@@ -135,6 +137,20 @@ class InMemoryRetries(InMemoryWaits):
             return None if entry.state == "waiting" else call
         is_resumed = caller.state != "succeeded" and call.name in _names_to_reopen(list(entries.values()))
         return self._abandoned_call(caller) if is_resumed and job.state != "succeeded" else call
+
+
+def _undone_error(job: Job) -> ConflictError:
+    return ConflictError(
+        f"job {job.job_id} has cleaned up, so this retry would continue work that was undone: retry with fresh=True",
+        reason="JOB_STATE_UNFIT",
+    )
+
+
+def _keeps_undone_work(record: JournalRecord, plan: JournalRetry) -> bool:
+    """Whether a cut removes a clean-up's undos, but keeps steps or calls from before it."""
+    if plan.resumes_clean_up or not any(entry.cancelled and entry.caught for entry in record.entries.values()):
+        return False
+    return any(record.entries[name].kind in ("step", "call", "callAll") for name in plan.kept)
 
 
 def _plan_of(job: Job, record: JournalRecord, options: RetryOptions) -> JournalRetry:

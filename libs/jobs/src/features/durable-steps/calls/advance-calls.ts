@@ -2,7 +2,7 @@ import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { cancelCalledJobs } from './cancel-called-jobs.js';
 import { cancelUnclaimedJobs } from './cancel-unclaimed-jobs.js';
-import { recordOutcomes } from './record-outcomes.js';
+import { checkStoppingCalls, recordOutcomes } from './record-outcomes.js';
 
 /**
  * Handles the callers and called jobs that the last command has finished. A called job reports to its caller, and a
@@ -14,7 +14,10 @@ export function advanceCalls(state: JobsState, entry: EntryContext): void {
     entry.abandonedCalls = undefined;
     entry.finishedInCalls = undefined;
     recordOutcomes(state, entry, finished);
-    for (const { caller, journal } of abandonedCalls) cancelCalledJobs(state, entry, caller, journal);
+    for (const { caller, journal } of abandonedCalls) {
+      cancelCalledJobs(state, entry, caller, journal);
+      checkStoppingCalls(state, entry, caller);
+    }
     for (const job of finished) {
       if (job.parts === undefined) cancelCalledJobs(state, entry, job);
       else cancelUnclaimedJobs(state, entry, job.parts);

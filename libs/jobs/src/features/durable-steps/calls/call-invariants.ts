@@ -1,14 +1,15 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { MAX_CALL_DEPTH, MAX_CALLED_JOBS } from '../../../model/records/call-limits.js';
+import { MAX_CALL_DEPTH } from '../../../model/records/call-limits.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import { entryBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journal-sizes.js';
+import { entryBytes } from '../../../model/records/journal-sizes.js';
 import type { JournalEntry } from '../../../model/records/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { CalledCharges } from '../../../model/tables/backlog/called-charges.js';
 import { isLeftToSweep } from './cancel-called-jobs.js';
 import { countCalledJobs } from './check-call.js';
 import { awaits } from './record-outcomes.js';
+import { CLEAN_UP_LIMITS, journalLimits } from '../../../model/records/journal-limits.js';
 
 /**
  * Checks the invariants of calls.
@@ -41,15 +42,15 @@ function checkCaller(state: JobsState, job: JobEntry): void {
   const { journal } = job;
   const calls = journal?.entries.filter(({ children }) => children !== undefined) ?? [];
   if (calls.length === 0) return;
-  assert(countCalledJobs(journal) <= MAX_CALLED_JOBS, 'C4 a job calls a bounded number of jobs', () => job.jobId);
+  const limits = job.terms.cleanUpTimeoutMs === undefined ? journalLimits(journal) : CLEAN_UP_LIMITS;
+  assert(countCalledJobs(journal) <= limits.calledJobs, 'C4 a job calls a bounded number of jobs', () => job.jobId);
   // A signal that was accepted, its timeout or a cancellation may take a journal beyond its limit.
   const bounded = journal?.entries.filter(({ kind, cancelled }) => kind !== 'signal' && !cancelled) ?? [];
   const bytes = bounded.reduce((sum, entry) => sum + entryBytes(entry), 0);
-  assert(bytes <= MAX_JOURNAL_BYTES, 'C4 outcomes fit into the journal', () => job.jobId);
+  assert(bytes <= limits.bytes, 'C4 outcomes fit into the journal', () => job.jobId);
   for (const call of calls) {
-    if (call.cancelled) continue;
-    if (call.state !== 'waiting') checkFinishedCall(job, call);
-    else if (call.name === journal?.waitsFor) checkAwaitedCall(state, job, call);
+    if (call.name === journal?.waitsFor) checkAwaitedCall(state, job, call);
+    else if (call.state !== 'waiting' && !call.cancelled) checkFinishedCall(job, call);
   }
 }
 

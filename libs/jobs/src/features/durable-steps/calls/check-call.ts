@@ -1,6 +1,6 @@
 import type { CallWrite } from '../../../model/commands/journal-commands.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { MAX_CALL_BYTES, MAX_CALL_DEPTH, MAX_CALLED_JOBS } from '../../../model/records/call-limits.js';
+import { MAX_CALL_BYTES, MAX_CALL_DEPTH } from '../../../model/records/call-limits.js';
 import type { JobSpec } from '../../../model/records/job.js';
 import type { Journal, JournalEntry } from '../../../model/records/journal.js';
 import { coversQueue } from '../../../model/records/tokens.js';
@@ -8,6 +8,7 @@ import { specsCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { valuesOf } from '../../../model/records/named-values.js';
 import { problemOfValues } from '../../values/check-attempts.js';
+import { journalLimits } from '../../../model/records/journal-limits.js';
 
 /** Says why the job may not make or repeat this call, whatever its jobs are. Returns undefined if it may. */
 export function problemOfCall(
@@ -25,8 +26,9 @@ export function problemOfCall(
     return `the call "${name}" would nest calls more than ${MAX_CALL_DEPTH} levels deep: submit the job instead of calling it`;
   }
   const total = countCalledJobs(caller.journal) + specs.length;
-  if (total <= MAX_CALLED_JOBS) return undefined;
-  return `with "${name}", the job would have called ${total} jobs, and the limit is ${MAX_CALLED_JOBS}: give each job more work, or let called jobs call further jobs`;
+  const limit = journalLimits(caller.journal).calledJobs;
+  if (total <= limit) return undefined;
+  return `with "${name}", the job would have called ${total} jobs, and the limit is ${limit}: give each job more work, or let called jobs call further jobs`;
 }
 
 export function countCalledJobs(journal: Journal | undefined): number {

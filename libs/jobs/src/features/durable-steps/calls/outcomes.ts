@@ -17,6 +17,7 @@ const START_SHARE = 0.4;
 export interface FinishedJob extends Pick<JobRecord, 'state' | 'cancelRequested' | 'cancelReason'> {
   readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
   readonly spec?: JobRecord['spec'];
+  readonly journal?: JobRecord['journal'] | undefined;
 }
 
 /**
@@ -69,6 +70,8 @@ function outcomeOf(job: FinishedJob, freeBytes: number, callSize: number): Parti
   if (job.state === 'expired') {
     return { state: 'expired', error: fitError('expired', 'no worker started it in time', maxBytes) };
   }
+  const failure = job.journal?.cleanUp?.failure;
+  if (failure !== undefined) return { state: 'failed', error: fitError(failure.type, failure.message, maxBytes) };
   // A job that has failed without an attempt to blame has the cause in `cancelReason`.
   const ownCause = job.cancelRequested ? '' : job.cancelReason;
   if (ownCause !== '' || end === undefined) return { state: 'failed', error: fitError('failed', ownCause, maxBytes) };

@@ -25,10 +25,10 @@ const TYPES: readonly CommandType[] = [
   'redriveQueue',
 ];
 const HANDLER_JOB = aSpec({ task: { kind: 'handler', handler: 'mail', payload: '' } });
-const WORKFLOW = aSpec(aWorkflow(aStep('only', {}, { job: HANDLER_JOB as InnerSpec })));
 
 /** Applies a random log to a replica whose invariants are checked, and to one that restarts. Returns the finished jobs. */
-function runRandomLog(seed: number): readonly JobRecord[] {
+function runRandomLog(seed: number, job = HANDLER_JOB): readonly JobRecord[] {
+  const workflow = aSpec(aWorkflow(aStep('only', {}, { job: job as InnerSpec })));
   const dice = new Dice(seed);
   const machine = createJobsStateMachine(TIGHT_OPTIONS);
   let restarting = createJobsStateMachine(TIGHT_OPTIONS);
@@ -39,7 +39,7 @@ function runRandomLog(seed: number): readonly JobRecord[] {
       return generator.plainEnvelope({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
     }
     if (machine.readyCount() === 0 && dice.chance(0.3)) {
-      const specs = [dice.pick([HANDLER_JOB, HANDLER_JOB, WORKFLOW])];
+      const specs = [dice.pick([job, job, workflow])];
       return generator.plainEnvelope({ type: 'submitJobs', specs, idempotencyKey: '' });
     }
     return generator.envelope({ type: dice.pick(TYPES) ?? 'advanceTime', seed: dice.integer(0, 2 ** 31) });
@@ -67,4 +67,13 @@ describe('random logs with calls', () => {
       expect(finished.some(({ cancelReason }) => cancelReason.startsWith('its caller'))).toBe(true);
     },
   );
+
+  it('callers that clean up keep the invariants and survive restarts', () => {
+    const job = { ...HANDLER_JOB, cleanUpTimeoutMs: 60_000 };
+    const finished = Array.from({ length: SEEDS }, (_, index) => runRandomLog(index + 1, job)).flat();
+
+    const entries = finished.flatMap(({ journal }) => journal?.entries ?? []);
+    expect(entries.some(({ cancelled, children }) => cancelled && children?.[0]?.state !== undefined)).toBe(true);
+    expect(finished.some(({ journal }) => journal?.cleanUp?.failure !== undefined)).toBe(true);
+  });
 });

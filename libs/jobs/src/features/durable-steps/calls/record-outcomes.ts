@@ -4,13 +4,15 @@ import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { JOURNALS_V2_LEVEL } from '../../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journal-sizes.js';
-import { awaitedEntry, findEntry, withEntry } from '../../../model/records/journal.js';
+import { calledJobBytes } from '../../../model/records/journal-sizes.js';
+import { awaitedEntry, findEntry, isStoppingCall, withEntry } from '../../../model/records/journal.js';
 import type { CalledBy, CalledJob, CallerPlace, Journal, JournalEntry } from '../../../model/records/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { findJobAt, findKeptJournal } from './kept-calls.js';
 import { finishedCall, withKeptOutcome, withOutcome } from './outcomes.js';
 import type { FinishedJob } from './outcomes.js';
+import { freeJournalBytes } from '../../../model/records/journal-limits.js';
+import { cleanUpAfterCalledJobs } from '../../../life-cycle/cancel.js';
 
 /** Finished jobs by their position in a call. */
 type FinishedByIndex = Map<number, FinishedJob>;
@@ -61,7 +63,7 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
       continue;
     }
     const call = FINAL_JOB_STATES.has(caller.state) ? undefined : findEntry(caller.journal, calledBy.name);
-    const awaited = awaitedByIndex(call, finished);
+    const awaited = awaitedByIndex(caller.journal, call, finished);
     if (call === undefined || awaited.size === 0) continue;
     entry.subject = caller;
     updateCall(state, entry, caller, call, awaited);
@@ -69,9 +71,13 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
 }
 
 /** Returns those of the finished jobs whose outcomes the call's journal entry has not recorded yet. */
-function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[]): FinishedByIndex {
+function awaitedByIndex(
+  journal: Journal | undefined,
+  call: JournalEntry | undefined,
+  jobs: readonly JobEntry[],
+): FinishedByIndex {
   const awaited: FinishedByIndex = new Map();
-  if (call?.cancelled) return awaited;
+  if (call?.cancelled && !journal?.cleanUp?.awaitsCalledJobs) return awaited;
   for (const job of jobs) {
     const { index } = job.calledBy as CalledBy;
     const child = call?.children?.[index];
@@ -87,10 +93,10 @@ function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[
 function keepOutcomes(state: JobsState, place: CallerPlace, name: string, jobs: readonly JobEntry[]): void {
   const kept = findKeptJournal(state, place);
   const call = findEntry(kept?.journal, name);
-  const awaited = awaitedByIndex(call, jobs);
+  const awaited = awaitedByIndex(kept?.journal, call, jobs);
   if (kept === undefined || call === undefined || awaited.size === 0) return;
   const children = [...(call.children ?? [])];
-  const freeBytes = MAX_JOURNAL_BYTES - journalBytes(kept.journal);
+  const freeBytes = freeJournalBytes(kept.journal);
   let addedBytes = 0;
   for (const [index, job] of awaited) {
     const before = children[index] as CalledJob;
@@ -173,9 +179,22 @@ export function recordMissedOutcomes(
  * repeated the call's write, which does the same. Without either, the caller could wait forever.
  */
 export function checkSuspendedCall(state: JobsState, entry: EntryContext, caller: JobEntry): void {
-  const isRetried = caller.retriedAtMs > 0 || caller.part !== undefined;
-  const call = isRetried && caller.waitReason === 'call' ? awaitedEntry(caller.journal) : undefined;
+  const call = mayHaveMissedOutcomes(caller) && caller.waitReason === 'call' ? awaitedEntry(caller.journal) : undefined;
   if (call !== undefined) recordMissedOutcomes(state, entry, caller, call);
+}
+
+/** Like {@link checkSuspendedCall}, for a caller whose clean-up has just begun to await its called jobs. */
+export function checkStoppingCalls(state: JobsState, entry: EntryContext, caller: JobEntry): void {
+  const { journal } = caller;
+  if (!journal?.cleanUp?.awaitsCalledJobs) return;
+  if (mayHaveMissedOutcomes(caller)) {
+    for (const call of journal.entries.filter(isStoppingCall)) recordMissedOutcomes(state, entry, caller, call);
+  }
+  cleanUpAfterCalledJobs(state, entry, caller);
+}
+
+function mayHaveMissedOutcomes({ retriedAtMs, part }: JobEntry): boolean {
+  return retriedAtMs > 0 || part !== undefined;
 }
 
 /** Stores the outcomes, and finishes the call if no job is left to wait for. */
@@ -187,7 +206,7 @@ function updateCall(
   finished: FinishedByIndex,
 ): void {
   const children = [...(call.children ?? [])];
-  let freeBytes = MAX_JOURNAL_BYTES - journalBytes(caller.journal);
+  let freeBytes = freeJournalBytes(caller.journal);
   for (const [index, job] of finished) {
     const before = children[index] as CalledJob;
     const after = withOutcome(before, job, freeBytes, children.length);
@@ -195,6 +214,8 @@ function updateCall(
     children[index] = after;
   }
   const updated = { ...call, children };
-  if (children.every((child) => child.state !== undefined)) finishWait(state, entry, caller, finishedCall(updated));
+  const finishes = !call.cancelled && children.every((child) => child.state !== undefined);
+  if (finishes) finishWait(state, entry, caller, finishedCall(updated));
   else if (finished.size > 0) replaceJournal(state, caller, withEntry(caller.journal, updated));
+  if (call.cancelled) cleanUpAfterCalledJobs(state, entry, caller);
 }

@@ -3,12 +3,13 @@ import type { JournalWriteResult, ReceiveWrite } from '../../../model/commands/j
 import { refusedWrite, WRITE_ACCEPTED } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { journalBytes, MAX_JOURNAL_BYTES, receivedBytes } from '../../../model/records/journal-sizes.js';
+import { receivedBytes } from '../../../model/records/journal-sizes.js';
 import type { Journal, JournalEntry, MailboxMessage } from '../../../model/records/journal.js';
 import { withEntry } from '../../../model/records/journal.js';
 import { takesTopic, withMailbox } from '../../../model/records/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { texts } from '../../../record-declarations/cells.js';
+import { freeJournalBytes } from '../../../model/records/journal-limits.js';
 
 /**
  * Moves the oldest messages of the write's topics from the job's mailbox into a journal entry, or starts the wait for
@@ -33,7 +34,7 @@ export function receiveMessages(
     return isRepeated ? WRITE_ACCEPTED : recordEntry(state, job, wait);
   }
 
-  const messages = thoseThatFit(wanted, MAX_JOURNAL_BYTES - journalBytes(journal));
+  const messages = thoseThatFit(wanted, freeJournalBytes(journal));
   if (messages.length === 0) {
     return refusedWrite(
       `the next message for "${write.name}" doesn't fit into the job's journal, and stays in the mailbox: call restart earlier to empty the journal`,

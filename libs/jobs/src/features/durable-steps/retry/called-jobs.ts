@@ -1,12 +1,13 @@
 import { journalForRetry } from '../../../model/records/inferred-catches.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
 import type { JobId, JobRecord } from '../../../model/records/job.js';
-import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journal-sizes.js';
+import { calledJobBytes } from '../../../model/records/journal-sizes.js';
 import { isOpenCall } from '../../../model/records/journal.js';
 import type { CalledJob, Journal } from '../../../model/records/journal.js';
 import { reopeningGrowth } from '../../backlog/limits.js';
 import { withOutcome } from '../calls/outcomes.js';
 import { cutJournal, isCleanedUp } from './cut-journal.js';
+import { freeJournalBytes } from '../../../model/records/journal-limits.js';
 
 // These limits bound the work of one command, so changing one needs a new feature level.
 export const MAX_RETRIED_CALLED_JOBS = 10_000;
@@ -90,7 +91,7 @@ function hasResult({ state, error }: CalledJob): boolean {
  */
 export function withCalledJobs(journal: Journal, calledJobs: CalledJobs | undefined): Journal {
   if (calledJobs === undefined || calledJobs.size === 0) return journal;
-  let freeBytes = MAX_JOURNAL_BYTES - journalBytes(journal);
+  let freeBytes = freeJournalBytes(journal);
   const update = (child: CalledJob, callSize: number): CalledJob => {
     if (child.jobId === undefined || !calledJobs.has(child.jobId)) return child;
     const job = calledJobs.get(child.jobId);

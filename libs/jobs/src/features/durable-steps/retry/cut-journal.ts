@@ -2,6 +2,7 @@ import type { RetryJob } from '../../../model/commands/commands.js';
 import { EMPTY_JOURNAL, isOpenCall } from '../../../model/records/journal.js';
 import type { Journal, JournalEntry } from '../../../model/records/journal.js';
 import { withMailbox } from '../../../model/records/mailbox.js';
+import { FULL_CLEAN_UPS_LEVEL } from '../../../model/records/feature-levels.js';
 
 /** The fields of a retry command that say how much of a journal to remove. */
 export type JournalCut = Pick<RetryJob, 'fromEntry' | 'fresh'>;
@@ -18,6 +19,17 @@ export function keepsScope(hadSucceeded: boolean, cut: JournalCut): boolean {
 /** Whether the retry that gives the journal `after` would only repeat the end of a clean-up that has undone the work. */
 export function isCleanedUp(after: Journal, cut: JournalCut): boolean {
   return after.cleanUp?.state === 'finished' && !cutsJournal(cut);
+}
+
+/** Whether a cut removes a clean-up's undos, but keeps steps or calls from before it. Those may have been undone. */
+export function keepsUndoneWork(before: Journal | undefined, after: Journal, featureLevel: number): boolean {
+  if (featureLevel < FULL_CLEAN_UPS_LEVEL || after.cleanUp !== undefined) return false;
+  if (!before?.entries.some(isCaughtCancellation)) return false;
+  return after.entries.some(({ kind, children }) => kind === 'step' || children !== undefined);
+}
+
+function isCaughtCancellation({ cancelled, caught }: JournalEntry): boolean {
+  return cancelled === true && caught === true;
 }
 
 /**
@@ -45,7 +57,7 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
   const end = entries.findIndex(({ name }) => name === fromEntry);
   // A failed wait before the cut stays failed, because the handler has gone on after it.
   const uncut = end < 0 ? withLastWaitReopened(entries) : entries.slice(0, end);
-  const hasBegunUndoing = cleanUp !== undefined && uncut.some(({ cancelled, caught }) => cancelled && caught);
+  const hasBegunUndoing = cleanUp !== undefined && uncut.some(isCaughtCancellation);
   const kept = hasBegunUndoing ? uncut : uncut.flatMap(withoutCancellation);
   return {
     ...withMessagesOf(empty, entries.slice(uncut.length)),

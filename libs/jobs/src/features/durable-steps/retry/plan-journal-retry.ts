@@ -12,7 +12,7 @@ import { correctedChildren } from '../../workflows/correct-workflow.js';
 import type { CalledJobsPlan } from './called-jobs.js';
 import { carryJournals } from './carry-journals.js';
 import type { CarriedJournals } from './carry-journals.js';
-import { compareJournals, cutJournal, cutsJournal, isCleanedUp } from './cut-journal.js';
+import { compareJournals, cutJournal, cutsJournal, isCleanedUp, keepsUndoneWork } from './cut-journal.js';
 import type { JournalChanges } from './cut-journal.js';
 import { hasHandlers } from './has-handlers.js';
 import { countLaterPayloads } from './retry-rounds.js';
@@ -64,10 +64,11 @@ export function planJournalRetry(
 ): JournalPlan | CommandRefusal {
   const { jobId } = job;
   if (!FINAL_JOB_STATES.has(job.state)) return cutsJournal(command) ? retryRefusal(jobId, 'unfinished') : NO_JOURNALS;
-  if (job.parts !== undefined) return planForChildren(job, command);
+  if (job.parts !== undefined) return planForChildren(job, command, featureLevel);
   const journal = journalForRetry(job, featureLevel);
   const after = cutJournal(journal, job.state === 'succeeded', command);
-  if (isCleanedUp(after, command)) return retryRefusal(jobId, 'cleanedUp');
+  if (isCleanedUp(after, command) || keepsUndoneWork(journal, after, featureLevel))
+    return retryRefusal(jobId, 'cleanedUp');
   const plan = {
     ...NO_JOURNALS,
     ...compareJournals(journal, after),
@@ -77,12 +78,13 @@ export function planJournalRetry(
   return refuseUnknownEntry(journal, command) ?? plan;
 }
 
-function planForChildren(job: JobRecord, command: RetryJob): JournalPlan | CommandRefusal {
+function planForChildren(job: JobRecord, command: RetryJob, featureLevel: number): JournalPlan | CommandRefusal {
   const spec = command.corrected ?? job.spec;
   const { carried, parts } = hasHandlers(spec) ? retryOnCopy(job, command) : {};
   if (carried?.isLost) return retryRefusal(job.jobId, 'journalLost');
   if (carried?.isCleanedUp) return retryRefusal(job.jobId, 'cleanedUp');
   const named = carried?.named;
+  if (named && keepsUndoneWork(named.before, named.after, featureLevel)) return retryRefusal(job.jobId, 'cleanedUp');
   if (named === undefined && command.fromEntry !== undefined) {
     const stepNames = stepsOf(spec).map(({ name }) => name);
     return retryRefusal(job.jobId, 'noOwnJournal', command.part === undefined ? stepNames : []);

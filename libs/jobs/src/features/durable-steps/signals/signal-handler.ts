@@ -9,7 +9,7 @@ import {
   MAX_KEPT_SIGNAL_BYTES,
   MAX_KEPT_SIGNALS,
 } from '../../../model/records/journal-signals.js';
-import { journalBytes, MAX_JOURNAL_BYTES, utf8Length } from '../../../model/records/journal-sizes.js';
+import { utf8Length } from '../../../model/records/journal-sizes.js';
 import { findEntry } from '../../../model/records/journal.js';
 import type { Journal, KeptSignal } from '../../../model/records/journal.js';
 import { isSameSignal } from '../../../model/records/signal.js';
@@ -20,6 +20,7 @@ import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { withSignal } from './handler-signals.js';
 import { findRecipient, hasRoomFor, journalOf, keysOf, rememberKey, storeJournal, takesSignals } from './recipient.js';
 import type { Recipient } from './recipient.js';
+import { freeJournalBytes } from '../../../model/records/journal-limits.js';
 
 /** Gives a signal to a job's handler. Each name accepts one signal, until a retry removes it from the journal. */
 export function signalHandler(
@@ -63,7 +64,7 @@ function obstacleOf(journal: Journal, { name, signal }: KeptSignal): SignalOutco
   if (used !== undefined && signal.key === undefined) return 'usedBefore';
   if (used !== undefined && signal.key === used.key) return 'repeated';
   // A signal without data is never too large, so that a job with a full journal can still be approved or rejected.
-  if (signal.data !== '' && journalBytes(journal) + utf8Length(signal.data) > MAX_JOURNAL_BYTES) return 'tooLarge';
+  if (signal.data !== '' && utf8Length(signal.data) > freeJournalBytes(journal)) return 'tooLarge';
   return undefined;
 }
 

@@ -27,7 +27,9 @@ export interface Assignment {
   'cleansUp'?: (boolean) | undefined;
   'values'?: (boolean) | undefined;
   'inlineResultMaxBytes'?: (number) | undefined;
+  'cleansUpAfterTimeout'?: (boolean) | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
+  '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout" | undefined;
 }
 
 export interface Assignment__Output {
@@ -51,5 +53,7 @@ export interface Assignment__Output {
   'cleansUp': (boolean);
   'values': (boolean);
   'inlineResultMaxBytes': (number);
+  'cleansUpAfterTimeout'?: (boolean);
   '_assignedAtMs'?: "assignedAtMs";
+  '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout";
 }

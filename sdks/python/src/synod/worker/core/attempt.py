@@ -85,6 +85,13 @@ class Attempt:
     def lease_end(self, renewed_at: float) -> float:
         return math.inf if self.lease_seconds == math.inf else renewed_at + self.lease_seconds
 
+    def cleans_up_after_timeout(self) -> bool:
+        """Whether this attempt has timed out, and a clean-up follows instead of another try of the job or a step."""
+        assignment = self.assignment
+        if self.stop_cause != "timed_out" or not assignment.cleans_up_after_timeout or self.open_tries:
+            return False
+        return assignment.tries_left == 1 or "timedOut" in assignment.not_retried_errors
+
     def ref(self) -> wire.AttemptRef:
         it = self.assignment
         return wire.AttemptRef(job_id=it.job_id, attempt=it.attempt, fencing_token=it.fencing_token)

@@ -258,6 +258,10 @@ class Runner:
         ref = attempt.ref()
         write.attempt.CopyFrom(ref)
         attempt.open_tries.pop(write.name, None)
+        if attempt.cleans_up_after_timeout() and write.HasField("step") and not write.step.HasField("error"):
+            # With a result that came too late, the clean-up might find no step to raise from, and so undo nothing.
+            on_answer(wire.JournalAnswer(outcome=wire.JOURNAL_OUTCOME_STALE))
+            return
 
         def answered(answer: wire.JournalAnswer) -> None:
             if answer.outcome == wire.JOURNAL_OUTCOME_STALE:

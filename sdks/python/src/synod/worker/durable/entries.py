@@ -204,7 +204,7 @@ class Store(Protocol):
     has_clean_up: bool
     """Whether the job has the option `clean_up_timeout`."""
     cleans_up: bool
-    """Whether the job was cancelled, and this attempt is for cleaning up."""
+    """Whether this attempt cleans up after the job's cancellation or failure."""
     skipped_back_off_ms: float
     """A step's back-off up to this length is skipped, so that tests don't wait."""
     stored_results: StoredResults | None

@@ -538,9 +538,10 @@ class Journal:
 
     def _count_new_entry(self, name: str) -> None:
         self._entry_count += 1
-        if self._entry_count > limits.MAX_ENTRIES and not self.clean_up.is_due:
+        max_entries = limits.MAX_ENTRIES * (limits.CLEAN_UP_ROOM_FACTOR if self.store.cleans_up else 1)
+        if self._entry_count > max_entries and not self.clean_up.is_due:
             raise self.fail(
-                f"{name!r} would pass the limit of {limits.MAX_ENTRIES} entries in a journal: "
+                f"{name!r} would pass the limit of {max_entries} entries in a journal: "
                 "do more in each step, or call restart() to go on with an empty journal"
             )
 

@@ -13,6 +13,8 @@ MAX_JOURNAL_BYTES = 256 * 1024
 REFERENCE_BYTES = 64
 """About the size of a reference to a stored result. A result of this size therefore always stays in its journal."""
 MAX_CALLED_JOBS = 1_000
+CLEAN_UP_ROOM_FACTOR = 3
+"""A clean-up multiplies the limits on a journal's entries, bytes and called jobs by this factor."""
 MAX_CALL_DEPTH = 8
 MAX_PROMPT_CHARACTERS = 1_000
 MAX_WAIT = timedelta(days=366)

@@ -35,9 +35,10 @@ class Assignment(Message):
     journal_version: int
     assigned_at_ms: int
     cleans_up: bool
+    cleans_up_after_timeout: bool
     values: bool
     inline_result_max_bytes: int
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]

@@ -1,0 +1,99 @@
+- name: a job cleans up after its final timeout, and fails although its handler returns
+  except: { python: its test client applies no job timeouts }
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        startToCloseTimeoutMs: 200
+        script:
+          - cancellable: [{ step: book, tries: [{ pause: booking }] }]
+            cleanUp: [{ step: undo }]
+            swallow: true
+      as: trip
+    - wait: $trip
+      expect: { state: failed, cancelRequested: false, cleanUp: { state: finished, failure: { type: timedOut } } }
+    - ran: { undo: 1 }
+
+- name: a job that has misused a step cleans up, fails despite a cancellation, and can't resume undone work
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        onFailure: { script: [{ note: alarm }] }
+        script:
+          - cancellable: [{ step: flight }, { step: hotel, tries: [{ step: nested }] }]
+            cleanUp: [{ signal: release }, { step: undo, tries: [{ fail: unavailable }] }]
+      as: trip
+    - until: $trip
+      expect: { waitReason: signal, cleanUp: { state: running } }
+    - cancel: $trip
+    - signal: $trip.release
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: failed, failure: { type: DurableStepError } } }
+    - untilRan: { alarm: 1 }
+    - retry: $trip
+      with: { fromEntry: hotel }
+      refused: { code: failedPrecondition }
+    - retry: $trip
+      expect: { journal: { resumesCleanUp: true } }
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: finished } }
+    - retry: $trip
+      refused: { code: failedPrecondition }
+    - retry: $trip
+      with: { fresh: true }
+    - wait: $trip
+      expect: { state: succeeded }
+    - ran: { flight: 2, hotel: 2, undo: 2 }
+
+- name: a caller cleans up after its called job has cleaned up
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script:
+          - cancellable:
+              - call: hotel
+                job:
+                  cleanUpTimeoutMs: 600000
+                  script:
+                    - cancellable: [{ step: book, tries: [{ pause: booking }] }]
+                      cleanUp: [{ step: release, tries: [{ pause: releasing }] }, { step: confirm }]
+            cleanUp: [{ step: refund }]
+      as: trip
+    - untilRan: [book, booking]
+    - cancel: $trip
+    - untilRan: [book, booking, release, releasing]
+    - until: $trip
+      expect: { state: waiting, waitReason: call, cleanUp: { awaitsCalledJobs: true } }
+    - resume: releasing
+    - wait: $trip
+      expect: { state: cancelled, cleanUp: { state: finished, awaitsCalledJobs: false } }
+    - ran: [book, booking, release, releasing, confirm, refund]
+
+- name: a caller can't resume a called job that has failed and undone its work
+  actions:
+    - submit:
+        script:
+          - call: hotel
+            job: &misusing
+              cleanUpTimeoutMs: 600000
+              script:
+                - cancellable: [{ step: book }, { step: pay, tries: [{ step: nested }] }]
+                  cleanUp: [{ step: undo }]
+                  swallow: true
+      as: trip
+    - wait: $trip
+      expect: { state: failed, journal: { entries: [{ children: [{ error: { type: DurableStepError } }] }] } }
+    - retry: $trip
+      refused: { code: failedPrecondition }
+    - retry: $trip
+      with: { fromEntry: hotel }
+    - wait: $trip
+      expect: { state: succeeded }
+    - ran: [book, pay, undo, book, pay]
+
+- name: a workflow fails when its step has cleaned up after a failure
+  actions:
+    - submit: { workflow: { steps: [{ name: hotel, job: *misusing }] } }
+      as: trip
+    - wait: $trip
+      expect: { state: failed }
+    - ran: [book, pay, undo]
