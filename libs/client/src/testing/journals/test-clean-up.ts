@@ -1,4 +1,5 @@
 import { CLEAN_UP_ROOM_FACTOR } from '@synod/wire';
+import { CRASHED } from '../../worker/core/outcome.js';
 import type { WireCleanUpState, WireJobSpec, WireJournalEntry, WireJournalErrorInput } from '@synod/wire';
 import { isCleaningUp, triesLeftOf, type FinalState, type TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
@@ -20,6 +21,7 @@ export function failureToCleanUp({ spec, job, journal }: TestJob): WireJournalEr
   if (job.cancelRequested || Number(spec.cleanUpTimeoutMs) === 0) return undefined;
   const { state, errorType, message = '' } = job.attempts.at(-1) ?? {};
   if (state === 'ATTEMPT_STATE_TIMED_OUT') return journalError('timedOut', `it timed out${message && `: ${message}`}`);
+  if (errorType === CRASHED) return journalError(errorType, message);
   const hasWork = journal.entries.length > 0 || journal.restarts > 0;
   return errorType === 'DurableStepError' && hasWork ? journalError(errorType, message) : undefined;
 }

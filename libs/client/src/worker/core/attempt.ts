@@ -434,11 +434,16 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
   }
 
-  /** Whether this attempt has timed out, and the job's next attempt is a clean-up instead of another try. */
-  get cleansUpAfterTimeout(): boolean {
-    if (this.endCause !== 'timedOut' || !this.assignment.cleansUpAfterTimeout) return false;
-    if (this.durableRun?.openTries.takesFailureOf(this)) return false;
-    return !this.retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
+  /** Whether this attempt has timed out or crashed, and the job's next attempt is a clean-up instead of another try. */
+  get isFollowedByCleanUp(): boolean {
+    const end =
+      this.endCause === 'timedOut' ? ({ outcome: 'ATTEMPT_STATE_TIMED_OUT' } as const) : this.uncaughtErrorEnd;
+    return end !== undefined && this.wouldCleanUpAfter(end) && !this.durableRun?.openTries.takesFailureOf(this);
+  }
+
+  /** Whether the job cleans up if this attempt reports the given timeout or crash. */
+  wouldCleanUpAfter(end: WireAttemptEndInput): boolean {
+    return this.assignment.cleansUpAfterTimeout === true && !this.retries.isRetriedAfter(end);
   }
 
   get retries(): AttemptRetries {

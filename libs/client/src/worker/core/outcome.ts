@@ -13,6 +13,9 @@ import type { StoreProblem } from '../stored-values/attempt-store.js';
 import { endOfStoreWait } from '../stored-values/stored-ends.js';
 import { sizeProblem } from '../stored-values/too-large.js';
 
+/** The error type by which the cluster knows a crash. */
+export const CRASHED = 'ProcessCrashed';
+
 const encoder = new TextEncoder();
 
 function failed(message: string): WireAttemptEndInput {
@@ -55,6 +58,22 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (advice !== undefined) addNote(end, advice);
   attempt.retries.advise(end, error);
   return end;
+}
+
+/**
+ * Builds the outcome of an attempt whose work has thrown where the handler couldn't catch it. If that ends a job with a
+ * clean-up, the error is reported as a crash, because the cluster starts no clean-up after an ordinary error.
+ */
+export function endOfUncaughtError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
+  const end = endOfError(attempt, error);
+  if (attempt.snoozeMs !== undefined || !attempt.wouldCleanUpAfter(end)) return end;
+  return {
+    ...end,
+    ...failed(`uncaught ${end.errorType ?? 'error'}: ${end.message}`),
+    errorType: CRASHED,
+    // The job's policy may rule out a retry by the error's own name.
+    retryAdvice: { isFinal: true },
+  };
 }
 
 /** Builds the outcome of an attempt whose inputs could not be read, or whose outcome could not be stored. */

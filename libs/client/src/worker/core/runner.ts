@@ -16,7 +16,15 @@ import type { AttemptLog } from './attempt-log.js';
 import { runInAttempt, runOutsideAttempts } from './attempt-scope.js';
 import type { AttemptWarnings } from './attempt-warnings.js';
 import type { LogOutput } from './log-output.js';
-import { endOfCause, endOfError, endOfResult, endOfStoreProblem, endReport, startReport } from './outcome.js';
+import {
+  endOfCause,
+  endOfError,
+  endOfResult,
+  endOfStoreProblem,
+  endOfUncaughtError,
+  endReport,
+  startReport,
+} from './outcome.js';
 import { RecentLogs } from './recent-logs.js';
 import type { Safeguard } from './safeguard.js';
 import type { StartQueue } from './start-queue.js';
@@ -255,7 +263,7 @@ export class AttemptRunner {
     this.abandonAtMs.set(attempt, this.modules.clock.monotonicMs() + attempt.killGraceMs);
     if (attempt.endCause !== undefined) return false;
     attempt.error = error;
-    attempt.uncaughtErrorEnd = endOfError(attempt, error);
+    attempt.uncaughtErrorEnd = endOfUncaughtError(attempt, error);
     this.askToEnd(attempt, 'uncaughtError');
     return true;
   }

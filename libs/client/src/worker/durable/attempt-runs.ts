@@ -87,7 +87,7 @@ export class AttemptRuns {
     // The cluster would only answer that the write is stale.
     if (attempt.ended || attempt.endCause === 'outdated') return;
     // With a result that came too late, the clean-up might find no step to throw from, and so undo nothing.
-    if (write.step && !write.step.error && attempt.cleansUpAfterTimeout) return;
+    if (write.step && !write.step.error && attempt.isFollowedByCleanUp) return;
     const ref = { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken };
     this.modules.journal?.write({ attempt: ref, ...write }, (answer) => {
       if (answer.outcome === 'JOURNAL_OUTCOME_ACCEPTED') attempt.updateTries(answer);

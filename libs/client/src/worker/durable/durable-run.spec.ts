@@ -519,3 +519,31 @@ describe('a step with retry', () => {
     expect(bench.end?.suspendedOn).toBe('copy');
   });
 });
+
+describe('an uncaught error in a step without retry', () => {
+  const crash = (): void => void process.emit('uncaughtExceptionMonitor', new RangeError('broken pipe'));
+  const copy = ({ step }: Context) => step('copy', crash);
+
+  it.each([{ triesLeft: 1 }, { triesLeft: 3, notRetriedErrors: ['RangeError'] }])(
+    "is a final crash that drops the step's result, if a job with a clean-up has %j",
+    async (tries) => {
+      const bench = new Bench(copy, { cleansUpAfterTimeout: true, ...tries });
+      await turns();
+      expect(bench.writes).toEqual([]);
+      expect(bench.end).toMatchObject({
+        errorType: 'ProcessCrashed',
+        message: 'uncaught RangeError: broken pipe',
+        retryAdvice: { isFinal: true },
+      });
+    },
+  );
+
+  it.each([{ triesLeft: 1 }, { triesLeft: 2, cleansUpAfterTimeout: true }])(
+    'keeps its name if no clean-up follows, as with %j',
+    async (fields) => {
+      const bench = new Bench(copy, fields);
+      await bench.answer('copy');
+      expect(bench.end?.errorType).toBe('RangeError');
+    },
+  );
+});
