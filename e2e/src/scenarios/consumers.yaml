@@ -127,3 +127,19 @@
     - submit: { uniqueKey: index, script: [{ signal: go }] }
     - retry: $failed
       refused: { reason: UNIQUE_KEY_TAKEN }
+
+- name: a consumer that has received only in an earlier round can be retried beside its successor
+  actions:
+    - send: { uniqueKey: digest, script: [{ receive: next }, { restart: [{ step: flush, tries: [{ fail: down }] }] }] }
+      topic: event
+      as: failed
+    - wait: $failed
+      expect: { state: failed }
+    - submit: { uniqueKey: digest, script: [{ receive: next }] }
+      as: successor
+    - until: $successor
+      expect: { waitReason: message }
+    - retry: $failed
+    - until: $failed
+      expect: { state: succeeded }
+    - ran: { flush: 2 }

@@ -8,7 +8,7 @@ import { hasStarted, type TestJob } from './test-job.js';
  */
 export function checkKeyForRetry({ job, journal }: TestJob, others: readonly TestJob[]): void {
   const [holder] = others;
-  const holdsMessages = journal.mailbox.length > 0 || journal.hasReceivedInRound;
+  const holdsMessages = journal.mailbox.length > 0 || journal.hasReceived;
   if (holder === undefined || (holdsMessages && job.state !== 'JOB_STATE_SUCCEEDED')) return;
   const message = `job ${holder.job.jobId} has the same unique key and has not finished: wait for it, or cancel it`;
   throw clientError('failedPrecondition', message, { reason: 'UNIQUE_KEY_TAKEN' });

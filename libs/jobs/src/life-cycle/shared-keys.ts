@@ -6,16 +6,20 @@ import { FINAL_RETURNS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobRecord } from '../model/records/job.js';
 import { EMPTY_JOURNAL } from '../model/records/journal.js';
 import type { Journal } from '../model/records/journal.js';
-import { hasReceivedInRound, obstacleToMessages } from '../model/records/mailbox.js';
+import { hasReceivedInRound, obstacleToMessages, summarizeReceives } from '../model/records/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
 import { endWait, waitForUniqueKey } from './transitions.js';
 
-/** Whether a finished job may be retried although its key is taken, because it holds messages that no other job gets. */
+/**
+ * Whether a finished job may be retried although its key is taken, because it holds messages that no other job gets.
+ * Those of its earlier rounds may be in its payload.
+ */
 export function mayShareKey({ featureLevel, jobs }: JobsState, job: JobRecord | JobEntry): boolean {
   const { journal, state, firing } = job;
   if (featureLevel < FINAL_RETURNS_LEVEL || state === 'succeeded' || firing !== undefined) return false;
-  if (journal === undefined || (journal.mailbox === undefined && !hasReceivedInRound(journal))) return false;
+  if (journal === undefined || (journal.mailbox === undefined && !summarizeReceives(journal)?.hasReceived))
+    return false;
   const started = jobs.unique.started(job.spec);
   return started === undefined || obstacleToMessages(started.specWithoutPackedPayload) === undefined;
 }
