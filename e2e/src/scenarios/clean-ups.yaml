@@ -97,3 +97,43 @@
     - wait: $trip
       expect: { state: failed }
     - ran: [book, pay, undo]
+
+- name: a job's timeout first uses up the tries of its step, and then starts the clean-up
+  except: { python: its test client applies no job timeouts }
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        startToCloseTimeoutMs: 1000
+        script:
+          - cancellable: [{ step: book, retry: { maxAttempts: 2, initialMs: 1 }, tries: [{ pause: hang }, { pause: hang }] }]
+            cleanUp: [{ step: undo }]
+            swallow: true
+      as: trip
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: finished, failure: { type: timedOut } } }
+    - ran: { book: 2, undo: 1 }
+    - retry: $trip
+      refused: { code: failedPrecondition }
+
+- name: a consumer that has cleaned up after a failure passes nothing on, and a fresh retry gets all of its messages
+  actions:
+    - send: &seats
+        uniqueKey: seats
+        cleanUpTimeoutMs: 600000
+        script:
+          - cancellable: [{ receive: first }, { signal: go }, { step: book, tries: [{ step: nested }] }, { receive: second }]
+            cleanUp: [{ step: undo }]
+            swallow: true
+      topic: seat
+      data: 1
+      as: consumer
+    - { send: *seats, topic: seat, data: 2 }
+    - signal: $consumer.go
+    - wait: $consumer
+      expect: { state: failed, cleanUp: { state: finished }, journal: { unreadCount: 1, passedOnTo: null } }
+    - retry: $consumer
+      with: { fresh: true }
+    - signal: $consumer.go
+    - wait: $consumer
+      expect: { state: succeeded, journal: { unreadCount: 0 } }
+    - ran: [book, undo, book]

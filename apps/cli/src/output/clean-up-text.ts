@@ -10,7 +10,7 @@ const OUTCOMES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the line of `job show` about cleaning up after a cancellation or a failure. */
-export function cleanUpLines({ jobId, spec, cleanUp, finishedAtMs }: Job): [string, string][] {
+export function cleanUpLines({ jobId, spec, cleanUp, waitReason, finishedAtMs }: Job): [string, string][] {
   if (cleanUp === undefined) {
     if (!spec.cleanUpTimeoutMs || finishedAtMs !== undefined) return [];
     return [['clean-up', `for up to ${formatDuration(spec.cleanUpTimeoutMs)}, if the job is cancelled or times out`]];
@@ -18,6 +18,7 @@ export function cleanUpLines({ jobId, spec, cleanUp, finishedAtMs }: Job): [stri
   if (cleanUp.state !== 'running') return [['clean-up', OUTCOMES[cleanUp.state] ?? cleanUp.state]];
   const advice = `to stop it: synod job cancel ${jobId} --force`;
   if (cleanUp.awaitsCalledJobs) return [['clean-up', `starts when the called jobs have ended\n${advice}`]];
+  if (waitReason === 'uniqueKey') return [['clean-up', `waits for the unique key\n${advice}`]];
   return [['clean-up', `running, until ${localTime(cleanUp.deadlineMs)} at the latest\n${advice}`]];
 }
 

@@ -8,11 +8,12 @@ const CAUSES = {
 };
 
 /** Says how far the handler of a cancelled or failed job has come with cleaning up. */
-export function CleanUpNote({ job: { cleanUp } }: { job: Job }) {
+export function CleanUpNote({ job: { cleanUp, waitReason } }: { job: Job }) {
   if (cleanUp?.state === undefined) return null;
   if (cleanUp.state === 'finished') return <p class="note good">The handler has finished cleaning up.</p>;
   const cause = cleanUp.failure ? 'The job has failed' : 'The job was cancelled';
   if (cleanUp.awaitsCalledJobs) return <p class="note warn">{cause}, and cleans up when its called jobs have ended.</p>;
+  if (waitReason === 'uniqueKey') return <p class="note warn">{cause}, and cleans up when its unique key is free.</p>;
   if (cleanUp.state === 'running') {
     return (
       <p class="note warn">

@@ -166,3 +166,21 @@ it('a clean-up has bounded room beyond a journal that is full of called jobs and
   }));
   expect(driver.write(...writes)).toMatchObject([{ outcome: 'accepted' }, { outcome: 'refused' }]);
 });
+
+it('the time of a clean-up begins when its job gets the unique key that it shares', () => {
+  const consumer = { ...BOOKING, uniqueKey: 'cart' };
+  const jobId = driver.submitOne(consumer);
+  driver.command({ type: 'sendMessage', jobId, topic: 'add', data: '', idempotencyKey: '' });
+  interrupt(jobId, anEnd('failed'));
+  const successor = driver.startCaller(consumer);
+  driver.retry(jobId);
+  driver.cancel(jobId);
+  driver.advance(5_000);
+  expect(statusOf(jobId)).toBe('waiting, clean-up running');
+  driver.restarted().checkInvariants();
+  driver.finish('w', successor);
+  driver.advance(500);
+  expect(statusOf(jobId)).toBe('ready, clean-up running');
+  driver.advance(500);
+  expect(statusOf(jobId)).toBe('cancelled, clean-up timedOut');
+});

@@ -171,6 +171,7 @@ export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): v
   if (job.waitReason === 'overlap') restartStartTimeout(job, entry.timeMs);
   if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
   if (job.cancelRequested && suspendOnStoppingCall(state, entry, job)) return;
+  if (job.awaitsKeyToCleanUp) openCleanUp(state, entry, job, job.journal?.cleanUp?.failure);
   makeReady(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }

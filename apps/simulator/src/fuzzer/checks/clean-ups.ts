@@ -9,7 +9,8 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
   if (cleanUp === undefined) return checkNoneIsMissing(before, after, view);
   const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
   const earlier = wasRetried ? undefined : before?.journal?.cleanUp;
-  const latestMs = earlier === undefined || earlier.awaitsCalledJobs ? Infinity : earlier.deadlineMs;
+  const latestMs =
+    earlier === undefined || earlier.awaitsCalledJobs || awaitsKey(before) ? Infinity : earlier.deadlineMs;
   assert(cleanUp.deadlineMs <= latestMs, 'the deadline of a clean-up is never put off', detail);
 
   if (cleanUp.awaitsCalledJobs) {
@@ -20,10 +21,15 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
     // No timer fires while a restored cluster is held.
     const isWatched =
       view.hold !== undefined || (view.nextDueMs ?? Infinity) <= Math.max(cleanUp.deadlineMs, view.timeMs);
-    assert(isWatched, 'a clean-up ends by its deadline', detail);
+    assert(isWatched || awaitsKey(after), 'a clean-up ends by its deadline', detail);
   } else {
     assert(after.state !== 'waiting' && after.state !== 'ready', 'no attempt follows the end of a clean-up', detail);
   }
+}
+
+/** Whether a job's clean-up has had no attempt yet, and waits for a unique key. */
+function awaitsKey(job: JobChange['before']): boolean {
+  return job?.waitReason === 'uniqueKey' && (job.attempts.at(-1)?.attempt ?? 0) === job.journal?.cleanUp?.afterAttempt;
 }
 
 function checkNoneIsMissing(before: JobChange['before'], after: JobChange['after'], view: JobsView): void {

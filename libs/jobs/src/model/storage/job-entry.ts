@@ -290,6 +290,13 @@ export class JobEntry implements Summed {
     return this.isCleaningUp && !this.hasCleanUpAttempt;
   }
 
+  /** Whether only another job of a shared unique key keeps the clean-up from beginning. Its time doesn't run meanwhile. */
+  get awaitsKeyToCleanUp(): boolean {
+    const { journal } = this;
+    if (!journal?.sharesKey || journal.cleanUp?.awaitsCalledJobs) return false;
+    return this.waitReason === 'uniqueKey' && this.awaitsCleanUp;
+  }
+
   /** Whether a cancellation applies to the job's last attempt. An attempt that cleans up is exempt while it has time. */
   get isAttemptCancelled(): boolean {
     return this.cancelRequested && !(this.isCleaningUp && this.hasCleanUpAttempt);
@@ -323,7 +330,7 @@ export class JobEntry implements Summed {
    */
   get nextDueMs(): number | undefined {
     const cleanUp = this.journal?.cleanUp;
-    if (cleanUp?.awaitsCalledJobs) return undefined;
+    if (cleanUp?.awaitsCalledJobs || this.awaitsKeyToCleanUp) return undefined;
     if (cleanUp?.state === 'running') return Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity);
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const { endTime, canExpire } = waitProperties(this.waitReason);
