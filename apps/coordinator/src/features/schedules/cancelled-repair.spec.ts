@@ -168,3 +168,39 @@ it('the repair of a schedule that waits for its own yesterday is cancelled from 
   cancel(runs[1]);
   expect(outcomes(runs)).toEqual(['succeeded', 'cancelled', 'cancelled', 'cancelled']);
 });
+
+it('deleting the schedules of a repair cancels its waiting runs, even if their waits are allowed to fail', async () => {
+  const steps = [
+    { name: 'hours', allowFailure: true, job: { wait: { schedule: 'hours' } } },
+    { name: 'mail', needs: { hours: 'succeeded' }, job: { exec: { command: 'true' } } },
+  ];
+  await repairs.define('days', { job: { workflow: { steps } } });
+  const [hour, ...later] = await repairHour();
+  for (const scheduleId of ['week', 'days', 'hours']) repairs.apply({ type: 'deleteSchedule', scheduleId });
+  cancel(hour);
+  expect(outcomes(later)).toEqual(['cancelled', 'cancelled']);
+  expect(repairs.recordOf(later[0])?.cancelReason).toBe('its repair needed hours, which was deleted');
+});
+
+it('a run that is cancelled with its repair runs its clean-up, which costs its day the old success', async () => {
+  const steps = [
+    ...(afterWaits({ schedule: 'hours' }).workflow?.steps ?? []),
+    { name: 'tidy', always: true, needs: { work: 'finished' }, job: { exec: { command: 'true' } } },
+  ];
+  await repairs.define('days', { job: { workflow: { steps } } });
+  const [hour, ...later] = await repairHour();
+  cancel(hour);
+  expect(outcomes(later)).toEqual(['cancelled', 'cancelled']);
+  expect(repairs.view.scheduleDay('days', march(3)).status).not.toBe('succeeded');
+  expect(outcomes(await repairHour())).toEqual(['succeeded', 'succeeded', 'succeeded']);
+});
+
+it('the later runs of a repair keep waiting when its first run expires', async () => {
+  await repairs.define('hours', {
+    cron: '0 0,12 * * *',
+    job: { exec: { command: 'true' }, scheduleToStartTimeoutMs: 1000 },
+  });
+  const runs = await repairHour();
+  repairs.state.nowMs += 2000;
+  expect(outcomes(runs)).toEqual(['expired', 'running', 'running']);
+});

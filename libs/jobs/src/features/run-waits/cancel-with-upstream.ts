@@ -19,11 +19,18 @@ export function mayCheckUpstreams(entry: EntryContext, { firing }: ParentEntry):
   return firing?.repairSlot === undefined || (entry.comparedCancellations ?? 0) < MAX_COMPARISONS_PER_ENTRY;
 }
 
-/** Cancels a run of a repair if it has yet to use a day, and the run that it relied on for that day was cancelled. */
+/**
+ * Cancels a run of a repair if it has yet to use a day, and the run that it relied on for that day was cancelled or the
+ * day's schedule was deleted.
+ */
 export function cancelWithUpstream(state: JobsState, entry: EntryContext, run: ParentEntry): void {
   const repairSlot = run.firing?.repairSlot;
   if (repairSlot === undefined || isStopping(run)) return;
   for (const [scheduleId, waits] of openWaitsBySchedule(run)) {
+    // A deleted schedule remembers no cancellations, and a wait that is allowed to fail would let the run go on.
+    if (state.schedules.get(scheduleId) === undefined) {
+      return cancelUnfinished(state, entry, run, `its repair needed ${scheduleId}, which was deleted`, false);
+    }
     const ranges = waits.map(rangeOfWait);
     const dates = state.runUses.cancelledDatesOf(scheduleId);
     entry.comparedCancellations = (entry.comparedCancellations ?? 0) + dates.length * ranges.length;
