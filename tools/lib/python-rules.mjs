@@ -2,16 +2,21 @@
 // recorded while the coordinator's own readers check sample requests, in which each field has a value of its own.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { addSyntaxRules } from './python-syntax-rules.mjs';
 import { loadSource } from './load-source.mjs';
 
 const SOURCES = `
   export * as contracts from '@synod/contracts';
   export { GPUS_MAX, MEMORY_MIN_BYTES, messageShape } from '@synod/wire';
-  export { CORRECT_NAMES, CPUS_MAX } from './libs/contracts/src/demands.ts';
+  export { AMOUNT_MAX, CORRECT_NAMES, CPUS_MAX, RESOURCE_NAME_RULE } from './libs/contracts/src/demands.ts';
   export { OPTION_RULES } from './libs/contracts/src/option-rules.ts';
   export { LABEL_NAME_RULE, LABEL_VALUE_RULE } from './libs/contracts/src/rules.ts';
   export { Violations } from './libs/contracts/src/violations.ts';
   export { NEEDED_ENDS } from './libs/contracts/src/workflow-task.ts';
+  export { METHODS } from './libs/contracts/src/http-task.ts';
+  export { CRON_FIELDS, MACROS } from './libs/cron/src/cron-fields.ts';
+  export { MAX_INTERVAL_MS, MIN_INTERVAL_MS } from './libs/cron/src/nominal-times.ts';
+  export { RESULT_PATH } from './libs/jobs/src/model/records/conditions.ts';
 `;
 const READERS = {
   SubmitJobRequest: 'submitJobFromWire',
@@ -35,6 +40,7 @@ export async function writePythonRules(outRoot) {
   const source = await loadSource(SOURCES);
   const messages = recordLimits(source);
   addLimitsOfEntries(messages, source);
+  addSyntaxRules(messages, source);
   const folder = join(outRoot, 'sdks/python/src/synod/testing');
   mkdirSync(folder, { recursive: true });
   writeFileSync(
@@ -113,10 +119,11 @@ function addLimitsOfEntries({ JobSpec, ListJobsRequest, Step }, source) {
     name,
     { problem: `is called ${right}` },
   ]);
+  Object.assign(JobSpec.resources, { names: source.RESOURCE_NAME_RULE, min: 0, max: source.AMOUNT_MAX, multipleOf: 1 });
   JobSpec.resources.entries = {
     ...Object.fromEntries(misnamed),
     cpu: { min: 0, max: source.CPUS_MAX },
-    gpu: { min: 0, max: source.GPUS_MAX },
+    gpu: { min: 0, max: source.GPUS_MAX, multipleOf: 1 },
     memory: { min: source.MEMORY_MIN_BYTES, max: Number.MAX_SAFE_INTEGER, unit: 'bytes', allowsZero: true },
   };
 }

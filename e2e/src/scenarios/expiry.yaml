@@ -48,3 +48,12 @@
     - { submit: { script: [{ note: task }], array: { size: 2 }, expiresAtMs: 1000 }, as: array }
     - { wait: $array, expect: { state: failed, parts: { failed: 2 } } }
     - ran: []
+
+- name: an array expires during a delay that is too long
+  actions:
+    - {
+        submit: { script: [{ note: task }], array: { size: 2 }, delayMs: 3600000, expiresAtMs: { inMs: 200 } },
+        as: array,
+      }
+    - { wait: $array, expect: { state: expired } }
+    - ran: []

@@ -42,3 +42,26 @@
     - { setSchedule: $own, with: { job: { script: [], runAtMs: 1000 } }, refused: *invalid }
     - { setSchedule: $own, with: { job: { script: [], params: [{ name: a, default: b }] } }, refused: *invalid }
     - { setSchedule: $own, with: { job: { workflow: { steps: [] } } }, refused: *invalid }
+
+- name: a timing with a mistake is refused
+  actions:
+    - { setSchedule: $own, with: { <<: *rare, cron: '0 24 * * *' }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, cron: '* * * *' }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, cron: '*/0 * * * *' }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, cron: '0 9 * * monday' }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, cron: '@reboot' }, refused: *invalid }
+    - { setSchedule: $own, with: { <<: *rare, timeZone: CEST }, refused: *invalid }
+    - { setSchedule: $own, with: { everyMs: 10, job: { script: [] } }, refused: *invalid }
+    - { setSchedule: $own, with: { everyMs: 1500, job: { script: [] } }, refused: *invalid }
+
+- name: unusual cron expressions and time zones are accepted
+  actions:
+    - { setSchedule: $own, with: { <<: *rare, cron: '@Yearly' } }
+    - { setSchedule: $own, with: { <<: *rare, cron: '0 05 1-9/2,23 ? FEB mon#2' } }
+    - { setSchedule: $own, with: { <<: *rare, cron: ' 0  0 L,15W 2 fri-sun' } }
+    - { setSchedule: $own-0, with: { timeZone: '+05:30', job: { script: [] } } }
+    - { trigger: $own-0, expect: { outcome: fired } }
+    - { setSchedule: $own-1, with: { timeZone: '-08', job: { script: [] } } }
+    - { trigger: $own-1, expect: { outcome: fired } }
+    - { setSchedule: $own-2, with: { timeZone: 'europe/berlin', job: { script: [] } } }
+    - { trigger: $own-2, expect: { outcome: fired } }

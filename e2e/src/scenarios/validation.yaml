@@ -19,6 +19,10 @@
     - { field: array.size, invalid: { script: [], array: { size: 0 } } }
     - { field: resources, invalid: { script: [], resources: { memory: 512 } } }
     - { field: resources, invalid: { script: [], resources: { gpus: 1 } } }
+    - { field: resources, invalid: { script: [], resources: { gpu: 0.5 } } }
+    - { field: resources, invalid: { script: [], resources: { licence: -1 } } }
+    - { field: resources, invalid: { script: [], resources: { two words: 1 } } }
+    - { field: method, invalid: { http: { url: 'http://localhost/', method: post } } }
     - { field: constraints, invalid: { script: [], constraints: [os is linux] } }
     - { field: on_failure.priority, invalid: { script: [], onFailure: { script: [], priority: 1001 } } }
     - { field: url, invalid: { http: { url: '' } } }
@@ -62,6 +66,9 @@
     - { field: steps, invalid: { workflow: { steps: [{ <<: *step, needs: { a: succeeded } }] } } }
     - { field: needs, invalid: { workflow: { steps: [*step, { <<: *step, name: b, needs: { a: done } }] } } }
     - { field: items, invalid: { workflow: { steps: [*step, { <<: *step, name: b, forEach: a, items: [x] }] } } }
+    - { field: for_each, invalid: { workflow: { steps: [*step, { <<: *step, name: b, forEach: 'a.files[0]' }] } } }
+    - { submit: { workflow: { steps: [{ <<: *step, items: [] }] } }, refused: { message: { contains: is empty } } }
+    - { field: job.wait, invalid: { workflow: { steps: [{ name: a, items: [x], job: { wait: {} } }] } } }
     - { field: retry, invalid: { workflow: { steps: [*step] }, retry: {} } }
     - { field: mode, invalid: { workflow: { steps: [*step] }, mode: atLeastOnce } }
     - { field: job, invalid: { workflow: { steps: [{ name: a, job: { workflow: { steps: [*step] } } }] } } }
@@ -98,14 +105,8 @@
     - { submit: { script: [{ call: other, job: *invalid }] }, as: caller }
     - { wait: $caller, expect: { state: failed, attempts: [{ message: { contains: priority } }] } }
 
-- name: the syntax of commands, requests and timings is checked
+- name: the syntax of commands and requests is checked
   except: { python: these checks need the coordinator's parsers }
   actions:
     - { field: cwd, invalid: { exec: { command: ls, cwd: relative } } }
     - { field: url, invalid: { http: { url: no url } } }
-    - setSchedule: $own
-      with: { cron: 61 * * * *, job: { script: [] } }
-      refused: { code: invalidArgument }
-    - setSchedule: $own
-      with: { cron: 0 0 1 1 *, timeZone: Europe/Atlantis, job: { script: [] } }
-      refused: { code: invalidArgument }

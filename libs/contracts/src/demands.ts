@@ -8,8 +8,12 @@ import { shown } from './violations.js';
 
 const CONSTRAINT_RULE = { maxCharacters: 1_000, required: true };
 /** The largest resource amount (one pebibyte), small enough that sums remain exact integers. */
-const AMOUNT_MAX = 2 ** 50;
+export const AMOUNT_MAX = 2 ** 50;
 export const CPUS_MAX = 100_000;
+export const RESOURCE_NAME_RULE = {
+  pattern: /^[A-Za-z][\w./-]{0,63}$/,
+  form: 'up to 64 letters, digits, ".", "_", "-" or "/"',
+};
 export const CORRECT_NAMES: Readonly<Record<string, string>> = {
   cpus: 'cpu',
   gpus: 'gpu',
@@ -19,7 +23,7 @@ export const CORRECT_NAMES: Readonly<Record<string, string>> = {
 
 /** Describes what is wrong with a resource's name or amount. Returns undefined if both are valid. */
 export function resourceProblem(name: string, amount: unknown): string | undefined {
-  if (!/^[A-Za-z][\w./-]{0,63}$/.test(name)) return 'needs a name of up to 64 letters, digits, ".", "_", "-" or "/"';
+  if (!RESOURCE_NAME_RULE.pattern.test(name)) return `needs a name of ${RESOURCE_NAME_RULE.form}`;
   if (Object.hasOwn(CORRECT_NAMES, name)) return `is called ${CORRECT_NAMES[name]}`;
   const number = typeof amount === 'number' ? amount : NaN;
   if (number === 0) return undefined;

@@ -52,7 +52,10 @@ const DAY_OF_WEEK: FieldRules = {
   allowed: `0 to 7 (0 and 7 are Sunday) or sun to sat, 5#2 (second Friday), 5L (last Friday), ${COMBINED}`,
 };
 
-const MACROS: Readonly<Record<string, string>> = {
+/** The fields of an expression, in their order. */
+export const CRON_FIELDS = [SECOND, MINUTE, HOUR, DAY_OF_MONTH, MONTH, DAY_OF_WEEK];
+
+export const MACROS: Readonly<Record<string, string>> = {
   '@yearly': '0 0 1 1 *',
   '@annually': '0 0 1 1 *',
   '@monthly': '0 0 1 * *',

@@ -8,8 +8,8 @@ import type { IntervalTiming, Timing, ZonedTimes } from './timing.js';
 import { WallTimes } from './wall-times.js';
 import { ZoneClock } from './zone-clock.js';
 
-const MIN_INTERVAL_MS = 1_000;
-const MAX_INTERVAL_MS = 366 * 24 * 3_600_000;
+export const MIN_INTERVAL_MS = 1_000;
+export const MAX_INTERVAL_MS = 366 * 24 * 3_600_000;
 const MAX_KEPT_CLOCKS = 256;
 const clocks = new Map<string, ZoneClock>();
 

@@ -17,7 +17,7 @@ import {
   submitJobsFromWire,
   triggerScheduleFromWire,
 } from '@synod/contracts';
-import { CronError, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
+import { CronError, dateAt, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
 import { expiryMs, matchesFilter, notBeforeMs, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 
@@ -30,6 +30,7 @@ export const clusterRules = {
   checkScheduleValues,
   ContractError,
   countJobsFromWire,
+  dateAt,
   deleteJobsFromWire,
   expiryMs,
   jobSpecFromWire,

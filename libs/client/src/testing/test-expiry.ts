@@ -8,8 +8,7 @@ export const EXPIRY_REASON = 'no worker started it in time';
 export function missesItsStart(found: TestJob): boolean {
   const { spec, job, place } = found;
   const wasRetried = Number(job.revision) > 1;
-  // An array doesn't expire, but its tasks do.
-  if (spec.array || hasStarted(found) || hasFinished(found) || wasRetried) return false;
+  if (hasStarted(found) || hasFinished(found) || wasRetried) return false;
   const times = {
     delayMs: Number(spec.delayMs),
     ...(spec.runAtMs !== undefined && { runAtMs: Number(spec.runAtMs) }),
@@ -21,6 +20,9 @@ export function missesItsStart(found: TestJob): boolean {
   const nowMs = testTime.wallMs();
   // A cluster creates a child job only when its turn has come.
   const submittedAtMs = place ? nowMs : Number(job.submittedAtMs);
-  const startMs = Math.max(nowMs, clusterRules.notBeforeMs(times, submittedAtMs));
-  return (clusterRules.expiryMs(times, submittedAtMs) ?? Infinity) <= startMs;
+  const notBeforeMs = clusterRules.notBeforeMs(times, submittedAtMs);
+  const expiryMs = clusterRules.expiryMs(times, submittedAtMs) ?? Infinity;
+  // An array expires only during its delay. After that, its tasks do.
+  if (spec.array) return notBeforeMs > submittedAtMs && expiryMs <= notBeforeMs;
+  return expiryMs <= Math.max(nowMs, notBeforeMs);
 }

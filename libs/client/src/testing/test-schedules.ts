@@ -170,8 +170,5 @@ function scheduleOf(stored: WireScheduleInput): Schedule {
 }
 
 function todayOf({ timing, timeZone = 'UTC' }: ScheduleSpec): string {
-  // Swedish dates are written like 2026-12-20.
-  return new Date(testTime.wallMs()).toLocaleDateString('sv', {
-    timeZone: ('cron' in timing && timing.timeZone) || timeZone,
-  });
+  return clusterRules.dateAt(testTime.wallMs(), ('cron' in timing && timing.timeZone) || timeZone);
 }

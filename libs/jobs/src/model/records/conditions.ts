@@ -28,10 +28,12 @@ const MAX_SIMPLE_CHARACTERS = 256;
 
 const COMPARISON = new RegExp(`^([\\w.-]+) *(${COMPARISON_SIGNS})(.+)$`);
 
+export const RESULT_PATH = /^[\w-]+(?:\.[\w-]+){0,16}$/;
+
 /** Parses a result path. Returns undefined if the text is invalid. */
 export function parseResultPath(text: string): ResultPath | undefined {
   const [step = '', ...path] = text.split('.');
-  return /^[\w-]+(?:\.[\w-]+){0,16}$/.test(text) ? { step, path } : undefined;
+  return RESULT_PATH.test(text) ? { step, path } : undefined;
 }
 
 /** Formats a result path the way it is written in a workflow. */

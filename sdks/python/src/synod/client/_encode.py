@@ -53,6 +53,9 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     # The cluster can't tell an empty list from a missing one, and would take it for Monday to Friday.
     if model == "WorkdaysSpec" and encoded.get("weekdays") == []:
         raise _invalid(f"{path}.weekdays", "is empty: name at least one day")
+    # For the same reason, a step with no items would run once, without an item.
+    if model == "Step" and encoded.get("items") == [] and not encoded.get("forEach"):
+        raise _invalid(f"{path}.items", "is empty: leave the step out")
     return encoded
 
 

@@ -5,10 +5,9 @@ from __future__ import annotations
 import itertools
 import threading
 from collections.abc import Mapping
-from datetime import datetime, timezone
+from datetime import datetime
 from typing import Any
 from urllib.parse import unquote
-from zoneinfo import ZoneInfo
 
 from typing_extensions import Unpack
 
@@ -24,6 +23,7 @@ from synod.models import JobSpec, ScheduleChange, ScheduleSpec
 from synod.testing.jobs import needs_cluster
 from synod.testing.parameters import check_date, check_values
 from synod.testing.steps import check_workflow
+from synod.testing.time_zones import check_time_zone, read_time_zone
 from synod.testing.validation import check_fields, check_options, invalid
 from synod.testing.workflows import InMemoryWorkflows
 
@@ -85,6 +85,7 @@ class InMemorySchedules:
         given = with_inline_payloads(arguments["spec"])
         check_fields("SetScheduleRequest", {"scheduleId": schedule_id, "spec": given})
         spec = _with_timing(given)
+        check_time_zone(_zone_of(spec))
         if "job" not in spec:
             raise invalid("spec.job", "is required")
         check_options(spec["job"], "scheduled", "spec.job.")
@@ -177,6 +178,9 @@ def _is_timed(spec: Json) -> bool:
     return bool(spec.get("timing", {}).keys() & _TIMING_FIELDS.keys())
 
 
+def _zone_of(spec: Json) -> str:
+    return str(spec.get("timing", {}).get("cron", {}).get("timeZone") or spec.get("timeZone", ""))
+
+
 def _today(spec: Json) -> str:
-    zone = spec.get("timing", {}).get("cron", {}).get("timeZone") or spec.get("timeZone")
-    return datetime.now(ZoneInfo(zone) if zone else timezone.utc).date().isoformat()
+    return datetime.now(read_time_zone(_zone_of(spec))).date().isoformat()

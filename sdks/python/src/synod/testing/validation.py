@@ -54,6 +54,9 @@ def _check_value(rule: Json, value: Any, path: str) -> None:
         if not rule["min"] <= float(value) <= rule["max"] and not (value == 0 and rule.get("allowsZero")):
             limits = f"{rule['min']} to {rule['max']} {rule.get('unit', '')}".strip()
             raise invalid(path, f"must be from {limits}, not {value}")
+        if "multipleOf" in rule and float(value) % rule["multipleOf"]:
+            multiple = f"{rule['multipleOf']} {rule.get('unit', '')}".strip()
+            raise invalid(path, f"must be a multiple of {multiple}, not {value}")
     elif value == "":
         if rule.get("required"):
             raise invalid(path, "is missing: give a value")
@@ -82,6 +85,8 @@ def check_options(job: Json, role: str = "", prefix: str = "", *, is_loop: bool 
             raise invalid(prefix + rule.get("field", rule["option"]), rule["problem"].replace("_ms", ""))
     if "array" in job and bool(job["array"].get("size")) == bool(is_loop or job.get("broadcast")):
         raise invalid(f"{prefix}array.size", "must be at least 1, or left out if it follows from items or a broadcast")
+    if is_loop and (kind == "wait" or job.get("broadcast")):
+        raise invalid(prefix + ("wait" if kind == "wait" else "broadcast"), "is given together with for_each: keep one")
 
     inner = [("onFailure", "onFailure.", job["onFailure"], False)] if "onFailure" in job else []
     for index, step in enumerate(job.get("workflow", {}).get("steps", ())):
