@@ -105,7 +105,8 @@
         cleanUpTimeoutMs: 600000
         startToCloseTimeoutMs: 1000
         script:
-          - cancellable: [{ step: book, retry: { maxAttempts: 2, initialMs: 1 }, tries: [{ pause: hang }, { pause: hang }] }]
+          - cancellable:
+              [{ step: book, retry: { maxAttempts: 2, initialMs: 1 }, tries: [{ pause: hang }, { pause: hang }] }]
             cleanUp: [{ step: undo }]
             swallow: true
       as: trip
@@ -121,7 +122,8 @@
         uniqueKey: seats
         cleanUpTimeoutMs: 600000
         script:
-          - cancellable: [{ receive: first }, { signal: go }, { step: book, tries: [{ step: nested }] }, { receive: second }]
+          - cancellable:
+              [{ receive: first }, { signal: go }, { step: book, tries: [{ step: nested }] }, { receive: second }]
             cleanUp: [{ step: undo }]
             swallow: true
       topic: seat

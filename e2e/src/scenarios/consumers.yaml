@@ -1,6 +1,7 @@
 - name: an order whose message comes twice by id is charged once, and shows the second message
   actions:
-    - submit: { uniqueKey: order, script: [{ step: charge }, { receive: paid }, { step: ship, tries: [{ pause: packing }] }] }
+    - submit:
+        { uniqueKey: order, script: [{ step: charge }, { receive: paid }, { step: ship, tries: [{ pause: packing }] }] }
       as: order
     - { send: $order, topic: paid, data: 1 }
     - { send: $order, topic: paid, data: 1 }
@@ -69,7 +70,8 @@
 
 - name: a job that has received nothing passes nothing on
   actions:
-    - submit: &unpaid { uniqueKey: order, script: [{ receive: paid, timeoutMs: 0 }, { step: release }, { pause: closing }] }
+    - submit:
+        &unpaid { uniqueKey: order, script: [{ receive: paid, timeoutMs: 0 }, { step: release }, { pause: closing }] }
       as: order
     - untilRan: [release, closing]
     - { send: *unpaid, topic: paid }
@@ -79,7 +81,11 @@
 
 - name: a retried consumer runs while its successor is idle, which then waits for its turn
   actions:
-    - send: { uniqueKey: account, script: [{ note: connect, tries: [{ fail: down }] }, { signal: go }, { receive: next, each: book }] }
+    - send:
+        {
+          uniqueKey: account,
+          script: [{ note: connect, tries: [{ fail: down }] }, { signal: go }, { receive: next, each: book }],
+        }
       topic: event
       data: 1
       as: failed
@@ -101,7 +107,11 @@
 
 - name: a retried consumer waits for the round of a busy successor, and gives the key back when it is idle
   actions:
-    - send: { uniqueKey: account, script: [{ step: connect, tries: [{ fail: down }] }, { receive: next, each: book }, { receive: more }] }
+    - send:
+        {
+          uniqueKey: account,
+          script: [{ step: connect, tries: [{ fail: down }] }, { receive: next, each: book }, { receive: more }],
+        }
       topic: event
       data: 1
       as: failed
