@@ -40,7 +40,9 @@ export const WORKFLOWS = [
       [
         'Results that a workflow keeps for later steps',
         count(WORKFLOW, 'MAX_RESULT_UNITS'),
-        ' characters; more fail the step',
+        ' characters; more fail the step. A stored result or an output counts as ',
+        count(`${RECORDS}/kept-values.ts`, 'REFERENCE_UNITS'),
+        ', so with a value store about 13,000 results fit',
       ],
       [
         'Steps upstream of its dependencies whose results a step gets',

@@ -326,6 +326,7 @@ function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): Wo
   if (guard.supports('files')) features.push('files', 'fetch');
   if (guard.supports('snoozing')) features.push('snoozing');
   if (guard.supports('values')) features.push('values');
+  if (guard.supports('resultCopies')) features.push('resultCopies');
   const runsContainers = containers !== undefined && containers.problem === undefined;
   if (runsContainers && guard.supports('containers')) features.push('containers');
   return features;

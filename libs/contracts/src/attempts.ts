@@ -194,7 +194,11 @@ export function attemptReportToWire(report: AttemptReport): WireAttemptReportInp
 
 export function attemptToWire(record: AttemptRecord): WireAttemptInput {
   const wire = writeAttempt({ ...record, fencingToken: fencingTokenToWire(record.fencingToken) });
-  return record.end === undefined ? wire : Object.assign(wire, writeAttemptEnd(record.end));
+  if (record.end === undefined) return wire;
+  Object.assign(wire, writeAttemptEnd(record.end));
+  // A stored copy serves only the job's workflow. Readers of the job get the result itself.
+  if (record.end.resultRef !== undefined && record.end.result !== '') delete wire.resultRef;
+  return wire;
 }
 
 /** An attempt that is sent to a worker to run. */

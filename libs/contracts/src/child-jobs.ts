@@ -13,6 +13,8 @@ import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 import { awaitedRunToWire } from './awaited-runs.js';
 
 const MAX_RANGES = 100;
+const UNKEPT_VALUES =
+  'it has too many results and outputs to keep them all, so stored ones that no later step gets may expire early, counted from the end of their own jobs: download them in time, or raise --keep-values-for';
 
 /** Converts the progress of a workflow's steps or an array's tasks. `steps` is undefined for an array. */
 export function childrenToWire(
@@ -27,7 +29,14 @@ export function childrenToWire(
     steps === undefined
       ? { failedIndexes: failedIndexes(states) }
       : { steps: stepsToWire(parts, states, steps, inputs) };
-  return { size, ...states.counts, failure, ...turn, ...details };
+  return {
+    size,
+    ...states.counts,
+    failure,
+    ...turn,
+    ...details,
+    ...(parts.hasUnkeptValues && { warning: UNKEPT_VALUES }),
+  };
 }
 
 function stepsToWire(
@@ -42,7 +51,7 @@ function stepsToWire(
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
-    const { jobId, reason, result = '', signal, awaited, allowedFailures } = notes.get(index) ?? {};
+    const { jobId, reason, result = '', values, signal, awaited, allowedFailures } = notes.get(index) ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
     const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
@@ -50,7 +59,7 @@ function stepsToWire(
     const warnings = [
       allowedFailures === undefined ? undefined : allowedFailureWarning(step, isNeeded, reason),
       ofConditions.get(index),
-      resultWarning(step, result),
+      resultWarning(step, result, values),
     ].filter((text) => text !== undefined);
     return {
       name,

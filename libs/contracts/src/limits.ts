@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
-import { MAX_EARLIER_RESULT_BYTES } from '@synod/jobs';
-import { EARLIER_RESULTS_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
+import { MAX_EARLIER_RESULT_BYTES, MAX_INLINE_RESULT_BYTES } from '@synod/jobs';
+import { EARLIER_RESULTS_MAX_BYTES, PAYLOAD_MAX_BYTES, RESULT_MAX_BYTES } from '@synod/wire';
 
 // Size limits for log contents. Limits for requests are in `libs/wire`.
 
@@ -24,6 +24,7 @@ export const LOG_ENTRY_MAX_BYTES = 4 * 1024 * KIB;
 export const SUBMIT_MAX_BYTES = LOG_ENTRY_MAX_BYTES - 4 * KIB;
 
 assert(PAYLOAD_MAX_BYTES * (4 / 3) < SPEC_MAX_BYTES, 'a payload of the largest size fits a spec as base64');
+assert(MAX_INLINE_RESULT_BYTES === RESULT_MAX_BYTES, 'a workflow reserves enough for a result that stays inline');
 assert(MAX_EARLIER_RESULT_BYTES === EARLIER_RESULTS_MAX_BYTES, 'workers accept the results that a step may get');
 assert(SPEC_MAX_BYTES < SUBMIT_MAX_BYTES, 'a spec of the largest size fits a submission');
 assert(SUBMIT_MAX_BYTES < LOG_ENTRY_MAX_BYTES, 'a submission fits a log entry with its envelope');

@@ -75,7 +75,9 @@ export function readStoredResults(
   violations: Violations,
 ): Pick<AttemptEnd, 'resultRef' | 'outputs'> {
   const resultRef = wire.resultRef && readValueRef(wire.resultRef, 'result_ref', violations);
-  if (resultRef && wire.result.length > 0) violations.add('', 'result_ref', 'is given together with result');
+  if (resultRef && wire.result.length > 0 && wire.result.length !== resultRef.sizeBytes) {
+    violations.add('', 'result_ref', 'is given together with a result of another size');
+  }
   const outputs = readOutputs(wire.outputs, violations);
   return { ...(resultRef && { resultRef }), ...(outputs.length > 0 && { outputs }) };
 }

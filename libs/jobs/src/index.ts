@@ -240,7 +240,7 @@ export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
 export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
 export type { Output, ValueRef } from './model/records/value-ref.js';
-export { VALUE_RETENTION_LEVEL, VALUES_LEVEL } from './model/records/feature-levels.js';
+export { VALUE_RETENTION_LEVEL, RESULT_COPIES_LEVEL, VALUES_LEVEL } from './model/records/feature-levels.js';
 export { valuesOf, valuesOfEnd, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
 export {
   MAX_ADOPTED_FOLDERS,
@@ -371,6 +371,8 @@ export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
 export { timeoutText } from './model/records/timeout-text.js';
 export { resultWarning } from './features/workflows/altered-results.js';
 export { comparisonsOf, parseResultPath } from './model/records/conditions.js';
+export { sendsInputsAsBody } from './features/workflows/inline-readers.js';
+export { MAX_INLINE_RESULT_BYTES } from './features/workflows/result-shares.js';
 export { conditionWarnings } from './features/workflows/condition-warnings.js';
 export { comparisonHolds, truthOf } from './features/workflows/evaluate-condition.js';
 export { nearMiss } from './features/workflows/near-misses.js';

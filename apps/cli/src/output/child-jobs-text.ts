@@ -46,11 +46,12 @@ export function progressText(parts: Parts): string {
   return [`${parts.succeeded} of ${parts.size} succeeded`, ...others].join(', ');
 }
 
-/** Returns the warnings about a workflow's steps, such as a result that was handed on with a secret masked in it. */
+/** Returns the warnings about a job's steps or tasks, such as a result that was handed on with a secret masked in it. */
 export function stepWarnings(parts: Parts | undefined): string[] {
   const warned = parts?.steps.filter(({ warning }) => warning !== '') ?? [];
   const lines = warned.slice(0, MAX_WARNINGS).map(({ name, warning }) => `step ${name}: ${warning}`);
   const moreCount = warned.length - lines.length;
+  if (parts?.warning) lines.unshift(parts.warning);
   return moreCount === 0 ? lines : [...lines, `${moreCount} more steps have warnings; --output json lists them`];
 }
 

@@ -52,6 +52,7 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
         ))}
       </p>
       {failedIndexes && <FailedIndexes jobId={jobId} ranges={failedIndexes.split(',')} />}
+      {parts.warning && <p class="note warn">Warning: {parts.warning}.</p>}
       {steps
         .filter(({ warning }) => warning)
         .map(({ name, warning }) => (

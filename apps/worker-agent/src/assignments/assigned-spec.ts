@@ -1,4 +1,4 @@
-import { asJson, parameterVariable } from '@synod/jobs';
+import { asJson, parameterVariable, sendsInputsAsBody } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
 import type { WireAssignment, WireParameterValue, WirePartInput, WireWebhookDelivery } from '@synod/wire';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
@@ -14,6 +14,8 @@ export interface AssignedSpec extends JobSpec {
   readonly gpus?: readonly string[];
   /** The size above which a result goes to the value store. Unset if the cluster has no store. */
   readonly inlineResultBytes?: number;
+  /** Set if that size is the job's share of its workflow, so that the report has the result beside its stored copy. */
+  readonly copiesResult?: true;
   /** What a command needs from the value store, if anything. Steps with stored results are not in `results`. */
   readonly storedInputs?: StoredInputs;
   /** Set if the task can't be given its inputs, and then the reason. */
@@ -51,7 +53,11 @@ export function assignedSpec(
   const assigned = withInputs(spec, assignment, host);
   if (!assignment.values) return assigned;
   const inlineResultBytes = assignment.inlineResultMaxBytes || RESULT_MAX_BYTES;
-  return Object.assign({}, assigned, { inlineResultBytes }, assignment.part && fromStore(spec, assignment.part));
+  const limit =
+    assignment.part && assignment.inlineResultMaxBytes
+      ? { inlineResultBytes, copiesResult: true as const }
+      : { inlineResultBytes };
+  return Object.assign({}, assigned, limit, assignment.part && fromStore(spec, assignment.part));
 }
 
 /** Returns the fields that tell a step what it needs from the value store. */
@@ -155,10 +161,6 @@ function requestOf(task: HttpTask, part: WirePartInput | null, values: readonly 
     headers: { 'content-type': 'application/json', ...headers },
     body: Buffer.from(body).toString('base64'),
   };
-}
-
-function sendsInputsAsBody({ body, method }: HttpTask): boolean {
-  return body === '' && ['POST', 'PUT', 'PATCH'].includes(method);
 }
 
 /**

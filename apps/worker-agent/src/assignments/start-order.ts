@@ -105,10 +105,17 @@ export function hasFiles(task: Task): boolean {
   return task.kind === 'exec' && (task.files !== undefined || task.fetch !== undefined);
 }
 
-function valuesOf({ task, inlineResultBytes, storedInputs }: AssignedSpec): Pick<StartOrder, 'values'> {
+function valuesOf({ task, inlineResultBytes, copiesResult, storedInputs }: AssignedSpec): Pick<StartOrder, 'values'> {
   if (inlineResultBytes === undefined) return {};
   const outputs = (task.kind === 'exec' && task.outputs) || [];
-  return { values: { inlineResultBytes, outputs, hasInputs: storedInputs !== undefined } };
+  return {
+    values: {
+      inlineResultBytes,
+      outputs,
+      hasInputs: storedInputs !== undefined,
+      ...(copiesResult && { copiesResult }),
+    },
+  };
 }
 
 function secretsOf(task: ExecTask | HttpTask, rules: WorkerRules): Pick<StartOrder, 'secretFiles' | 'hidden'> {

@@ -31,6 +31,7 @@ export const GUARD_FEATURES = [
   'snoozing',
   'proxy',
   'values',
+  'resultCopies',
 ] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
@@ -160,6 +161,8 @@ export interface StartOrder {
 export interface ValuesOrder {
   /** A larger result goes to the store. */
   readonly inlineResultBytes: number;
+  /** Set if a stored result also stays in the report, provided that it fits. Needs the feature `resultCopies`. */
+  readonly copiesResult?: true;
   /** The paths of the command's outputs. */
   readonly outputs: readonly string[];
   /** True if the agent has created the attempt's directories, and has filled `$SYNOD_INPUTS` and `$SYNOD_RESULTS`. */
@@ -172,6 +175,8 @@ export interface ValuesToStore {
   readonly outputs: readonly string[];
   /** True if the result goes to the store. It is the ending's `result`, or else the attempt's `largeResultFile`. */
   readonly storesResult: boolean;
+  /** As in {@link ValuesOrder}. */
+  readonly copiesResult?: true;
   /** The message to report with the success. */
   readonly message: string;
   /** The command's working directory, if that is not in the attempt's own. */

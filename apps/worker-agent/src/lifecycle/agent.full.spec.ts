@@ -63,6 +63,7 @@ describe('an agent and its coordinator', () => {
       'fetch',
       'snoozing',
       'values',
+      'resultCopies',
     ]);
     const script = '#!/bin/bash\n[[ -n $SYNOD_JOB_ID ]] && cat';
     session.assign('plain', 1, '', { exec: { script: 'true' } });

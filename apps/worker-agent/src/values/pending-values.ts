@@ -17,6 +17,7 @@ export function withPendingValues(
   const hasLargeResult = left !== undefined && 'isLarge' in left;
   const storesResult = hasLargeResult || Buffer.byteLength(ending.result ?? '', 'base64') > values.inlineResultBytes;
   if (!storesResult && values.outputs.length === 0) return ending;
-  const toStore = { outputs: values.outputs, storesResult, message: ending.message, ...place };
+  const { outputs, copiesResult } = values;
+  const toStore = { outputs, storesResult, message: ending.message, ...(copiesResult && { copiesResult }), ...place };
   return { ...ending, outcome: 'lost', message: NOT_STORED, toStore };
 }

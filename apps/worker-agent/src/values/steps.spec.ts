@@ -146,6 +146,12 @@ describe('a result', () => {
     expect((await run(script, { inlineResultBytes: 64 })).storedResult).toHaveLength(RESULT_MAX_BYTES);
   });
 
+  test('above its share of a workflow is stored, and also stays in the report', async () => {
+    const order = { values: { inlineResultBytes: 2, copiesResult: true, outputs: [], hasInputs: false } } as const;
+    const { ending, storedResult } = await run('printf abc > "$SYNOD_RESULT"', order);
+    expect([storedResult, ending.result]).toEqual(['abc', btoa('abc')]);
+  });
+
   test('above the limit of the store fails the attempt, and the message recommends outputs', async () => {
     const { ending } = await run(`dd of="$SYNOD_RESULT" bs=1 count=0 seek=${VALUE_MAX_BYTES + 1}`);
     expect(ending).toMatchObject({ outcome: 'failed', message: expect.stringContaining('outputs') as string });

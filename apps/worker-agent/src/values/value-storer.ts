@@ -49,7 +49,9 @@ export class ValueStorer {
     try {
       const upload = this.#uploader(ref, files, signal);
       const outputs = await this.#storeOutputs(files, toStore, upload, signal);
-      const stored = toStore.storesResult ? { resultRef: await upload(await resultSource(files, result)) } : { result };
+      const stored = toStore.storesResult
+        ? { resultRef: await upload(await resultSource(files, result)), ...(toStore.copiesResult && { result }) }
+        : { result };
       await rm(files.largeResultFile, { force: true });
       const success = { outcome: 'succeeded', message: toStore.message, finishedAtMs: clock.wallMs() } as const;
       return { ...ending, ...success, ...stored, ...(outputs.length === 0 ? {} : { outputs }) };

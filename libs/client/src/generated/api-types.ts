@@ -1316,6 +1316,8 @@ export interface Parts {
    * for runs, and `wanted` once it could go on and waits for its turn.
    */
   readonly turn?: string | undefined;
+  /** Set if some stored results or outputs of the child jobs may expire while the workflow or array still runs. */
+  readonly warning: string | undefined;
 }
 
 /** The effects of a simulated placement change. */

@@ -464,7 +464,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     state.parents.removeRunning(job);
   }
   const own = job.journal?.cleanUp === undefined ? wanted : settleCleanUp(state, job, wanted);
-  const final = job.part === undefined ? own : state.parents.childEnds(job, job.part, own);
+  const final = job.part === undefined ? own : state.parents.childEnds(job, job.part, own, state.featureLevel);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     const { parts } = state.parents.of(job.part);
     rememberRun(parts, job.part.index, job, final);

@@ -155,8 +155,8 @@ export interface JobsView {
   journalScope(job: ScopedJob): string;
   /** Whether the call that has created this job is not over, so that its caller would get the outcome of a retry. */
   isInOpenCall(jobId: JobId, calledBy: CalledBy): boolean;
-  /** Returns how many bytes of result a called job may return inline, or undefined if its caller sets no limit. */
-  inlineResultShare(calledBy: CalledBy): number | undefined;
+  /** Returns how many bytes of a job's result its workflow or caller keeps inline, or undefined if it sets no limit. */
+  inlineResultShare(place: ChildPlace | CalledBy): number | undefined;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
   /** Whether a new priority or queue of this workflow or array has yet to reach some of its child jobs. */

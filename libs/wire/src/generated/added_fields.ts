@@ -496,6 +496,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Parts.allowedFailures",
   "Parts.pendingReason",
   "Parts.turn",
+  "Parts.warning",
   "PastTime.allowedFailures",
   "PastTime.turn",
   "PauseScheduleResponse.warnings",

@@ -1297,6 +1297,7 @@ export interface ReadParts {
   readonly pendingReason: string | undefined;
   readonly allowedFailures: number | undefined;
   readonly turn: string | undefined;
+  readonly warning: string | undefined;
 }
 
 export function readParts(wire: WireParts): ReadParts {
@@ -1315,6 +1316,7 @@ export function readParts(wire: WireParts): ReadParts {
     pendingReason: wire.pendingReason,
     allowedFailures: wire.allowedFailures,
     turn: wire.turn,
+    warning: wire.warning,
   };
 }
 
@@ -3987,6 +3989,7 @@ export interface GivenParts {
   readonly pendingReason?: string | undefined;
   readonly allowedFailures?: number | undefined;
   readonly turn?: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 export function writeParts(given: GivenParts): WirePartsInput {
@@ -4005,6 +4008,7 @@ export function writeParts(given: GivenParts): WirePartsInput {
     pendingReason: given.pendingReason,
     allowedFailures: given.allowedFailures,
     turn: given.turn,
+    warning: given.warning,
   };
 }
 

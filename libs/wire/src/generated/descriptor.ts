@@ -3072,6 +3072,11 @@ const schema: unknown = {
                   "oneof": [
                     "turn"
                   ]
+                },
+                "_warning": {
+                  "oneof": [
+                    "warning"
+                  ]
                 }
               },
               "fields": {
@@ -3137,6 +3142,13 @@ const schema: unknown = {
                 "turn": {
                   "type": "string",
                   "id": 150,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "warning": {
+                  "type": "string",
+                  "id": 220,
                   "options": {
                     "proto3_optional": true
                   }

@@ -1696,6 +1696,9 @@ class Parts:
     turn: str | None = None
     """Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only
     wait for runs, and `wanted` once it could go on and waits for its turn."""
+    warning: str | None = None
+    """Set if some stored results or outputs of the child jobs may expire while the workflow or array still
+    runs."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -73,12 +73,24 @@ def test_a_failed_member_cancels_the_callback_but_not_the_other_members(client: 
     assert client.result(alarm.job_id) == "alarm"
 
 
-def test_results_that_do_not_fit_into_the_workflow_fail_their_members(client: synod.Client) -> None:
-    flow = synod.group([tasks.echo.job("x" * 60_000)] * 35, then=tasks.nothing.job())
-    job = client.wait(client.submit(flow))
-    assert job.parts is not None
-    assert (job.parts.succeeded, job.parts.failed, job.parts.cancelled) == (34, 1, 1)
-    assert "keep large data in a store" in job.parts.failure
+def test_more_results_than_a_workflow_holds_reach_the_next_step_and_stay_in_lists(client: synod.Client) -> None:
+    texts = [f"{index:060000}" for index in range(35)]
+    job_id = client.submit(synod.group(map(tasks.echo.job, texts), then=tasks.collect.job()))
+    assert client.result(f"{job_id}.then") == texts
+    first = next(iter(client.list(parent=job_id)))
+    assert first.attempts[-1].result.decode() == f'"{texts[0]}"'
+
+
+def test_results_that_for_each_reads_fail_their_step_if_they_do_not_fit(client: synod.Client) -> None:
+    flow = (
+        synod.Workflow()
+        .step("many", tasks.echo.job("x" * 60_000, array=35))
+        .step("each", tasks.nothing.job(), for_each="many")
+    )
+    job_id = client.submit(flow)
+    assert client.wait(job_id).state == "failed"
+    jobs = [client.get(f"{job_id}.many"), *client.list(parent=f"{job_id}.many")]
+    assert any("stays inline" in job.cancel_reason for job in jobs)
 
 
 def test_a_workflow_goes_on_after_allowed_failures_and_says_which_items_failed(client: synod.Client) -> None:

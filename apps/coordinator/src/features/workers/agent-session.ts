@@ -154,6 +154,8 @@ export class AgentSession {
   private copier: OutputCopier | undefined;
   /** True if the worker has the feature `values`. */
   private readsValues = false;
+  /** True if the worker has the feature `resultCopies`. */
+  private copiesResults = false;
   private reportsInFlight = 0;
   private resume: (() => void) | undefined;
   /**
@@ -213,7 +215,9 @@ export class AgentSession {
     if (attempts.length === 0) return;
     const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
-    const values = this.readsValues ? { hasStore: view.values.store() !== undefined, view } : undefined;
+    const values = this.readsValues
+      ? { hasStore: view.values.store() !== undefined, copiesResults: this.copiesResults, view }
+      : undefined;
     this.send(
       assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport(), values),
     );
@@ -277,6 +281,7 @@ export class AgentSession {
     const held = heldFromHello(hello);
     this.description = worker;
     this.readsValues = supportsFeature(worker.labels, 'values');
+    this.copiesResults = supportsFeature(worker.labels, 'resultCopies');
     this.copier = hello.assistsCopies ? this.modules.outputCopier?.() : undefined;
     // Reject a worker that has already worked for a restored cluster that replaced this one, because the worker would
     // refuse our jobs. Do so before the session opens and jobs are assigned. To detect the case, compare `base`, the

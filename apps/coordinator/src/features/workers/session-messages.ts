@@ -42,6 +42,8 @@ export interface SessionJournals extends Omit<JournalSupport, 'scope'> {
 /** What a worker with the feature `values` needs to know. */
 export interface SessionValues {
   readonly hasStore: boolean;
+  /** True if the worker also has the feature `resultCopies`. */
+  readonly copiesResults: boolean;
   readonly view: Pick<JobsView, 'inlineResultShare'>;
 }
 
@@ -108,10 +110,14 @@ export function* assignmentMessages(
 }
 
 /** Returns a function that lets an assignment's worker store values. It looks at each caller's journal only once. */
-function valuesOffer({ view }: SessionValues): (wire: WireAssignmentInput, active: ActiveAttempt) => void {
+function valuesOffer({
+  view,
+  copiesResults,
+}: SessionValues): (wire: WireAssignmentInput, active: ActiveAttempt) => void {
   let last: { readonly callerId: JobId; readonly shareBytes: number | undefined } | undefined;
-  return (wire, { calledBy }) => {
+  return (wire, { part, calledBy }) => {
     wire.values = true;
+    if (part !== undefined && copiesResults) wire.inlineResultMaxBytes = view.inlineResultShare(part);
     if (calledBy === undefined) return;
     if (last?.callerId !== calledBy.jobId)
       last = { callerId: calledBy.jobId, shareBytes: view.inlineResultShare(calledBy) };

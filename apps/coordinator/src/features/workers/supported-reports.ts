@@ -2,6 +2,7 @@ import {
   DURABLE_STEPS_LEVEL,
   HOST_LOSSES_LEVEL,
   JOURNALS_V2_LEVEL,
+  RESULT_COPIES_LEVEL,
   RETRY_ADVICE_LEVEL,
   SHARING_LEVEL,
   VALUES_LEVEL,
@@ -15,6 +16,7 @@ import type { AttemptReport } from '@synod/jobs';
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
   if (featureLevel < VALUES_LEVEL) supported = supported.map(withoutValues);
+  if (featureLevel < RESULT_COPIES_LEVEL) supported = supported.map(withoutResultCopy);
   if (featureLevel < JOURNALS_V2_LEVEL) supported = supported.map(withoutRestart);
   if (featureLevel < DURABLE_STEPS_LEVEL) supported = supported.map(withoutSuspension);
   if (featureLevel < RETRY_ADVICE_LEVEL) supported = supported.map(withoutAdvice);
@@ -29,6 +31,12 @@ function withoutValues(report: AttemptReport): AttemptReport {
   if ((resultRef ?? outputs ?? waitsForValueStore) === undefined) return report;
   const message = `stored values need feature level ${VALUES_LEVEL}: upgrade all coordinators`;
   return { ...report, end: { ...end, outcome: 'failed', message } };
+}
+
+function withoutResultCopy(report: AttemptReport): AttemptReport {
+  if (report.end?.resultRef === undefined || report.end.result === '') return report;
+  const { resultRef: _, ...end } = report.end;
+  return { ...report, end };
 }
 
 function withoutRestart(report: AttemptReport): AttemptReport {

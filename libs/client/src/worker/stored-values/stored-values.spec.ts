@@ -181,6 +181,15 @@ describe('uploads', () => {
     expect(bench.end?.result?.length).toBe(isStored ? undefined : bytes);
   });
 
+  it.each([
+    [200, 200],
+    [RESULT_MAX_BYTES + 1, undefined],
+  ])("a step's stored result of %i bytes leaves %s bytes in the report", async (bytes, reportedBytes) => {
+    const part = { parent: 'j1', step: 'a', index: 0, size: 0, results: {}, storedResults: [], outputs: [] };
+    await bench.run(() => 'x'.repeat(bytes), { part, inlineResultMaxBytes: 199 });
+    expect([bench.end?.resultRef?.sizeBytes, bench.end?.result?.length]).toEqual([bytes, reportedBytes]);
+  });
+
   const UPLOADERS: [string, Work][] = [
     ['a result', () => LARGE],
     ["a step's result", ({ step }) => step('big', () => LARGE, { retry: { maxAttempts: 2 } }).then(() => 'done')],

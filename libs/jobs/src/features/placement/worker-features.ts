@@ -15,7 +15,8 @@ type Labels = Readonly<Record<string, string>>;
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
  * which says that the worker lists only some of its handlers for now. A job needs `journals` once it has a journal
  * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`). It needs `values` if
- * its task, its journal or the steps before it give it a stored value, or if it has outputs.
+ * its task, its journal or the steps before it give it a stored value, or if it has outputs. No job needs
+ * `resultCopies`, which says that the worker uploads a copy of a result that exceeds its share of a workflow.
  */
 export type WorkerFeature =
   | 'scripts'
@@ -30,6 +31,7 @@ export type WorkerFeature =
   | 'journals'
   | 'journalsV2'
   | 'values'
+  | 'resultCopies'
   | 'moreHandlers';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */

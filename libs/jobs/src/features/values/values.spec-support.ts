@@ -35,7 +35,7 @@ export class ValueDriver extends WorkflowDriver {
   constructor(options: Partial<JobsOptions> = {}) {
     super(options);
     const labels = { [CHILD_JOBS_LABEL]: '', ...featureLabels(['journals', 'journalsV2', 'values']) };
-    this.open(aWorker('w1', { incarnation: 2, handlers: ['work'], labels }));
+    this.open(aWorker('w1', { incarnation: 2, runsHttp: true, handlers: ['work'], labels }));
     this.setStore();
   }
 

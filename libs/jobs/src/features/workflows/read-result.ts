@@ -1,6 +1,7 @@
 import { failedItemIndexes } from '../../model/records/allowed-failures.js';
 import type { Step } from '../../model/records/job.js';
-import { isMasked, readsTruncatedBody } from './altered-results.js';
+import { isMasked } from '../../model/records/result-alterations.js';
+import { readsTruncatedBody } from './altered-results.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { pathText } from '../../model/records/conditions.js';
 import type { ResultPath } from '../../model/records/conditions.js';

@@ -186,6 +186,17 @@ describe('the outputs of a step', () => {
     expect(driver.job(last).cancelReason).toMatch(/too many outputs and stored results/);
   });
 
+  it('mark their step and its workflow once there is no room to keep those that no step needs', () => {
+    const path = 'x'.repeat(300_000);
+    const id = driver.submitOne(aWorkflow(aStep('a', {}, { items: ['1', '2', '3'], ...making(path) })));
+    const step = driver.part(id, 0);
+    const marks = () => [id, step].map((jobId) => driver.job(jobId).parts?.hasUnkeptValues);
+    succeed(step, 0, { outputs: [aFile(1, path)] });
+    expect(marks()).toEqual([undefined, undefined]);
+    succeed(step, 1, { outputs: [aFile(2, path)] });
+    expect(marks()).toEqual([true, true]);
+  });
+
   it.each<[string, readonly Output[] | undefined, string | undefined]>([
     ['none', undefined, 'outputMissing'],
     ['another', [aFile(1, 'other')], 'outputMissing'],

@@ -159,6 +159,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
       'a restart keeps the submitted payload and the first start',
       'a signal that repeats one of an earlier round is refused',
+      'a workflow keeps the stored copy of a result that exceeds its share, and says when values may expire early',
       'items keep their indexes after an allowed failure',
     ],
   },
@@ -322,6 +323,9 @@ export const FULL_CLEAN_UPS_LEVEL = 15;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;
+
+/** The feature level from which a report may have a stored copy of its result, and a parent records unkept values. */
+export const RESULT_COPIES_LEVEL = 15;
 
 /** The feature level from which neither a jump of the time nor an adoption shortens the retention of values. */
 export const VALUE_RETENTION_LEVEL = 15;

@@ -437,7 +437,7 @@ export const attemptEnd = record({
   suspendedOn: added(since(13, text), 'suspendedOn'),
   /** Set if the job is to run again with an empty journal. Workers report this like `snoozeMs`. */
   restarted: added(since(14, only(true)), 'restarted'),
-  /** Set if the result is in the value store. `result` is then empty. */
+  /** Set if the result is in the value store. `result` is then empty, unless this is a copy for the job's workflow. */
   resultRef: added(since(14, valueRef), 'resultRef'),
   /** The outputs of a command that has succeeded. If present, the list is not empty. */
   outputs: added(since(14, list(output)), 'outputs'),

@@ -1,5 +1,6 @@
 import type { AttemptEnd } from './job.js';
 import type { ValueRef } from './value-ref.js';
+import { MAX_RESULT_UNITS } from './workflow.js';
 import type { ChildNote, KeptValues } from './workflow.js';
 
 // A workflow keeps references to the stored results and the outputs of its steps, for the steps that follow. The figures
@@ -9,7 +10,13 @@ import type { ChildNote, KeptValues } from './workflow.js';
 export const MAX_EARLIER_RESULT_BYTES = 256 * 2 ** 20;
 
 /** What a reference takes in a note or an assignment, with its step's name and its index, in UTF-16 code units. */
-const REFERENCE_UNITS = 128;
+export const REFERENCE_UNITS = 128;
+
+/** A parent keeps the values that no later step needs only up to this size, so they leave room for those that one does. */
+export const MAX_UNNEEDED_VALUE_UNITS = MAX_RESULT_UNITS / 4;
+
+/** The longest results that an HTTP request gets in a header. */
+export const MAX_HEADER_UNITS = 4_096;
 
 export const NO_KEPT_VALUES: readonly KeptValues[] = [];
 

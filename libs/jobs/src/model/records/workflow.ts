@@ -106,6 +106,8 @@ const keptValues = record({
   /** The result. The note's own `result` is then empty, or has `null` for the item. */
   result: optional(valueRef),
   outputs: optional(list(output)),
+  /** How an agent has altered the result, if the cluster has seen its text. Available since feature level 15. */
+  alteration: added(word('masked', 'truncated'), 'alteration'),
 });
 /** What one successful job has put into the value store. Available since feature level 14. */
 export type KeptValues = ValueOf<typeof keptValues>;
@@ -235,6 +237,8 @@ export const childrenRecord = record({
   pendingChange: added(pendingChange, 'pendingChange'),
   /** Available since feature level 14. */
   heldBack: added(heldBack, 'heldBack'),
+  /** Set once the notes have had no room for some values of child jobs. Available since feature level 15. */
+  hasUnkeptValues: added(only(true), 'hasUnkeptValues'),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

@@ -69,6 +69,7 @@ export class ChildrenEntry {
   pendingChange: PendingChange | undefined;
   /** Change it with `JobTable.setHeldBack`, which indexes the run. */
   heldBack: HeldBack | undefined;
+  hasUnkeptValues: boolean;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   /** The indexes of the live child jobs whose handlers are suspended. Their state in `states` is `ready`. */
@@ -106,6 +107,7 @@ export class ChildrenEntry {
     this.missingJournal = record?.missingJournal;
     this.pendingChange = record?.pendingChange;
     this.heldBack = record?.heldBack;
+    this.hasUnkeptValues = record?.hasUnkeptValues ?? false;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
@@ -306,6 +308,7 @@ export class ChildrenEntry {
       ...(this.missingJournal && { missingJournal: this.missingJournal }),
       ...(this.pendingChange && { pendingChange: this.pendingChange }),
       ...(this.heldBack && { heldBack: this.heldBack }),
+      ...(this.hasUnkeptValues && { hasUnkeptValues: true }),
     };
   }
 

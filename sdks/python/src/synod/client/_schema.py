@@ -592,6 +592,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "pending_reason": Field("pendingReason", "string", has_presence=True),
         "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
         "turn": Field("turn", "string", has_presence=True),
+        "warning": Field("warning", "string", has_presence=True),
     },
     "StepStatus": {
         "name": Field("name", "string"),

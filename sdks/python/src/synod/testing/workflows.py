@@ -31,7 +31,7 @@ from synod.testing.filters import check_filter, matches
 from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster, stored_spec
 
 _MAX_RESULT_CHARACTERS = 2 * 2**20
-"""How much a workflow keeps of the results that later steps get."""
+"""How much a workflow keeps of the results that `for_each` reads. A cluster can store the others."""
 _MAX_REASON_CHARACTERS = 200
 _OPTIONS_OF_WHOLE_ARRAY = {"array", "on_failure", "delay", "run_at", "unique_key", "on_duplicate", "max_delay"}
 
@@ -345,12 +345,12 @@ class InMemoryWorkflows(InMemoryJobs):
             stored_characters = len(result) if len(job.attempts[-1].result) > MAX_INLINE_RESULT_BYTES else 0
         if stored_characters:
             children.stored_characters[name] = stored_characters
-        if name in children.dependents:
+        if _is_read_by_for_each(name, children):
             inline_characters = len(result) - stored_characters
             if children.kept_characters + inline_characters > _MAX_RESULT_CHARACTERS:
                 reason = (
                     f"the results of its workflow would pass {_MAX_RESULT_CHARACTERS} characters: "
-                    "keep large data in a store, and pass its address"
+                    "return less. What for_each reads stays inline"
                 )
                 self._update(job.job_id, cancel_reason=reason)
                 return False
@@ -440,6 +440,14 @@ class InMemoryWorkflows(InMemoryJobs):
         return Parts(
             size=len(states), failure=children.failure, steps=statuses, allowed_failures=allowed or None, **counts
         )
+
+
+def _is_read_by_for_each(name: str, children: _Children) -> bool:
+    """Whether a later step's `for_each` needs the whole result of the step `name`, and not just one of its items."""
+    paths = [children.steps[later].get("for_each", "") for later in children.dependents.get(name, ())]
+    return any(
+        path == name or (path.startswith(f"{name}.") and not steps.has_items(children.steps[name])) for path in paths
+    )
 
 
 def _fatal_outcomes(children: _Children) -> dict[str, PartState]:

@@ -11,7 +11,7 @@ import { supportsFeature } from '../../placement/worker-features.js';
  * the first half of its journal, because the second half is for the names and small values of later entries. Returns
  * undefined if the caller's worker could not read a stored result.
  */
-export function inlineResultShare(state: JobsState, { jobId }: CalledBy): number | undefined {
+export function shareOfJournal(state: JobsState, { jobId }: CalledBy): number | undefined {
   const caller = state.jobs.peek(jobId);
   if (caller?.journal === undefined || !readsStoredValues(state, caller)) return undefined;
   const calledJobs = caller.journal.entries.filter(isOpenCall).flatMap(({ children = [] }) => children);

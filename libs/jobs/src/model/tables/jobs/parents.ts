@@ -5,19 +5,19 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { PartState } from '../../records/child-states.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflow.js';
-import { keptValuesOfEnd, NO_KEPT_VALUES, unitsOfKeptValues } from '../../records/kept-values.js';
-import type { ChildPlace, KeptValues } from '../../records/workflow.js';
+import { MAX_UNNEEDED_VALUE_UNITS, unitsOfKeptValues } from '../../records/kept-values.js';
+import type { ChildPlace } from '../../records/workflow.js';
 import { asJson, resultText } from '../../records/result-values.js';
 import { SKIPPED_ITEM_UNITS, skippedIndexes } from '../../records/skipped-items.js';
 import { graphOf } from '../../records/step-graph.js';
 import { resultOfWait } from '../../records/awaited-run.js';
+import { RESULT_COPIES_LEVEL } from '../../records/feature-levels.js';
+import { onlyOutputs, valuesOfChild } from './child-values.js';
 import { storedInputsOf } from './stored-inputs.js';
 
 export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
 
 const MAX_REASON_CHARACTERS = 200;
-/** A parent keeps the values that no later step needs only up to this size, so they leave room for those that one does. */
-const MAX_UNNEEDED_VALUE_UNITS = MAX_RESULT_UNITS / 4;
 
 export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
@@ -123,9 +123,9 @@ export class Parents {
    * normally `wanted`. It is `failed` instead when later workflow steps need a result that can't be stored, for example
    * because the result is too large, and when a step's items were allowed to fail and all did.
    */
-  childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
+  childEnds(job: JobEntry, part: ChildPlace, wanted: JobState, featureLevel: number): JobState {
     const parent = this.of(part);
-    const problem = wanted === 'succeeded' ? this.keepResultAndValues(parent, part, job) : '';
+    const problem = wanted === 'succeeded' ? this.keepResultAndValues(parent, part, job, featureLevel) : '';
     if (problem !== '') job.cancelReason = problem;
     const final = problem === '' ? wanted : 'failed';
     this.changed.add(parent);
@@ -143,43 +143,41 @@ export class Parents {
   }
 
   /** Keeps what a step, an item or an array task has produced. Returns an error message, or an empty string on success. */
-  private keepResultAndValues(parent: ParentEntry, part: ChildPlace, job: JobEntry): string {
+  private keepResultAndValues(parent: ParentEntry, part: ChildPlace, job: JobEntry, featureLevel: number): string {
     const { parts, part: outer } = parent;
     const isStep = parts.steps.length > 0;
     const stepPlace = isStep ? part : outer;
-    const isNeeded =
-      stepPlace !== undefined && graphOf(this.of(stepPlace).parts.steps).behind[stepPlace.index]?.length !== 0;
+    const { steps } = stepPlace === undefined ? parts : this.of(stepPlace).parts;
+    const isNeeded = stepPlace !== undefined && graphOf(steps).behind[stepPlace.index]?.length !== 0;
     const isResultListed = isStep || parts.states.size <= MAX_ITEMS;
-    const values = isResultListed ? valuesOfChild(job) : onlyOutputs(valuesOfChild(job));
+    const stored = valuesOfChild(job, parts, steps);
+    const hasStoredResult = job.parts === undefined && stored[0]?.result !== undefined;
+    if (hasStoredResult && !isResultListed) this.noteUnkeptValues(parent, featureLevel);
+    const values = isResultListed ? stored : onlyOutputs(stored);
     const units = values.length === 0 ? 0 : unitsOfKeptValues(values);
     if (!isNeeded) {
-      if (units > 0 && parts.resultUnits + units <= MAX_UNNEEDED_VALUE_UNITS) parts.note(part.index, { values });
+      if (units === 0) return '';
+      if (parts.resultUnits + units <= MAX_UNNEEDED_VALUE_UNITS) parts.note(part.index, { values });
+      else this.noteUnkeptValues(parent, featureLevel);
       return '';
     }
     if (units > 0 && parts.resultUnits + units > MAX_RESULT_UNITS) return TOO_MANY_VALUES;
-    const problem = isResultListed ? keepResult(parts, part, job, units) : '';
+    const problem = isResultListed && !hasStoredResult ? keepResult(parts, part, job, units, featureLevel) : '';
     if (problem === '' && units > 0) parts.note(part.index, { values });
     return problem;
+  }
+
+  /** Records in a parent, and in its workflow, that some values of its child jobs may expire while it runs. */
+  private noteUnkeptValues(parent: ParentEntry, featureLevel: number): void {
+    if (featureLevel < RESULT_COPIES_LEVEL || parent.parts.hasUnkeptValues) return;
+    parent.parts.hasUnkeptValues = true;
+    this.changed.add(parent);
+    if (parent.part !== undefined) this.noteUnkeptValues(this.of(parent.part), featureLevel);
   }
 }
 
 const TOO_MANY_VALUES =
   'its workflow would keep too many outputs and stored results: name a directory instead of its files, or use fewer items';
-
-/** Returns the stored result and the outputs of a job that has succeeded, or those of a step's items. */
-function valuesOfChild({ parts, attempts }: JobEntry): readonly KeptValues[] {
-  if (parts === undefined) {
-    const end = attempts.at(-1)?.end;
-    return end === undefined ? NO_KEPT_VALUES : keptValuesOfEnd(end);
-  }
-  if (parts.valueUnits === 0) return NO_KEPT_VALUES;
-  const items = parts.notedIndexes().toSorted((left, right) => left - right);
-  return items.flatMap((item) => parts.noteOf(item).values?.map((values) => ({ item, ...values })) ?? []);
-}
-
-function onlyOutputs(values: readonly KeptValues[]): readonly KeptValues[] {
-  return values.flatMap(({ outputs }) => (outputs ? { outputs } : []));
-}
 
 /** Records the end of a step whose items were allowed to fail. Returns `failed` if all did, and otherwise `succeeded`. */
 function endStepWithItems(parts: ChildrenEntry, { index }: ChildPlace, { parts: items }: ParentEntry): JobState {
@@ -200,14 +198,24 @@ function endStepWithItems(parts: ChildrenEntry, { index }: ChildPlace, { parts: 
  * Stores a finished child job's result in its parent, so that later workflow steps can use it. Returns an error
  * message, or an empty string on success. The job's values take `valueUnits` of the same room.
  */
-function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry, valueUnits: number): string {
+function keepResult(
+  parts: ChildrenEntry,
+  { index }: ChildPlace,
+  job: JobEntry,
+  valueUnits: number,
+  featureLevel: number,
+): string {
   const result = resultOf(job);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
   const outcomes = parts.steps[index]?.allowFailure && job.parts && outcomesText(job.parts);
   const skippedItems = skippedIndexes(job.parts?.states);
   const units = result.length + (outcomes?.length ?? 0) + SKIPPED_ITEM_UNITS * skippedItems.length;
   if (parts.resultUnits + valueUnits + units > MAX_RESULT_UNITS) {
-    return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
+    const advice =
+      featureLevel < RESULT_COPIES_LEVEL
+        ? 'keep large data in a store, and pass its address'
+        : 'return less. What when, forEach or an HTTP step reads stays inline, as does everything without a --value-store or with workers before 0.5';
+    return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: ${advice}`;
   }
   if (result !== '') parts.note(index, { result });
   if (outcomes !== undefined) parts.note(index, { outcomes });

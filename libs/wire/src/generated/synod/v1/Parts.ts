@@ -17,9 +17,11 @@ export interface Parts {
   'pendingReason'?: (string) | undefined;
   'allowedFailures'?: (number) | undefined;
   'turn'?: (string) | undefined;
+  'warning'?: (string) | undefined;
   '_pendingReason'?: "pendingReason" | undefined;
   '_allowedFailures'?: "allowedFailures" | undefined;
   '_turn'?: "turn" | undefined;
+  '_warning'?: "warning" | undefined;
 }
 
 export interface Parts__Output {
@@ -37,7 +39,9 @@ export interface Parts__Output {
   'pendingReason'?: (string);
   'allowedFailures'?: (number);
   'turn'?: (string);
+  'warning'?: (string);
   '_pendingReason'?: "pendingReason";
   '_allowedFailures'?: "allowedFailures";
   '_turn'?: "turn";
+  '_warning'?: "warning";
 }

@@ -4,6 +4,7 @@ import signal
 from dataclasses import dataclass
 
 from synod._retries import NEEDS_UPGRADE
+from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.worker.core.attempt import StopCause
 from synod.worker.core.messages import Finished
 from synod.worker.core.values.value import Value
@@ -83,12 +84,17 @@ def names_large_value(end: wire.AttemptEnd) -> bool:
     return end.outcome == wire.ATTEMPT_STATE_SUCCEEDED or end.HasField("restart")
 
 
-def of_upload(end: wire.AttemptEnd, stored: Value | ValueProblem, cause: StopCause | None) -> wire.AttemptEnd:
+def of_upload(
+    end: wire.AttemptEnd, stored: Value | ValueProblem, cause: StopCause | None, *, is_child_job: bool
+) -> wire.AttemptEnd:
     """Completes an end whose result or restart payload has been uploaded, or replaces it if the upload was given up."""
     if isinstance(stored, ValueProblem):
         return of_store_wait(stored.of_storing("the result").message) if cause is None else of_stop(cause)
     ref = end.restart.payload_ref if end.HasField("restart") else end.result_ref
     ref.sha256, ref.size_bytes = stored.sha256, stored.size_bytes
+    # A step or an item keeps a result that it has stored only for its workflow.
+    if is_child_job and end.HasField("result_ref") and stored.size_bytes <= MAX_INLINE_RESULT_BYTES:
+        end.result = b"".join(stored.chunks)
     return end
 
 

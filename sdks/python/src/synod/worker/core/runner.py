@@ -126,9 +126,11 @@ class Runner:
             self.write_journal(attempt, write, answered)
 
     def _store(self, attempt: Attempt, value: Value, end: wire.AttemptEnd) -> None:
+        is_child_job = attempt.assignment.HasField("part")
+
         def uploaded(stored: Value | ValueProblem) -> None:
             self._storing.remove(attempt)
-            self._resume(attempt, outcome.of_upload(end, stored, attempt.stop_cause))
+            self._resume(attempt, outcome.of_upload(end, stored, attempt.stop_cause, is_child_job=is_child_job))
             self._outbox.flush()
 
         self._storing.add(attempt)

@@ -1,0 +1,113 @@
+// Divides a workflow's room for results among its steps and items (ADR 0091).
+//
+// A job learns its share with its assignment, when thousands of others may be running. So shares follow from the
+// workflow's definition, not from the room that is free at that moment. Each step first reserves what it takes even if
+// all of its results are stored, and the steps then share the spare room. No command reads a share, so these figures can
+// change without a feature level.
+import type { JobsState } from '../../model/jobs-state.js';
+import { parseResultPath } from '../../model/records/conditions.js';
+import { RESULT_COPIES_LEVEL } from '../../model/records/feature-levels.js';
+import type { Step } from '../../model/records/job.js';
+import { MAX_HEADER_UNITS, MAX_UNNEEDED_VALUE_UNITS, REFERENCE_UNITS } from '../../model/records/kept-values.js';
+import { graphOf } from '../../model/records/step-graph.js';
+import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../model/records/workflow.js';
+import type { ChildPlace } from '../../model/records/workflow.js';
+import { hasItems } from '../../model/storage/children-entry.js';
+import { inlineReadsOf, stepsReadByOlderWorkers } from './inline-readers.js';
+import type { InlineReads } from './inline-readers.js';
+
+/** The largest result that a report can hold. */
+export const MAX_INLINE_RESULT_BYTES = 64 * 1024;
+/** A stored result takes its reference and a placeholder in its step's list. */
+const STORED_RESULT_UNITS = REFERENCE_UNITS + 'null,'.length;
+/** What one entry of a step's outcomes takes without its item. */
+const OUTCOME_UNITS = 48;
+/** Reserves assume the worst case. The steps share this much even then, so that small results need no store. */
+const MIN_SPARE_UNITS = MAX_RESULT_UNITS / 8;
+/** This many items can fill the whole room, so more items give a step no greater claim to it. */
+const MAX_WEIGHT = MAX_RESULT_UNITS / MAX_INLINE_RESULT_BYTES;
+/** A command's result may be plain text, which grows by up to this factor as a JSON string in its step's list. */
+const ESCAPE_FACTOR = 6;
+
+interface RoomPlan {
+  readonly reads: InlineReads;
+  readonly reservedUnits: number;
+  readonly totalWeight: number;
+}
+
+const plans = new WeakMap<readonly Step[], RoomPlan>();
+
+/** Returns the share of a step or an item in bytes, or undefined if its result is not kept or has to stay inline. */
+export function shareOfWorkflow(state: JobsState, place: ChildPlace): number | undefined {
+  const parent = state.parents.of(place);
+  const isItem = place.step === undefined;
+  const stepPlace = isItem ? parent.part : place;
+  if (stepPlace === undefined || state.featureLevel < RESULT_COPIES_LEVEL) return undefined;
+  const { index } = stepPlace;
+  const workflow = state.parents.of(stepPlace);
+  const { steps } = workflow.parts;
+  const count = isItem ? parent.parts.states.size : 1;
+  if (count > MAX_ITEMS || graphOf(steps).behind[index]?.length === 0) return undefined;
+
+  const { reads, reservedUnits, totalWeight } = planOf(steps);
+  if (reads.wholeSteps.has(index) || reads.items.get(index)?.has(place.index)) return undefined;
+  const step = steps[index] as Step;
+  const releasedUnits = (maxJobsOf(step) - count) * reserveOfJob(step);
+  const spareUnits = Math.max(MIN_SPARE_UNITS, MAX_RESULT_UNITS - reservedUnits + releasedUnits);
+  const growth = isItem && step.job.task.kind === 'exec' ? ESCAPE_FACTOR : 1;
+  const shareBytes = REFERENCE_UNITS + Math.floor((spareUnits * weightOf(step)) / totalWeight / count / growth);
+  if (shareBytes >= MAX_INLINE_RESULT_BYTES || stepsReadByOlderWorkers(state, workflow.spec).has(index))
+    return undefined;
+  return !isItem && reads.inHeaders.has(index) ? Math.max(shareBytes, MAX_HEADER_UNITS) : shareBytes;
+}
+
+function planOf(steps: readonly Step[]): RoomPlan {
+  const known = plans.get(steps);
+  if (known !== undefined) return known;
+  const reads = inlineReadsOf(steps);
+  const { behind } = graphOf(steps);
+  let neededUnits = 0;
+  let unneededUnits = 0;
+  let totalWeight = 0;
+  for (const [index, step] of steps.entries()) {
+    const count = maxJobsOf(step);
+    if (behind[index]?.length === 0) {
+      unneededUnits += count * reserveOfJob(step);
+      continue;
+    }
+    const staysInline = reads.wholeSteps.has(index) || step.job.task.kind === 'wait';
+    const inlineCount = staysInline ? count : (reads.items.get(index)?.size ?? 0);
+    neededUnits += count * reserveOfJob(step) + inlineCount * MAX_INLINE_RESULT_BYTES;
+    if (step.allowFailure) neededUnits += maxUnitsOfItems(steps, step);
+    if (reads.inHeaders.size > 0) neededUnits += MAX_HEADER_UNITS;
+    if (!staysInline) totalWeight += weightOf(step);
+  }
+  const plan = { reads, reservedUnits: neededUnits + Math.min(unneededUnits, MAX_UNNEEDED_VALUE_UNITS), totalWeight };
+  plans.set(steps, plan);
+  return plan;
+}
+
+function maxJobsOf({ job, forEach, items }: Step): number {
+  if (forEach !== undefined || job.broadcast) return MAX_ITEMS;
+  return items?.length ?? job.array?.size ?? 1;
+}
+
+function weightOf(step: Step): number {
+  return Math.min(maxJobsOf(step), MAX_WEIGHT);
+}
+
+/** Returns what the workflow keeps of one job of the step, if that job's result is stored. */
+function reserveOfJob(step: Step): number {
+  const { task } = step.job;
+  const outputs = (task.kind === 'exec' && task.outputs) || [];
+  const outputUnits = outputs.reduce((sum, path) => sum + REFERENCE_UNITS + path.length, 0);
+  return STORED_RESULT_UNITS + outputUnits + (step.allowFailure && hasItems(step) ? OUTCOME_UNITS : 0);
+}
+
+/** Estimates the most that a step's items take in its outcomes, which repeat them as JSON strings. */
+function maxUnitsOfItems(steps: readonly Step[], { forEach = '', items = [] }: Step): number {
+  const path = parseResultPath(forEach);
+  if (path === undefined) return JSON.stringify(items).length;
+  const source = steps[graphOf(steps).indexOf.get(path.step) ?? -1];
+  return 2 * MAX_INLINE_RESULT_BYTES * (source === undefined ? 1 : maxJobsOf(source));
+}
