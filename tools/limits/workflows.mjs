@@ -162,6 +162,10 @@ export const WORKFLOWS = [
     rows: [
       ["A durable step's result, with a value store", bytes(WIRE, 'VALUE_MAX_BYTES')],
       ['Stored results that one workflow step gets', bytes(WIRE, 'EARLIER_RESULTS_MAX_BYTES')],
+      [
+        'Downloaded values that a worker keeps in memory',
+        bytes('libs/rpc/src/worker/value-cache.ts', 'VALUE_CACHE_BYTES'),
+      ],
       ['`outputs` of an attempt', count(WIRE, 'OUTPUTS_MAX'), ' paths and ', bytes(WIRE, 'OUTPUTS_MAX_BYTES')],
     ],
   },

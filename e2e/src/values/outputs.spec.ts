@@ -151,8 +151,9 @@ describe('files between steps (1 coordinator, 2 agents)', () => {
     const jobId = await submit({
       jobs: {
         make: { script: 'echo soon lost > file', outputs: ['file'] },
-        pause: { needs: ['make'], script },
-        use: { needs: ['make', 'pause'], script: 'true', retries: 3 },
+        // The last step runs on an agent that doesn't have the file in its cache.
+        pause: { needs: ['make'], script, ...on('w1') },
+        use: { needs: ['make', 'pause'], script: 'true', retries: 3, ...on('w2') },
       },
     });
     await cluster.client.wait(`${jobId}.make`);

@@ -62,8 +62,9 @@ export {
   TRANSFER_STALL_MS,
 } from './values/value-streams.js';
 export type { ValueName, ValueSource } from './values/value-streams.js';
-export { AttemptValues, ValueTransferError } from './worker/attempt-values.js';
-export type { ValueSink, ValueTransferCode } from './worker/attempt-values.js';
+export { AttemptValues } from './worker/attempt-values.js';
+export { sinkInto, ValueTransferError } from './worker/value-transfer.js';
+export type { ValueSink, ValueTransferCode } from './worker/value-transfer.js';
 export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';
 export type { Followed } from './worker/followed-cluster.js';

@@ -48,7 +48,9 @@ export const VALUE_CASES = {
     async check(fixture) {
       const { values } = fixture.relay;
       Object.assign(values, { downloadFault: STORE_DOWN, uploadFault: STORE_DOWN });
-      const waiting = await fixture.submit(handlerJob('echo', LARGE));
+      // The worker may have the values of the other cases in its cache.
+      const payload = { ...LARGE, purpose: 'outage' };
+      const waiting = await fixture.submit(handlerJob('echo', payload));
       const stepping = await ScriptedJob.submit(fixture, [{ try: { step: 'x', copies: 100_000 } }]);
       await until('an attempt that waits for the store', async () => {
         const { attempts } = await fixture.client.get(waiting);
@@ -60,7 +62,7 @@ export const VALUE_CASES = {
       values.uploadFault = undefined;
 
       const job = await fixture.finished(waiting);
-      expect(resultOf(job)).toEqual(LARGE);
+      expect(resultOf(job)).toEqual(payload);
       expect(job.failedAttempts).toBe(0);
       expect(await stepping.result()).toEqual([{ attempt: 1, text: 'x'.repeat(100_000) }]);
       expect(stepping.steps).toEqual(['x']);

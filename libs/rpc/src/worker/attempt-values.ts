@@ -1,4 +1,3 @@
-import { TypedError } from '@synod/base';
 import type { ValueServiceClient, WireAttemptRefInput } from '@synod/wire';
 import { ConcurrencyLimiter } from '../concurrency-limiter.js';
 import { AddressRotation, backoffMs, systemTime } from '../failover.js';
@@ -9,6 +8,10 @@ import { TransferConnections } from '../values/transfer-connections.js';
 import { checkedValue, receiveValue, sendValue } from '../values/value-streams.js';
 import type { ValueName, ValueSource } from '../values/value-streams.js';
 import type { CoordinatorAddresses } from './coordinators.js';
+import { SharedDownloads } from './shared-downloads.js';
+import { ValueCache } from './value-cache.js';
+import { transferAborted, ValueTransferError } from './value-transfer.js';
+import type { ValueSink, ValueTransferCode } from './value-transfer.js';
 
 /** How long the coordinators are tried while none of them says anything about the store. It covers an election. */
 const CLUSTER_PATIENCE_MS = 10_000;
@@ -16,31 +19,6 @@ const CLUSTER_PATIENCE_MS = 10_000;
 const STORE_RETRY_MS = 1_000;
 /** The most transfers of one worker at a time. Each takes a connection. */
 const MAX_TRANSFERS = 32;
-
-/** Why a value was not transferred. The three codes that start with `value` are also the error types of attempts. */
-export type ValueTransferCode =
-  /** The store or the cluster is unavailable, or the store is full. A later try may succeed. */
-  | 'unavailable'
-  | 'valueMissing'
-  | 'valueDamaged'
-  | 'valueExpired'
-  /** The cluster says that the attempt is not this worker's, or doesn't name the value. */
-  | 'attemptNotHeld'
-  /** Every coordinator would refuse the request again. */
-  | 'refused'
-  /** The caller's signal was aborted. */
-  | 'aborted';
-
-/** The failure of a transfer. The message is the coordinator's, and doesn't say what the value is for. */
-export class ValueTransferError extends TypedError<{ readonly code: ValueTransferCode }> {}
-
-/** The target of a download. Its content is valid only after the download has resolved. */
-export interface ValueSink {
-  /** Discards whatever has been written. It is called before each try, including the first. */
-  start(): void | Promise<void>;
-  /** Appends a chunk. The next chunk is not read before the promise resolves. */
-  write(data: Uint8Array): void | Promise<void>;
-}
 
 export interface AttemptValuesModules {
   readonly coordinators: CoordinatorAddresses;
@@ -66,6 +44,7 @@ export class AttemptValues {
   readonly #coordinators: CoordinatorAddresses;
   readonly #connections: TransferConnections;
   readonly #time: FailoverTime;
+  readonly #downloads: SharedDownloads;
   readonly #turns = new ConcurrencyLimiter(MAX_TRANSFERS);
   /** The coordinator of the last complete transfer. Starting there avoids waiting again for one that hangs. */
   #lastGood: string | undefined;
@@ -75,6 +54,7 @@ export class AttemptValues {
     this.#coordinators = coordinators;
     this.#connections = new TransferConnections(security);
     this.#time = time;
+    this.#downloads = new SharedDownloads(new ValueCache(time.random));
   }
 
   /** Stores a value, which the attempt's report and journal writes may then name. */
@@ -103,14 +83,16 @@ export class AttemptValues {
     }
   }
 
-  /** Resolves when the sink has got the whole value, and its hash and size are right. */
+  /** Resolves when the sink has got the whole value, and its hash and size are right. It may come from the cache. */
   download(attempt: WireAttemptRefInput, value: ValueName, sink: ValueSink, signal: AbortSignal): Promise<void> {
     const request = { workerId: this.#workerId, attempt, sha256: value.sha256 };
-    return this.#withFailover(signal, async (client) => {
-      await sink.start();
-      const chunks = receiveValue(client.downloadAttemptValue(request), { signal });
-      for await (const data of checkedValue(chunks, value)) await sink.write(data);
-    });
+    return this.#downloads.read(value, sink, signal, (target) =>
+      this.#withFailover(signal, async (client) => {
+        await target.start();
+        const chunks = receiveValue(client.downloadAttemptValue(request), { signal });
+        for await (const data of checkedValue(chunks, value)) await target.write(data);
+      }),
+    );
   }
 
   /** Closes the unused connections. Transfers in progress end through their signals. */
@@ -139,7 +121,7 @@ export class AttemptValues {
           leave();
         }
       }
-      if (signal.aborted) throw new ValueTransferError({ code: 'aborted' }, 'The transfer was aborted.');
+      if (signal.aborted) throw transferAborted();
       const verdict =
         failures.find((error) => codeOf(error) !== 'unavailable') ??
         failures.find(({ reason }) => STORE_REASONS.includes(reason));

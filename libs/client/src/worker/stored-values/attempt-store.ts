@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { sourceOfBytes, ValueTransferError } from '@synod/rpc';
+import { sinkInto, sourceOfBytes, ValueTransferError } from '@synod/rpc';
 import type { AttemptValues, ValueName, ValueTransferCode } from '@synod/rpc';
 import type { WireAttemptRefInput, WireValueRef } from '@synod/wire';
 import { unlessThrown } from '../../values/text-of.js';
@@ -61,15 +61,7 @@ export class AttemptStore {
     const value = { sha256, sizeBytes: Number(sizeBytes) };
     try {
       const bytes = Buffer.alloc(value.sizeBytes);
-      let length = 0;
-      const start = (): void => {
-        length = 0;
-      };
-      const write = (data: Uint8Array): void => {
-        bytes.set(data, length);
-        length += data.length;
-      };
-      await this.transfers.download(this.owner.ref, value, { start, write }, this.controller.signal);
+      await this.transfers.download(this.owner.ref, value, sinkInto(bytes), this.controller.signal);
       return bytes;
     } catch (error) {
       throw this.problemOf(error, `${what} (the value ${sha256})`, 'read');

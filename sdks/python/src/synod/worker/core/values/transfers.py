@@ -4,10 +4,12 @@ import asyncio
 import logging
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
+from random import Random
 from typing import Any
 
 from synod.worker.core.attempt import Attempt
 from synod.worker.core.values.value import Value
+from synod.worker.core.values.value_cache import ValueCache
 from synod.worker.core.values.value_service import ValueService
 from synod.worker.durable.entries import ValueProblem, ValueRef
 
@@ -30,10 +32,12 @@ class Transfers:
 
     def __init__(self, service: ValueService) -> None:
         self._service = service
+        self._cache = ValueCache(Random())
         self._tasks: dict[_Transfer, asyncio.Task[Value | ValueProblem]] = {}
 
     def download(self, attempt: Attempt, ref: ValueRef, on_done: OnTransferred) -> None:
-        self._start(_Transfer(attempt, gets_grace=False), self._service.download(attempt.ref(), ref), on_done)
+        reading = self._cache.read(ref.sha256, lambda: self._service.download(attempt.ref(), ref))
+        self._start(_Transfer(attempt, gets_grace=False), reading, on_done)
 
     def upload(self, attempt: Attempt, value: Value, on_done: OnTransferred, *, keeps_trying: bool) -> None:
         """A result keeps trying while the store is unavailable or full, because giving up would repeat its work."""
