@@ -29,6 +29,8 @@ export function s3Environment(endpoint: string): Record<string, string> {
     AWS_REGION: 'us-east-1',
     AWS_ACCESS_KEY_ID: ACCESS_KEY,
     AWS_SECRET_ACCESS_KEY: SECRET_KEY,
+    AWS_CA_BUNDLE: '',
+    AWS_REQUEST_CHECKSUM_CALCULATION: '',
     AWS_PROFILE: '',
     AWS_CONFIG_FILE: devNull,
     AWS_SHARED_CREDENTIALS_FILE: devNull,

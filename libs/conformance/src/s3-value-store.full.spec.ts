@@ -57,6 +57,14 @@ if ('missing' in found) {
     await expect((await open()).has('a/1')).rejects.toMatchObject(failure);
   });
 
+  test.each([0, 100, 6_000_000])('an S3 server accepts an object of %i bytes with checksums', async (size) => {
+    process.env['AWS_REQUEST_CHECKSUM_CALCULATION'] = 'when_supported';
+    const store = await open();
+    const bytes = randomBytes(size);
+    await writeBytes(store, 'a/1', bytes);
+    expect((await buffer(store.read('a/1'))).equals(bytes)).toBe(true);
+  });
+
   test('an S3 server that hangs makes the store unavailable', async () => {
     const store = await open({ timeoutMs: 200 });
     server.freeze();

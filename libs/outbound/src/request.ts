@@ -1,6 +1,7 @@
 import { request as requestPlain, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { isIP, type Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import { hostOf, portOf } from './host-list.js';
@@ -16,6 +17,8 @@ export interface ProxiedRequest extends Pick<RequestOptions, 'maxHeaderSize' | '
   readonly signal: AbortSignal;
   /** The IP address to which the proxy must connect. If absent, the proxy resolves the URL's host. */
   readonly address?: string | undefined;
+  /** Has the authorities of the destination's certificate, if they aren't Node's own. It doesn't apply to the proxy. */
+  readonly secureContext?: SecureContext | undefined;
 }
 
 const PROXY_AUTHENTICATION_REQUIRED = 407;
@@ -44,7 +47,10 @@ function sendInTunnel(
   });
 }
 
-function forward(proxy: URL, { url, headers, body, ...options }: ProxiedRequest): Promise<IncomingMessage> {
+function forward(
+  proxy: URL,
+  { url, headers, body, secureContext: _unused, ...options }: ProxiedRequest,
+): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const host = hostOf(proxy);
     const call: ClientRequest = requestFunction(proxy)(proxy.origin, {

@@ -1,7 +1,7 @@
 import type { Dirent } from 'node:fs';
 import { mkdir, open, opendir, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { ConcurrencyLimiter } from '@synod/rpc';
 import { regroup } from './regroup.js';
 import { withTimeLimit } from './time-limit.js';
@@ -17,11 +17,16 @@ const FLUSH_BYTES = 16 * 1024 * 1024;
  * which has four. The other threads must stay free for the coordinator's log.
  */
 const MAX_OPERATIONS = 2;
+/** The path of the root, relative to itself. */
+const ROOT = '.';
 const PRIVATE_DIRECTORY = 0o700;
 const PRIVATE_FILE = 0o600;
 
 /** Rejects if the disk that holds `directory` can't spare `bytes`. */
 export type RoomCheck = (directory: string, bytes: number) => Promise<void>;
+
+type Handle = Pick<FileHandle, 'close'>;
+type Operation<Result> = (path: string) => Promise<Result>;
 
 /** Keeps each object in a file, whose path below the root is the object's key. */
 export class DirectoryStore implements ValueStore {
@@ -40,7 +45,7 @@ export class DirectoryStore implements ValueStore {
 
   async write(key: string, body: AsyncIterable<Uint8Array>, sizeBytes: number): Promise<void> {
     const path = join(this.root, key);
-    const file = await this.createFile(path);
+    const file = await this.createFile(key);
     try {
       let unflushedBytes = 0;
       let remainingBytes = sizeBytes;
@@ -62,7 +67,7 @@ export class DirectoryStore implements ValueStore {
   }
 
   async *read(key: string): AsyncGenerator<Uint8Array, void, undefined> {
-    const file = await this.ifExists(() => open(join(this.root, key), 'r'));
+    const file = await this.unlessCertainlyAbsent(key, (path) => open(path, 'r'));
     if (file === undefined) throw missing(key);
     try {
       for (;;) {
@@ -75,12 +80,14 @@ export class DirectoryStore implements ValueStore {
     }
   }
 
+  /** Every upload asks for a name that is absent, so this doesn't list the folder, which may be very large. */
   async has(key: string): Promise<boolean> {
-    return (await this.ifExists(() => stat(join(this.root, key)))) !== undefined;
+    const folder = await this.unlessCertainlyAbsent(dirname(key), (path) => stat(path));
+    return folder !== undefined && (await this.ifExists(key, (path) => stat(path))) !== undefined;
   }
 
   async *list(folder: string): AsyncGenerator<StoredObject, void, undefined> {
-    for await (const entry of this.entries(join(this.root, folder))) {
+    for await (const entry of this.entries(folder)) {
       if (entry.isFile()) yield { key: `${folder}/${entry.name}` };
     }
   }
@@ -91,13 +98,13 @@ export class DirectoryStore implements ValueStore {
   }
 
   async *folders(): AsyncGenerator<string, void, undefined> {
-    for await (const entry of this.entries(this.root)) {
+    for await (const entry of this.entries(ROOT)) {
       if (entry.isDirectory()) yield entry.name;
     }
   }
 
   async delete({ key }: StoredObject): Promise<void> {
-    await this.ifExists(() => unlink(join(this.root, key)));
+    await this.ifExists(key, (path) => unlink(path).then(() => true));
   }
 
   close(): void {
@@ -112,17 +119,18 @@ export class DirectoryStore implements ValueStore {
     });
   }
 
-  private async createFile(path: string): Promise<FileHandle> {
+  private async createFile(key: string): Promise<FileHandle> {
+    const path = join(this.root, key);
     const create = () => open(path, 'wx', PRIVATE_FILE);
-    const file = await this.ifExists(create);
+    const file = await this.ifExists(key, create);
     if (file !== undefined) return file;
     // This isn't recursive, so it never creates the root, which may be on a file system that is not mounted.
     await this.run(() => mkdir(dirname(path), PRIVATE_DIRECTORY).catch(ignore('EEXIST')));
     return this.run(create);
   }
 
-  private async *entries(path: string): AsyncGenerator<Dirent, void, undefined> {
-    const directory = await this.ifExists(() => opendir(path));
+  private async *entries(folder: string): AsyncGenerator<Dirent, void, undefined> {
+    const directory = await this.unlessCertainlyAbsent(folder, (path) => opendir(path));
     if (directory === undefined) return;
     try {
       for (;;) {
@@ -146,13 +154,48 @@ export class DirectoryStore implements ValueStore {
     });
   }
 
-  /** Resolves with undefined if the operation's file doesn't exist. Rejects if the root doesn't exist either. */
-  private async ifExists<Result>(operation: () => Promise<Result>): Promise<Result | undefined> {
-    const result = await this.run(() => operation().catch(ignore('ENOENT')));
+  /**
+   * Runs an operation on a name below the root. Resolves with undefined if the name doesn't exist, and rejects if the
+   * root doesn't exist either. An NFS client remembers that a name was absent, even after another host has created it.
+   * Opening a directory makes the client ask the server for changes, so the operation is repeated after that.
+   */
+  private async ifExists<Result>(name: string, operation: Operation<Result>): Promise<Result | undefined> {
+    const once = () => this.run(() => operation(join(this.root, name)).catch(ignore('ENOENT')));
+    const result = await once();
     if (result !== undefined) return result;
-    const root = await this.run(() => stat(this.root).catch(ignore('ENOENT')));
-    if (root === undefined) throw unavailable('the directory does not exist');
-    return undefined;
+    if (!(await this.revalidate(ROOT))) throw unavailable('the directory does not exist');
+    if (dirname(name) !== ROOT) await this.revalidate(dirname(name));
+    return once();
+  }
+
+  /** Opens and closes a folder. Resolves with false if it doesn't exist. */
+  private revalidate(folder: string): Promise<boolean> {
+    return this.run(async () => {
+      const directory = await opendir(join(this.root, folder)).catch(ignore('ENOENT'));
+      await directory?.close();
+      return directory !== undefined;
+    });
+  }
+
+  /**
+   * Like {@link ifExists}, but rejects if the listing of the parent has the name. A FUSE mount may remember an absence
+   * for a fixed time, whatever happens to the directory.
+   */
+  private async unlessCertainlyAbsent<Result>(name: string, operation: Operation<Result>): Promise<Result | undefined> {
+    const result = await this.ifExists(name, operation);
+    if (result !== undefined || name === ROOT || !(await this.isListed(name))) return result;
+    // The name may have been created just before the listing.
+    const repeated = await this.ifExists(name, operation);
+    if (repeated === undefined) throw unavailable(`the file system lists ${name}, but can't open it yet`);
+    return repeated;
+  }
+
+  private async isListed(name: string): Promise<boolean> {
+    const wanted = basename(name);
+    for await (const entry of this.entries(dirname(name))) {
+      if (entry.name === wanted) return true;
+    }
+    return false;
   }
 
   /** An operation that times out keeps its turn until it has ended, because it still blocks its thread. */
@@ -162,7 +205,10 @@ export class DirectoryStore implements ValueStore {
       const leave = await this.operations.enter({ timers, atMostMs: timeoutMs, signal });
       if (leave === undefined) throw unavailable('earlier file operations have not ended');
       try {
-        return await operation();
+        const result = await operation();
+        // After a timeout, no caller is left to close what the operation has opened.
+        if (signal.aborted && isHandle(result)) this.release(result);
+        return result;
       } catch (error) {
         throw unavailable((error as Error).message, error);
       } finally {
@@ -172,9 +218,13 @@ export class DirectoryStore implements ValueStore {
   }
 
   /** Closes a handle in the background, however long it has to wait for its turn. Its data is flushed or abandoned. */
-  private release(handle: { close(): Promise<void> }): void {
+  private release(handle: Handle): void {
     void this.operations.enter().then((leave) => handle.close().then(leave, leave));
   }
+}
+
+function isHandle(result: unknown): result is Handle {
+  return typeof result === 'object' && result !== null && 'close' in result;
 }
 
 function ignore(code: string): (error: NodeJS.ErrnoException) => undefined {

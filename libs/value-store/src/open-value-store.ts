@@ -22,5 +22,5 @@ export async function openValueStore(location: StoreLocation, options: ValueStor
   if (location.kind === 'directory') return new DirectoryStore(location.name, { timers, timeoutMs }, requireRoom);
   // The S3 library is large, so it is loaded only when it is needed.
   const { S3Store } = await import('./s3-store.js');
-  return S3Store.open(location, { timers, timeoutMs }, proxy);
+  return new S3Store(location, { timers, timeoutMs }, proxy);
 }

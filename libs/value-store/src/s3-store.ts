@@ -15,7 +15,7 @@ import type { CompletedPart, ListObjectsV2CommandOutput, S3Client } from '@aws-s
 import type { ProxySettings } from '@synod/outbound';
 import type { S3Location } from './location.js';
 import { regroup } from './regroup.js';
-import { createS3Client } from './s3-client.js';
+import { S3ClientSource } from './s3-client.js';
 import { withTimeLimit } from './time-limit.js';
 import type { TimeLimit } from './time-limit.js';
 import { missing, unavailable, ValueStoreError } from './value-store.js';
@@ -25,19 +25,21 @@ import type { StoredObject, ValueStore } from './value-store.js';
 const PART_BYTES = 5 * 1024 * 1024;
 /** Completing an upload may take this many times as long as other requests, because some servers copy its parts. */
 const COMPLETION_FACTOR = 10;
+const REFUSED_CREDENTIALS = ['InvalidAccessKeyId', 'SignatureDoesNotMatch', 'ExpiredToken', 'InvalidToken'];
+const FORBIDDEN = 403;
 
-type Send<Result> = (options: { readonly abortSignal: AbortSignal }) => Promise<Result>;
+type Send<Result> = (client: S3Client, options: { readonly abortSignal: AbortSignal }) => Promise<Result>;
 
 /** Keeps objects in a bucket of an S3-compatible server. */
 export class S3Store implements ValueStore {
-  private constructor(
-    private readonly client: S3Client,
+  private readonly clients: S3ClientSource;
+
+  constructor(
     private readonly location: S3Location,
     private readonly limit: TimeLimit,
-  ) {}
-
-  static async open(location: S3Location, limit: TimeLimit, proxy: ProxySettings | undefined): Promise<S3Store> {
-    return new S3Store(await createS3Client(proxy), location, limit);
+    proxy: ProxySettings | undefined,
+  ) {
+    this.clients = new S3ClientSource(proxy);
   }
 
   async create(): Promise<void> {
@@ -48,7 +50,7 @@ export class S3Store implements ValueStore {
     if (sizeBytes > PART_BYTES) return this.writeInParts(key, body);
     for await (const whole of regroup(body, sizeBytes)) {
       const command = new PutObjectCommand({ ...this.addressOf(key), Body: whole });
-      await this.request((options) => this.client.send(command, options));
+      await this.request((client, options) => client.send(command, options));
     }
   }
 
@@ -58,7 +60,7 @@ export class S3Store implements ValueStore {
     const chunks = body[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
     try {
       for (;;) {
-        const { done, value } = await this.request(() => chunks.next());
+        const { done, value } = await this.limited(() => chunks.next());
         if (done === true) return;
         yield value;
       }
@@ -89,7 +91,7 @@ export class S3Store implements ValueStore {
     let after = {};
     for (;;) {
       const command = new ListMultipartUploadsCommand({ Bucket, Prefix, ...after });
-      const page = await this.request((options) => this.client.send(command, options));
+      const page = await this.request((client, options) => client.send(command, options));
       for (const { Key = '', UploadId = '' } of page.Uploads ?? []) {
         yield { key: this.withoutPrefix(Key), uploadId: UploadId };
       }
@@ -108,31 +110,37 @@ export class S3Store implements ValueStore {
     const address = this.addressOf(key);
     if (uploadId === undefined) {
       const command = new DeleteObjectCommand(address);
-      await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchKey')));
+      await this.ifExists(key, (client, options) => client.send(command, options));
     } else {
       const command = new AbortMultipartUploadCommand({ ...address, UploadId: uploadId });
-      await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchUpload')));
+      await this.request((client, options) => client.send(command, options).catch(ignore('NoSuchUpload')));
     }
   }
 
   close(): void {
-    this.client.destroy();
+    this.clients.close();
   }
 
   private async writeInParts(key: string, body: AsyncIterable<Uint8Array>): Promise<void> {
-    const create = new CreateMultipartUploadCommand(this.addressOf(key));
-    const { UploadId = '' } = await this.request((options) => this.client.send(create, options));
+    // If the parts have checksums, the upload must declare their algorithm, and its completion must repeat them.
+    const hasChecksums = (await this.request(({ config }) => config.requestChecksumCalculation())) === 'WHEN_SUPPORTED';
+    const ChecksumAlgorithm = hasChecksums ? 'CRC32' : undefined;
+    const create = new CreateMultipartUploadCommand({ ...this.addressOf(key), ChecksumAlgorithm });
+    const { UploadId = '' } = await this.request((client, options) => client.send(create, options));
     const upload = { ...this.addressOf(key), UploadId };
     try {
       const parts: CompletedPart[] = [];
       for await (const part of regroup(body, PART_BYTES)) {
         const PartNumber = parts.length + 1;
-        const command = new UploadPartCommand({ ...upload, PartNumber, Body: part });
-        const { ETag } = await this.request((options) => this.client.send(command, options));
-        parts.push({ PartNumber, ETag });
+        const command = new UploadPartCommand({ ...upload, PartNumber, ChecksumAlgorithm, Body: part });
+        const { ETag, ChecksumCRC32 } = await this.request((client, options) => client.send(command, options));
+        parts.push({ PartNumber, ETag, ...(hasChecksums && { ChecksumCRC32 }) });
       }
       const complete = new CompleteMultipartUploadCommand({ ...upload, MultipartUpload: { Parts: parts } });
-      await this.request((options) => this.client.send(complete, options), COMPLETION_FACTOR * this.limit.timeoutMs);
+      const timeoutMs = COMPLETION_FACTOR * this.limit.timeoutMs;
+      const { ETag } = await this.request((client, options) => client.send(complete, options), timeoutMs);
+      // A server sends status 200 before it joins the parts, so an answer that breaks off proves nothing.
+      if (ETag === undefined && !(await this.has(key))) throw unavailable('the server has not completed the upload');
     } catch (error) {
       // The caller doesn't wait for a store that may hang. If the upload stays, `listUploads` finds it later.
       this.delete({ key, uploadId: UploadId }).catch(() => undefined);
@@ -142,8 +150,26 @@ export class S3Store implements ValueStore {
 
   private async open(key: string): Promise<Readable | undefined> {
     const command = new GetObjectCommand(this.addressOf(key));
-    const object = await this.request((options) => this.client.send(command, options).catch(ignore('NoSuchKey')));
+    const object = await this.ifExists(key, (client, options) => client.send(command, options));
     return object?.Body as Readable | undefined;
+  }
+
+  /** Resolves with undefined if the key doesn't exist. Some servers then answer 403, so the listing has to decide. */
+  private async ifExists<Result>(key: string, send: Send<Result>): Promise<Result | undefined> {
+    try {
+      return await this.request((client, options) => send(client, options).catch(ignore('NoSuchKey')));
+    } catch (error) {
+      if (isForbidden(error) && !(await this.isListed(key))) return undefined;
+      throw error;
+    }
+  }
+
+  private async isListed(key: string): Promise<boolean> {
+    // A key sorts before all others that start with it. In a versioned bucket, the first pages may be empty.
+    for await (const { Contents = [] } of this.pages(key)) {
+      if (Contents.length > 0) return Contents.some(({ Key = '' }) => this.withoutPrefix(Key) === key);
+    }
+    return false;
   }
 
   private async *pages(keyPrefix: string): AsyncGenerator<ListObjectsV2CommandOutput, void, undefined> {
@@ -151,7 +177,7 @@ export class S3Store implements ValueStore {
     let ContinuationToken: string | undefined;
     do {
       const command = new ListObjectsV2Command({ Bucket, Prefix, Delimiter: '/', ContinuationToken });
-      const page = await this.request((options) => this.client.send(command, options));
+      const page = await this.request((client, options) => client.send(command, options).catch(explainDeniedListing));
       yield page;
       ContinuationToken = page.IsTruncated === true ? page.NextContinuationToken : undefined;
     } while (ContinuationToken !== undefined);
@@ -166,12 +192,37 @@ export class S3Store implements ValueStore {
   }
 
   private request<Result>(send: Send<Result>, timeoutMs = this.limit.timeoutMs): Promise<Result> {
+    return this.limited(async (abortSignal) => {
+      try {
+        return await send(await this.clients.current(), { abortSignal });
+      } catch (error) {
+        if (REFUSED_CREDENTIALS.includes((error as Error).name)) this.clients.forgetCredentials();
+        throw error;
+      }
+    }, timeoutMs);
+  }
+
+  /** Runs `work` under the time limit, and turns its failure into `unavailable`. */
+  private limited<Result>(
+    work: (signal: AbortSignal) => Promise<Result>,
+    timeoutMs = this.limit.timeoutMs,
+  ): Promise<Result> {
     return withTimeLimit({ timers: this.limit.timers, timeoutMs }, (abortSignal) =>
-      send({ abortSignal }).catch((error: unknown) => {
+      work(abortSignal).catch((error: unknown) => {
         throw unavailable(describe(error as NodeJS.ErrnoException), error);
       }),
     );
   }
+}
+
+function isForbidden(error: unknown): boolean {
+  const { cause } = error as Error;
+  return cause instanceof S3ServiceException && cause.$metadata.httpStatusCode === FORBIDDEN;
+}
+
+function explainDeniedListing(cause: unknown): never {
+  if ((cause as Error).name !== 'AccessDenied') throw cause;
+  throw new Error(`${describe(cause as Error)} (the coordinators need s3:ListBucket for the whole prefix)`, { cause });
 }
 
 function ignore(name: string): (error: Error) => undefined {

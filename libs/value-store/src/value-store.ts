@@ -19,8 +19,9 @@ export interface ValueStore {
    * takes it. If `body` throws, the call rejects with that error. A write that fails may leave an incomplete object.
    */
   write(key: string, body: AsyncIterable<Uint8Array>, sizeBytes: number): Promise<void>;
-  /** Yields the object's bytes. Throws ValueStoreError `missing` if the store says that it has no such object. */
+  /** Yields the object's bytes. Throws ValueStoreError `missing` only if the store certainly has no such object. */
   read(key: string): AsyncGenerator<Uint8Array, void, undefined>;
+  /** A quick check, which a mount's cache may mislead. Only `read` or `list` can show that an object is lost. */
   has(key: string): Promise<boolean>;
   /** Yields the folder's objects, in no particular order. A folder that doesn't exist has none. */
   list(folder: string): AsyncGenerator<StoredObject, void, undefined>;

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { UsageError } from '@synod/config';
 import type { Environment } from '@synod/config';
 import { parseLocation } from '@synod/value-store';
@@ -15,7 +16,15 @@ export interface ValueStoreSetup {
 const HIDDEN = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 /** Other characters would need quoting in a systemd unit. */
 const PLAIN_PATH = /^[\w./@+:=,-]+$/;
-const PLACE_VARIABLES = ['AWS_ENDPOINT_URL', 'AWS_ENDPOINT_URL_S3', 'AWS_REGION'];
+const SETTING_VARIABLES = [
+  'AWS_ENDPOINT_URL',
+  'AWS_ENDPOINT_URL_S3',
+  'AWS_REGION',
+  'AWS_DEFAULT_REGION',
+  'AWS_REQUEST_CHECKSUM_CALCULATION',
+];
+const PROFILE_FILE_VARIABLES = ['AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE'];
+const FILE_VARIABLES = ['AWS_CA_BUNDLE', ...PROFILE_FILE_VARIABLES];
 const KEY_VARIABLES = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
 
 /** Checks the value of `--value-store`. For S3, the service gets the AWS variables in `env`. Throws UsageError. */
@@ -36,11 +45,23 @@ function awsVariables(env: Environment): string {
       'would get the temporary credentials of this shell: set lasting ones, or unset them to use the host’s role',
     );
   }
-  const lines = [...PLACE_VARIABLES, ...KEY_VARIABLES].map((name) => {
-    const value = env[name];
+  const names = [...SETTING_VARIABLES, ...KEY_VARIABLES, ...FILE_VARIABLES];
+  // The service doesn't see the profiles in this user's home directory.
+  if (PROFILE_FILE_VARIABLES.some((name) => env[name])) names.push('AWS_PROFILE');
+  const lines = names.map((name) => {
+    const text = env[name];
+    const value = text && FILE_VARIABLES.includes(name) ? visiblePath(name, text) : text;
     return value ? `${name}="${value.replace(/["\\$`]/g, '\\$&')}"\n` : `#${name}=\n`;
   });
   return `# Written by synod setup. The coordinator reaches its value store with these variables.\n${lines.join('')}`;
+}
+
+function visiblePath(variable: string, text: string): string {
+  const path = resolve(text);
+  if (!HIDDEN.test(path) && !text.startsWith('~')) return path;
+  throw invalid(
+    `would get ${variable}=${text}, which the service doesn't see: move the file to /etc/synod, or unset the variable`,
+  );
 }
 
 function invalid(problem: string): UsageError {
