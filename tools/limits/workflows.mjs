@@ -104,7 +104,7 @@ export const WORKFLOWS = [
     rows: [
       ['Name of a durable step or a wait', count(WIRE, 'JOURNAL_NAME_MAX_CHARACTERS'), ' characters'],
       ['Name of a signal', count(WIRE, 'STEP_NAME_MAX_CHARACTERS'), ' letters, digits, `_` and `-`'],
-      ["A durable step's result without a value store, or a message's data", bytes(WIRE, 'JOURNAL_VALUE_MAX_BYTES')],
+      ["A durable step's result or a message's data, without a value store", bytes(WIRE, 'JOURNAL_VALUE_MAX_BYTES')],
       [
         "A job's journal, with received messages and the results of called jobs",
         count(WIRE, 'JOURNAL_MAX_ENTRIES'),
@@ -119,7 +119,7 @@ export const WORKFLOWS = [
       ],
       [
         'What a received message takes of the journal',
-        'its topic, its data and ',
+        'at most its topic, its data and ',
         bytes(`${RECORDS}/journal-sizes.ts`, 'RECEIVED_MESSAGE_BYTES'),
       ],
       [
@@ -129,9 +129,10 @@ export const WORKFLOWS = [
       [
         "A job's unread messages",
         count(WIRE, 'MAILBOX_MAX_MESSAGES'),
-        ' messages and ',
+        ' messages and, without a value store, ',
         bytes(WIRE, 'MAILBOX_MAX_BYTES'),
       ],
+      ["A message's `data` in a request; more needs `dataRef`", bytes(WIRE, 'SENT_DATA_MAX_BYTES')],
       [
         'Topics of one `receive`',
         count(WIRE, 'RECEIVE_TOPICS_MAX'),

@@ -1,3 +1,4 @@
+import type { ValueRef } from '@synod/jobs';
 import type { RpcSecurity } from '@synod/rpc';
 import type { AccessCheck } from './api/access/access-check.js';
 import type { Permissions } from './api/access/permissions.js';
@@ -142,6 +143,7 @@ export function createFeatures(
     findJob,
     finishedJobs: taskStore.exports.history,
     listStored: taskStore.exports.listStored,
+    storeValue: (bytes, call): Promise<ValueRef> => values.exports.storeValue(bytes, call),
     workers: workers.exports,
     transport,
     failed: (call, status) => gate.failed(call, status),

@@ -126,6 +126,24 @@ export function largeValues(
         expect(hashOf(result)).toBe(hashOf(json));
       });
 
+      it('concurrent messages of any size arrive in one batch, and only once if they are sent again', async () => {
+        const script: Operation[] = [
+          { receive: 'start', topics: ['go'] },
+          { receive: 'all', max: 100 },
+        ];
+        const file = fileWith(`messages-${workerId}`, '');
+        const { jobId } = await cluster.client.submit(handlerJob('durable', { file, script }));
+        const sizes = [...Array<number>(10).fill(50_000), MIB, 5 * MIB];
+        const texts = sizes.map((size) => randomBytes(size / 2).toString('hex'));
+        const send = (text: string) => cluster.client.send(jobId, 'add', text, { idempotencyKey: hashOf(text) });
+        await Promise.all(texts.map(send));
+        await Promise.all(texts.map(send));
+        await cluster.client.send(jobId, 'go');
+
+        const [, batch = []] = resultOf<{ data: string }[][]>(await cluster.client.wait(jobId));
+        expect(batch.map(({ data }) => hashOf(data)).sort()).toEqual(texts.map(hashOf).sort());
+      });
+
       if (!loopLanguages.includes(language)) return;
 
       it('a loop of 500 steps of 100 kB survives two kills of its worker, and repeats no stored step', async () => {

@@ -74,6 +74,7 @@ import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
+import { dataToUpload, uploadData } from './stored-values/large-messages.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
 import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
@@ -527,7 +528,9 @@ export class SynodClient {
 
   /**
    * Appends a message to a job's mailbox, from which its handler takes it with `receive`. `data` is sent as JSON, and
-   * may take up to 64 KiB. `to` is a job's id, or a handler job with a `uniqueKey`. The message then goes to the key's
+   * may take up to 64 MiB. Without a value store, or if the job's payload is secret, the limit is 64 KiB.
+   *
+   * `to` is a job's id, or a handler job with a `uniqueKey`. The message then goes to the key's
    * started job, or else to its pending job, or else that job is created. Rejects with `failedPrecondition` if the job
    * has finished, and with `resourceExhausted` if its mailbox is full.
    */
@@ -546,7 +549,9 @@ export class SynodClient {
 
   /** @internal Sends a message whose job has passed the middleware. */
   protected async sendMessage(to: Recipient, message: OutgoingMessage, options: CallOptions): Promise<SendResult> {
-    const request = { ...to, ...message, submitter: this.submittedBy };
+    const large = dataToUpload(to, message);
+    const uploaded = large && { data: '', dataRef: await uploadData(this.calls, large, options) };
+    const request = { ...to, ...message, ...uploaded, submitter: this.submittedBy };
     if ('spec' in to) await uploadPayloads(this.calls, detachLargePayloads([to.spec]), options);
     const response = await submitUnderKey(this.calls, message.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'sendMessage', request, once),

@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { CommandRefusal } from '@synod/jobs';
-import { MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
+import { JOURNAL_VALUE_MAX_BYTES, MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
 import type { StatusDescription } from '@synod/wire';
 
 type MailboxFull = Extract<CommandRefusal, { readonly code: 'mailboxFull' }>;
@@ -8,7 +8,10 @@ type Undeliverable = Extract<CommandRefusal, { readonly code: 'messageUndelivera
 
 /** The description has no delay for a retry, because nobody knows when the handler will make room. */
 export function describeFullMailbox({ jobId, messages, bytes }: MailboxFull): StatusDescription {
-  const limits = `at most ${MAILBOX_MAX_MESSAGES} messages and ${MAILBOX_MAX_BYTES} bytes`;
+  const limits =
+    messages >= MAILBOX_MAX_MESSAGES
+      ? `at most ${MAILBOX_MAX_MESSAGES} messages`
+      : `at most ${MAILBOX_MAX_BYTES} bytes. More need a value store, workers of version 0.5 or later, and a payload that is not secret`;
   return {
     status: 'RESOURCE_EXHAUSTED',
     reason: 'MAILBOX_FULL',
@@ -41,6 +44,8 @@ function undeliverableText({ jobId, cause }: Undeliverable): string {
       return `Job ${jobId} has the mode atMostOnce, in which a handler cannot wait for messages. Submit it with another mode.`;
     case 'otherHandler':
       return `Job ${jobId} has this unique key, but another handler. Give each handler its own keys, for example by starting them with its name.`;
+    case 'secretPayload':
+      return `The job has a secret payload, and the value store keeps no secrets. Send at most ${JOURNAL_VALUE_MAX_BYTES} bytes of data.`;
     default:
       return unreachable(cause);
   }

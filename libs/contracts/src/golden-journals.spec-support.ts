@@ -169,6 +169,16 @@ const V2_BODIES: readonly Command[] = [
     idempotencyKeyLifetimeMs: 60_000,
     source: { submitter: 'anna@web1', file: '' },
   },
+  { type: 'sendMessage', jobId: 'j1', topic: 'add', data: '1', idempotencyKey: '', storable: true },
+  {
+    type: 'sendMessage',
+    jobId: 'j1',
+    topic: 'add',
+    data: '',
+    idempotencyKey: 'k',
+    dataRef: { sha256: 'a'.repeat(64), sizeBytes: 8_192 },
+    inlineHash: { a: 1, b: 2 },
+  },
 ];
 
 // Sample commands for messages, restarts, retries of steps and cleaning up.

@@ -41,10 +41,10 @@ export function journalToWire({
     ? journalWithoutValues(journal)
     : withoutSecretResults(journal);
   return {
-    entries: [...entries.map(withoutFingerprints).map(journalEntryToWire), ...keptSignals.map(keptSignalToWire)],
+    entries: [...entries.map(shownEntry).map(journalEntryToWire), ...keptSignals.map(keptSignalToWire)],
     waitsFor,
     hidden,
-    unreadMessages: mailbox?.map(messageToWire),
+    unreadMessages: mailbox?.map(withPlaceholder).map(messageToWire),
     passedOnTo: passedOn?.jobId,
     passedOnCount: passedOn?.count,
     unreadCount: unreadCount > 0 ? unreadCount : undefined,
@@ -75,6 +75,15 @@ export function journalSummary(journal: ShownJournal): ShownJournal {
 
 function countUnread({ mailbox, unreadCount }: ShownJournal): number {
   return unreadCount ?? mailbox?.length ?? 0;
+}
+
+function shownEntry(entry: JournalEntry): JournalEntry {
+  return entry.messages ? { ...entry, messages: entry.messages.map(withPlaceholder) } : withoutFingerprints(entry);
+}
+
+/** A client that doesn't know `dataRef` must not take a stored message for one without data. */
+function withPlaceholder(message: MailboxMessage): MailboxMessage {
+  return message.dataRef ? { ...message, data: '"[synod:stored]"' } : message;
 }
 
 /** A fingerprint is a hash of a called job's payload, so it would let a user test guesses of a secret payload. */
@@ -123,8 +132,8 @@ function withoutKey({ key: _, ...signal }: Signal): Signal {
   return signal;
 }
 
-function messageToWire({ topic, data, sentAtMs }: MailboxMessage): WireMailboxMessageInput {
-  return { topic, data, sentAtMs };
+function messageToWire({ topic, data, dataRef, sentAtMs }: MailboxMessage): WireMailboxMessageInput {
+  return { topic, data, dataRef: dataRef && writeValueRef(dataRef), sentAtMs };
 }
 
 function keptSignalToWire({ name, signal }: KeptSignal): WireJournalEntryInput {

@@ -1,5 +1,5 @@
 import type { JobSpec, SendMessage } from '@synod/jobs';
-import { TOPIC_MAX_CHARACTERS } from '@synod/wire';
+import { JOURNAL_VALUE_MAX_BYTES, SENT_DATA_MAX_BYTES, TOPIC_MAX_CHARACTERS } from '@synod/wire';
 import type { WireJobSpec, WireSendMessageRequest } from '@synod/wire';
 import { readKey } from './job-requests.js';
 import { readSource } from './job-source.js';
@@ -7,11 +7,15 @@ import { CLUSTER_DEFAULTS, readJobSpec } from './job-spec.js';
 import type { SpecDefaults } from './job-spec.js';
 import { JOB_ID_RULE } from './rules.js';
 import { readJsonData } from './signals.js';
+import { readValueRef } from './values.js';
 import { Violations } from './violations.js';
 
 const TOPIC_PATTERN = new RegExp(`^\\P{Cc}{1,${TOPIC_MAX_CHARACTERS}}$`, 'u');
 
-/** Validates a SendMessage request. The command's `jobId` is as the caller wrote it. Throws `invalidRequest`. */
+/**
+ * Validates a SendMessage request. The command's `jobId` is as the caller wrote it, and its `data` may be too large to
+ * stay inline. Throws `invalidRequest`.
+ */
 export function sendMessageFromWire(
   request: WireSendMessageRequest,
   defaults: SpecDefaults = CLUSTER_DEFAULTS,
@@ -26,7 +30,7 @@ export function sendMessageFromWire(
     type: 'sendMessage',
     jobId,
     topic: readTopic('topic', request.topic, violations),
-    data: readJsonData(request.data, violations),
+    ...readData(request, violations),
     ...readKey(request, violations),
     ...(job && { job, ...readSource(request, violations) }),
   };
@@ -39,6 +43,26 @@ export function readTopic(field: string, topic: string, violations: Violations):
     violations.add('', field, `must have 1 to ${TOPIC_MAX_CHARACTERS} characters, and no control characters`);
   }
   return topic;
+}
+
+function readData(request: WireSendMessageRequest, violations: Violations): Pick<SendMessage, 'data' | 'dataRef'> {
+  if (!request.dataRef) {
+    const sizeBytes = Buffer.byteLength(request.data);
+    if (sizeBytes <= SENT_DATA_MAX_BYTES) return { data: readJsonData(request.data, violations, SENT_DATA_MAX_BYTES) };
+    violations.add(
+      '',
+      'data',
+      `takes ${sizeBytes} bytes; at most ${SENT_DATA_MAX_BYTES} are allowed: upload it, and give data_ref`,
+    );
+    return { data: '' };
+  }
+  if (request.data !== '') violations.add('', 'data_ref', 'is given together with data: keep one');
+  const dataRef = readValueRef(request.dataRef, 'data_ref', violations);
+  // Such data could also be sent inline, and an idempotency key would not recognize it in that form.
+  if (dataRef.sizeBytes <= JOURNAL_VALUE_MAX_BYTES) {
+    violations.add('', 'data_ref', `is for more than ${JOURNAL_VALUE_MAX_BYTES} bytes: give less as data`);
+  }
+  return { data: '', dataRef };
 }
 
 /** Validates the job that is created if its unique key has none. */

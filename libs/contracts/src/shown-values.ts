@@ -10,13 +10,15 @@ export function payloadAndResultRefs({ spec, attempts = [] }: WireJobInput): Wir
   return refs;
 }
 
-/** Returns the references to the results of steps and called jobs in a converted job's journal. */
+/** Returns the references to results and to the data of messages in a converted job's journal. */
 export function journalRefs({ journal }: WireJobInput): WireValueRefInput[] {
   const refs: WireValueRefInput[] = [];
-  for (const { valueRef, children = [] } of journal?.entries ?? []) {
+  for (const { valueRef, children = [], messages = [] } of journal?.entries ?? []) {
     if (valueRef) refs.push(valueRef);
     for (const { resultRef } of children) if (resultRef) refs.push(resultRef);
+    for (const { dataRef } of messages) if (dataRef) refs.push(dataRef);
   }
+  for (const { dataRef } of journal?.unreadMessages ?? []) if (dataRef) refs.push(dataRef);
   return refs;
 }
 

@@ -84,10 +84,10 @@ export function checkSignalName(name: string): void {
 }
 
 /** Validates the data of a signal or a message, which is JSON text or empty. */
-export function readJsonData(data: string, violations: Violations): string {
+export function readJsonData(data: string, violations: Violations, maxBytes = RESULT_MAX_BYTES): string {
   const sizeBytes = Buffer.byteLength(data);
-  if (sizeBytes > RESULT_MAX_BYTES) {
-    const most = `at most ${RESULT_MAX_BYTES} are allowed: keep large data in a store, and pass its address`;
+  if (sizeBytes > maxBytes) {
+    const most = `at most ${maxBytes} are allowed: keep large data in a store, and pass its address`;
     violations.add('', 'data', `takes ${sizeBytes} bytes; ${most}`);
   } else if (data !== '' && !isJson(data)) {
     violations.add('', 'data', `must be JSON, such as {"replicas": 3} or "text" in double quotes, not ${shown(data)}`);

@@ -168,7 +168,8 @@ export {
 } from './features/durable-steps/retry/plan-journal-retry.js';
 export { MAX_MAILBOX_BYTES, MAX_MAILBOX_MESSAGES } from './model/records/mailbox.js';
 export { MAX_EARLIER_RESULT_BYTES } from './model/records/kept-values.js';
-export { specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
+export { withStoredData } from './features/durable-steps/messages/message-keys.js';
+export { hasStoredMessages, specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
 export { freeJournalBytes } from './model/records/journal-limits.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
@@ -240,7 +241,12 @@ export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
 export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
 export type { Output, ValueRef } from './model/records/value-ref.js';
-export { VALUE_RETENTION_LEVEL, RESULT_COPIES_LEVEL, VALUES_LEVEL } from './model/records/feature-levels.js';
+export {
+  VALUE_RETENTION_LEVEL,
+  RESULT_COPIES_LEVEL,
+  STORED_MESSAGES_LEVEL,
+  VALUES_LEVEL,
+} from './model/records/feature-levels.js';
 export { valuesOf, valuesOfEnd, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
 export {
   MAX_ADOPTED_FOLDERS,

@@ -341,6 +341,8 @@ export const RECEIVE_TOPICS_MAX = 16;
 export const MAILBOX_MAX_MESSAGES = 1_000;
 /** The most that the topics and data of one job's unread messages may take together. */
 export const MAILBOX_MAX_BYTES = 256 * KIB;
+/** The most data in a request that sends a message. The sender uploads larger data first. */
+export const SENT_DATA_MAX_BYTES = 4 * MIB;
 export const CALL_FINGERPRINT_MAX_CHARACTERS = 32;
 /** The most writes in one message from a worker. */
 export const JOURNAL_WRITES_MAX = 1_000;

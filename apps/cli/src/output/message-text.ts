@@ -1,6 +1,7 @@
 import type { Job } from '@synod/client';
 import { counted } from '../text/counted.js';
 import { shortened } from '../text/shortened.js';
+import { storedText } from '../values/value-text.js';
 import { localTime } from './times.js';
 
 type Messages = NonNullable<Job['journal']>['unreadMessages'];
@@ -33,8 +34,8 @@ function unreadText({ journal, state, finishedAtMs }: Job): string {
 export function messageLines(messages: Messages = []): string[] {
   const lines = messages
     .slice(0, MAX_MESSAGES)
-    .map(({ sentAtMs, topic, data }) =>
-      `${localTime(sentAtMs)}  ${topic}  ${shortened(data, MAX_DATA_CHARACTERS)}`.trimEnd(),
+    .map(({ sentAtMs, topic, data, dataRef }) =>
+      `${localTime(sentAtMs)}  ${topic}  ${dataRef ? storedText(dataRef) : shortened(data, MAX_DATA_CHARACTERS)}`.trimEnd(),
     );
   const omitted = messages.length - lines.length;
   if (omitted > 0) lines.push(`… ${counted(omitted, 'more message', 'more messages')}; see --output json`);

@@ -85,7 +85,7 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
       {value && <Value text={value} />}
       {entry.valueRef && <StoredValue jobId={job.jobId} value={entry.valueRef} fileName={`${entry.name}.json`} />}
       {kind === 'receive' && state === 'succeeded' && messages.length === 0 && <p>No message came in time.</p>}
-      {messages.length > 0 && <Messages messages={messages} />}
+      {messages.length > 0 && <Messages jobId={job.jobId} messages={messages} />}
       {children.length > 0 && <CalledJobs callerId={job.jobId} jobs={children} />}
     </div>
   );

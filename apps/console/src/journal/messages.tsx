@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Job, MailboxMessage } from '../api/types.js';
 import { Card } from '../components/layout.js';
+import { StoredValue } from '../job/stored-value.js';
 import { counted, number } from '../text/format.js';
 import { hasEnded } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
@@ -21,22 +22,26 @@ export function Mailbox({ job }: { job: Job }) {
         {hasEnded(job) && fate}.{hidden && ' The payload is secret, so no data is shown.'}
       </p>
       <div class="journal-outcome">
-        <Messages messages={unreadMessages} />
+        <Messages jobId={job.jobId} messages={unreadMessages} />
       </div>
     </Card>
   );
 }
 
 /** Lists messages, oldest first. */
-export function Messages({ messages }: { messages: readonly MailboxMessage[] }) {
+export function Messages({ jobId, messages }: { jobId: string; messages: readonly MailboxMessage[] }) {
   const [shown, setShown] = useState(SHOWN_AT_FIRST);
   return (
     <>
       <ol>
-        {messages.slice(0, shown).map(({ topic, data, sentAtMs }, index) => (
+        {messages.slice(0, shown).map(({ topic, data, dataRef, sentAtMs }, index) => (
           <li key={index} class="mailbox-message">
             <strong>{topic}</strong>
-            {data && <Value text={data} />}
+            {dataRef ? (
+              <StoredValue jobId={jobId} value={dataRef} fileName={`${topic}.json`} />
+            ) : (
+              data && <Value text={data} />
+            )}
             <small>sent {timeOf(sentAtMs)}</small>
           </li>
         ))}

@@ -62,6 +62,7 @@ export function capableWorker(workerId: string) {
       'journals',
       'journalsV2',
       'values',
+      'storedMessages',
     ],
   } satisfies WireHelloInput;
 }

@@ -1226,6 +1226,8 @@ export interface MailboxMessage {
   readonly data: string;
   /** When the cluster accepted the message, in Unix milliseconds. */
   readonly sentAtMs: number;
+  /** Set if the data is in the value store. `data` is then empty for a worker, and a placeholder for a client. */
+  readonly dataRef: ValueRef | undefined;
 }
 
 /** The cluster's membership after a coordinator was removed. */

@@ -3,6 +3,7 @@ import { invalid } from '../convert/checks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import type { SendResult } from '../generated/api-types.js';
 import type { OutgoingMessage, Recipient } from '../messages.js';
+import { dataToUpload, tooLargeForSecretJob } from '../stored-values/large-messages.js';
 import { unlessThrown } from '../values/text-of.js';
 import { clusterRules } from './cluster-rules.js';
 import { appendMessage, messagesToPassOn } from './journals/test-mailbox.js';
@@ -30,15 +31,18 @@ export class TestMessages {
   send(to: Recipient, message: OutgoingMessage): SendResult {
     const { topic, data, idempotencyKey } = message;
     const { SendMessage } = services.JobService.service;
-    const command = readRequest(SendMessage, { ...to, ...message }, clusterRules.sendMessageFromWire);
+    const request = { ...to, ...message, data: dataToUpload(to, message) ? '' : data };
+    const command = readRequest(SendMessage, request, clusterRules.sendMessageFromWire);
     const content = [command.jobId, command.job?.queue, command.job?.uniqueKey, topic, data];
     const sent = this.jobs.keys.answerTo<SendResult>(idempotencyKey, content);
     if (sent !== undefined) return { ...sent, replayed: true };
+    if ('spec' in to && to.spec.handler?.secretPayload) checkSecretData(data);
     const { found, created } = this.jobFor(to);
     const { jobId } = found.job;
     if (hasFinished(found)) throw undeliverable(`job ${jobId} has finished`);
     if (!canReceive(found.spec) || found.children)
       throw undeliverable(`job ${jobId} has no handler that can receive it`);
+    if (found.spec.handler?.secretPayload) checkSecretData(data);
     appendMessage(found, message, 'spec' in to);
     const result = { jobId, created, replayed: false };
     this.jobs.keys.remember(idempotencyKey, content, result);
@@ -76,6 +80,11 @@ export class TestMessages {
     if (found.spec.handler?.handler === spec.handler?.handler) return { found, created: false };
     throw undeliverable(`job ${found.job.jobId} has the unique key, but another handler`);
   }
+}
+
+function checkSecretData(data: string): void {
+  const sizeBytes = Buffer.byteLength(data);
+  if (sizeBytes > JOURNAL_VALUE_MAX_BYTES) throw tooLargeForSecretJob(sizeBytes);
 }
 
 function canTakeOver(next: WireJobSpec, { handler }: WireJobSpec): boolean {

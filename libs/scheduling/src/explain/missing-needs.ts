@@ -42,6 +42,13 @@ export function missingNeeds(
       remedy: `start a worker with a newer Synod library${flagsOf(labelsFor(spec))}`,
     };
   }
+  if (features.includes('storedMessages') && !able.some(({ labels }) => supportsFeature(labels, 'storedMessages'))) {
+    return {
+      message:
+        'the job has a message in the value store, and the online workers with its handler lack the feature storedMessages',
+      remedy: `start a worker with a newer Synod library${flagsOf(labelsFor(spec))}`,
+    };
+  }
   if (features.includes('values') && !able.some(({ labels }) => supportsFeature(labels, 'values'))) {
     const upgraded = task.kind === 'handler' ? 'a worker with a newer Synod library' : 'an upgraded worker agent';
     return {

@@ -1510,6 +1510,7 @@ export interface ReadMailboxMessage {
   readonly topic: string;
   readonly data: string;
   readonly sentAtMs: number;
+  readonly dataRef: ReadValueRef | undefined;
 }
 
 export function readMailboxMessage(wire: WireMailboxMessage): ReadMailboxMessage {
@@ -1517,6 +1518,7 @@ export function readMailboxMessage(wire: WireMailboxMessage): ReadMailboxMessage
     topic: wire.topic,
     data: wire.data,
     sentAtMs: Number(wire.sentAtMs),
+    dataRef: wire.dataRef ? readValueRef(wire.dataRef) : undefined,
   };
 }
 
@@ -4210,6 +4212,7 @@ export interface GivenMailboxMessage {
   readonly topic?: string | undefined;
   readonly data?: string | undefined;
   readonly sentAtMs?: number | string | undefined;
+  readonly dataRef?: GivenValueRef | null | undefined;
 }
 
 export function writeMailboxMessage(given: GivenMailboxMessage): WireMailboxMessageInput {
@@ -4217,6 +4220,7 @@ export function writeMailboxMessage(given: GivenMailboxMessage): WireMailboxMess
     topic: given.topic,
     data: given.data,
     sentAtMs: given.sentAtMs,
+    dataRef: given.dataRef && writeValueRef(given.dataRef),
   };
 }
 

@@ -2785,6 +2785,10 @@ const schema: unknown = {
                 "sentAtMs": {
                   "type": "int64",
                   "id": 3
+                },
+                "dataRef": {
+                  "type": "ValueRef",
+                  "id": 4
                 }
               }
             },
@@ -7266,6 +7270,10 @@ const schema: unknown = {
                 "submitter": {
                   "type": "string",
                   "id": 7
+                },
+                "dataRef": {
+                  "type": "ValueRef",
+                  "id": 8
                 }
               }
             },

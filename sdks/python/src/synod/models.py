@@ -1896,6 +1896,9 @@ class MailboxMessage:
     """JSON text. Empty if the message has no data, or if the job's payload is secret."""
     sent_at: dt.datetime = EPOCH
     """When the cluster accepted the message."""
+    data_ref: ValueRef | None = None
+    """Set if the data is in the value store. `data` is then empty for a worker, and a placeholder for a
+    client."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -58,10 +58,21 @@ def test_a_resend_is_safe_after_the_job_has_finished_but_a_new_message_is_refuse
         client.send(job_id, "add", 2)
 
 
+def test_a_large_message_arrives_unless_the_payload_of_its_job_is_secret() -> None:
+    client = TestClient()
+    text = "x" * 1_000_000
+    job_id = client.submit(first_message.job())
+    client.send(job_id, "add", text)
+    assert client.result(job_id) == text
+    secret_id = client.submit({"handler": {"handler": "login", "payload": b"{}", "secret_payload": True}})
+    with pytest.raises(synod.InvalidArgumentError, match="secret payload"):
+        client.send(secret_id, "add", text)
+
+
 def test_a_full_mailbox_and_a_key_of_another_handler_refuse_a_message() -> None:
     client = TestClient()
-    for _ in range(4):
-        client.send(cart.job([]), "add", "x" * 60_000)
+    for _ in range(1_000):
+        client.send(cart.job([]), "add", "x" * 1_000)
     with pytest.raises(synod.ResourceExhaustedError, match="is full"):
         client.send(cart.job([]), "add", "x" * 60_000)
     with pytest.raises(synod.ConflictError, match="another handler"):

@@ -22,6 +22,7 @@ export interface JobsOptions {
   /** Lists finished jobs, including those that are kept only in the external database (the task store). */
   readonly finishedJobs: Pick<History, 'list' | 'horizon' | 'timeSlices'>;
   readonly listStored?: JobRpcModules['listStored'];
+  readonly storeValue?: JobRpcModules['storeValue'];
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /**
@@ -38,7 +39,7 @@ export interface JobsOptions {
  */
 export function jobsFeature(
   kernel: Kernel,
-  { propose, findJob, finishedJobs, listStored, workers, transport, failed, leaderHints }: JobsOptions,
+  { propose, findJob, finishedJobs, listStored, storeValue, workers, transport, failed, leaderHints }: JobsOptions,
 ) {
   const { view, reads, jobChanges, pacing, memoryCheck, workingMemory, clock, timers, logger } = kernel;
   const timeAdvancer = new TimeAdvancer({
@@ -69,6 +70,7 @@ export function jobsFeature(
       describe: errorDescriber(kernel),
       history: finishedJobs,
       listStored,
+      storeValue,
       ownHistory: kernel.history,
       wallMs: () => clock.wallMs(),
       stampClock: kernel.stampClock,

@@ -54,6 +54,7 @@ import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
 import { copyPayloadWarnings } from './round-notices.js';
+import type { MessageModules } from './propose-message.js';
 import { messageRpcs } from './send-message.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 import type { Submissions, Submitted } from './submissions.js';
@@ -64,6 +65,7 @@ import { untilEnded } from './waits.js';
 
 export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<StoredJobsModules, 'listStored'> {
   readonly submissions: Submissions;
+  readonly storeValue?: MessageModules['storeValue'];
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
   readonly jobChanges: Pick<JobChanges, 'ended' | 'watch'>;

@@ -15,9 +15,11 @@ import type { RouteTools } from '../../api/rpc.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import { isChildName } from '../workflows/index.js';
 import { checkHoldable } from './plan-jobs.js';
+import { proposeMessage } from './propose-message.js';
+import type { MessageModules } from './propose-message.js';
 
 /** The RPC that appends a message to a job's mailbox. */
-export function messageRpcs(context: RpcContext) {
+export function messageRpcs(context: MessageModules) {
   return defineRpcs({
     sendMessage: {
       permission: SUBMIT,
@@ -57,18 +59,18 @@ function messageRoutes({ unaryRoute }: RouteTools): readonly Route[] {
 }
 
 async function sendMessage(
-  context: RpcContext,
+  context: MessageModules,
   asked: SendMessage,
   call: CallContext,
 ): Promise<WireSendMessageResponse> {
-  const { view, reads, propose, findJob } = context;
+  const { view, reads, findJob } = context;
   if (asked.job !== undefined && hasDemands(asked.job)) {
     await reads.pass(leaderWaitMs(call.remainingMs));
     await checkHoldable(view, [asked.job], () => 'spec');
   }
   const command = isChildName(asked.jobId) ? { ...asked, jobId: await childJobId(context, asked.jobId, call) } : asked;
   // A message for a finished job is proposed too, because its idempotency key may show that it was accepted earlier.
-  const reply = await propose(command, { sheddable: true, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
+  const reply = await proposeMessage(context, command, call);
   // The state machine doesn't know a job that has finished and moved to the job history.
   const isUnknown = reply.type === 'refused' && reply.refusal.code === 'jobUnknown';
   if (isUnknown && (await findJobFor(call, findJob)(command.jobId)) !== undefined) throw hasFinished(asked.jobId);

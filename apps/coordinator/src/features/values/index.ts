@@ -1,3 +1,5 @@
+import { Readable } from 'node:stream';
+import type { CallContext } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
@@ -57,6 +59,7 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
     metrics,
     lostValues,
   });
+  const uploads = new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers });
   const publisher = new StorePublisher({ view, proposeAsLeader, clock, timers, logger, own, survey });
   const signs = new SignsOfLife({ view, clock, timers, logger, monitor });
   const adopted = new AdoptedFolders({ view, proposeAsLeader, logger, signs });
@@ -66,13 +69,17 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
     kernel.onReplaced(() => sweeper.sweepSoon());
   }
   return {
+    exports: {
+      storeValue: (bytes: Uint8Array, call: CallContext) =>
+        uploads.receive({ sizeBytes: bytes.length, chunks: Readable.from([bytes]) }, call),
+    },
     rpcs: defineRpcs({
       ...probeRpcs({ own, access, checkMember }),
       ...valueRpcs({
         clock,
         timers,
         permissions: new ValuePermissions({ view, reads, findJob }),
-        uploads: new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers }),
+        uploads,
         downloads,
         adopt: (call) =>
           adoptStore({ view, reads, identity, clock, timers, proposeFor, monitor, access, survey, signs }, call),

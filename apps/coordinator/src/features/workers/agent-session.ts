@@ -215,8 +215,9 @@ export class AgentSession {
     if (attempts.length === 0) return;
     const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
+    const readsStoredMessages = supportsFeature(this.description?.labels ?? {}, 'storedMessages');
     const values = this.readsValues
-      ? { hasStore: view.values.store() !== undefined, copiesResults: this.copiesResults, view }
+      ? { hasStore: view.values.store() !== undefined, copiesResults: this.copiesResults, readsStoredMessages, view }
       : undefined;
     this.send(
       assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport(), values),

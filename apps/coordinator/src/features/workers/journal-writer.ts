@@ -128,7 +128,9 @@ export class JournalWriter {
     answer.triesLeft = triesLeft(spec, failedAttempts);
     const stored = needsStoredEntry(write) ? findEntry(journal, write.entry.name) : undefined;
     if (stored === undefined) return answer;
-    answer.entry = journalEntryToWire(supportsFeature(workerLabels, 'values') ? stored : entryForOlderWorker(stored));
+    const readsValues = supportsFeature(workerLabels, 'values');
+    const readsAll = readsValues && supportsFeature(workerLabels, 'storedMessages');
+    answer.entry = journalEntryToWire(readsAll ? stored : entryForOlderWorker(stored, readsValues));
     return answer;
   }
 }

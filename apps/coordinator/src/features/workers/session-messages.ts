@@ -41,6 +41,7 @@ export interface SessionJournals extends Omit<JournalSupport, 'scope'> {
 
 /** What a worker with the feature `values` needs to know. */
 export interface SessionValues {
+  readonly readsStoredMessages: boolean;
   readonly hasStore: boolean;
   /** True if the worker also has the feature `resultCopies`. */
   readonly copiesResults: boolean;
@@ -78,8 +79,8 @@ export function* assignmentMessages(
           ? before.spec
           : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
-      if (values === undefined && attempt.journal !== undefined) {
-        attempt = { ...attempt, journal: journalForOlderWorker(attempt.journal) };
+      if (!values?.readsStoredMessages && attempt.journal !== undefined) {
+        attempt = { ...attempt, journal: journalForOlderWorker(attempt.journal, values !== undefined) };
       }
       if (journals !== undefined && spec.task.kind === 'handler') {
         const { scopePrefix, version, nowMs, cleansUpAfterTimeout } = journals;

@@ -77,6 +77,25 @@ it.each([
   expect(run.lastAssignment()?.journal).toMatchObject([entry]);
 });
 
+it.each([
+  [[...NEW, 'storedMessages'], { state: 'JOURNAL_ENTRY_STATE_SUCCEEDED', messages: [{ data: '', dataRef: VALUE }] }],
+  [NEW, { state: 'JOURNAL_ENTRY_STATE_WAITING', messages: undefined }],
+])('a running job whose worker has %j is told of a stored message as %j', async (features, entry) => {
+  const run = await running({ features });
+  const { state } = run.coordinator;
+  state.apply(SET_STORE);
+  const [begun] = state.apply({ type: 'beginValueUpload', sizeBytes: VALUE.sizeBytes }).replies;
+  const object = begun?.type === 'valueUploadBegun' ? begun.object : '';
+  state.apply({ type: 'commitValue', object, sha256: VALUE.sha256 });
+  state.apply({ type: 'sendMessage', jobId: run.jobId, topic: 'add', data: '', dataRef: VALUE, idempotencyKey: '' });
+
+  await run.send({ name: 'next', receive: {} });
+  await run.applyAll();
+  expect(run.answers().at(-1)?.entry).toMatchObject(entry);
+  run.session.assign(state.machine.activeAttempts(run.session.worker?.workerId ?? ''));
+  expect(run.lastAssignment()?.journal).toMatchObject([entry]);
+});
+
 it('below feature level 14, a report with a stored result fails its attempt without ending the session', async () => {
   const { session, coordinator, jobId, applyAll, job } = await running({ features: NEW, level: 13 });
   const resultRef = { ...VALUE, sizeBytes: String(VALUE.sizeBytes), expired: false };

@@ -1,12 +1,13 @@
 import { jobSpecToWire } from '@synod/contracts';
-import type { JobRecord } from '@synod/jobs';
+import { STORED_MESSAGES_LEVEL, withStoredData } from '@synod/jobs';
+import type { JobRecord, SendMessage } from '@synod/jobs';
 import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { drawMessage, editMessage } from '../drawing/draw-message.js';
 import type { Message } from '../drawing/draw-message.js';
 import { idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { KEYS, WORKERS } from '../world.js';
+import { KEYS, VALUES, WORKERS } from '../world.js';
 import { action, ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { hasUnfinishedHandlers, jobOrChild } from './jobs.js';
@@ -23,6 +24,15 @@ interface ConsumerRound {
   readonly ending: keyof typeof CONSUMER_ENDS;
 }
 
+interface Burst {
+  readonly jobId: string;
+  readonly burstId: number;
+}
+
+/** One more message than fits into a mailbox inline. */
+const BURST_MESSAGES = 5;
+const BURST_DATA_BYTES = 60_000;
+
 export const MESSAGE_ACTIONS: ActionTypes = {
   sendToJob: rpcAction('sendMessage', ifAnyJob(hasUnfinishedHandlers, 5), (situation) => ({
     jobId: jobOrChild(situation, hasUnfinishedHandlers),
@@ -32,6 +42,15 @@ export const MESSAGE_ACTIONS: ActionTypes = {
     const job = someJob(situation, isConsumer);
     const isRepeated = job !== undefined && isConsumer(job) && situation.dice.chance(0.7);
     return { spec: isRepeated ? editMessage(situation, 'JobSpec', jobSpecToWire(job.spec)) : newConsumer(situation) };
+  }),
+
+  fillMailbox: action({
+    weight: ifAnyJob(hasUnfinishedHandlers, 0.3),
+    draw: (situation): Burst => ({
+      jobId: idOf(someJob(situation, hasUnfinishedHandlers)),
+      burstId: situation.dice.nextUint32(),
+    }),
+    run: fillMailbox,
   }),
 
   consume: action({
@@ -44,6 +63,19 @@ export const MESSAGE_ACTIONS: ActionTypes = {
     run: consume,
   }),
 };
+
+/** Sends messages as a coordinator with a value store does. One of the world's values stands for the stored data. */
+async function fillMailbox(cluster: Cluster, { jobId, burstId }: Burst): Promise<void> {
+  if (cluster.machine.featureLevel < STORED_MESSAGES_LEVEL) return;
+  for (let index = 0; index < BURST_MESSAGES; index += 1) {
+    const data = JSON.stringify(`${burstId}-${index}`.padEnd(BURST_DATA_BYTES));
+    const message: SendMessage = { type: 'sendMessage', jobId, topic: 'bulk', data, idempotencyKey: '' };
+    const reply = await cluster.propose({ ...message, storable: true });
+    if (reply.type !== 'refused') continue;
+    if (reply.refusal.code !== 'valueNotUploaded') return;
+    await cluster.propose(withStoredData(message, VALUES[0]));
+  }
+}
 
 /** Runs an attempt that receives one message. Single random actions seldom add up to that. */
 async function consume(cluster: Cluster, { jobId, workerId: preferred, ending }: ConsumerRound): Promise<void> {

@@ -179,6 +179,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'CancelJobRequest.force': { chance: 0.15 },
   'SendMessageRequest.jobId': { chance: 0 },
   'SendMessageRequest.spec': { chance: 0 },
+  'SendMessageRequest.dataRef': STORED_VALUE,
   'SendMessageRequest.topic': ALWAYS,
   // The checks recognize a message by its data. Messages without data are equal, so their idempotency keys replay.
   'SendMessageRequest.data': { chance: 0.8, values: ({ dice }) => `[${dice.nextUint32()},${dice.nextUint32()}]` },

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { ALWAYS_INLINE_BYTES, JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
+import { ALWAYS_INLINE_BYTES, JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES, MAILBOX_MAX_BYTES } from '@synod/wire';
 import type {
   WireCalledJob,
   WireJobSpec,
@@ -16,7 +16,7 @@ export const CALL_RESERVE_BYTES = 512;
 /** What a received message takes of a journal besides its topic and its data. */
 const MESSAGE_OVERHEAD_BYTES = 32;
 
-export type TestMessage = WireMailboxMessage & { readonly byKey?: boolean };
+export type TestMessage = WireMailboxMessage & { readonly byKey?: boolean; readonly isSecret?: boolean };
 
 /** The journal of one job of a test client. */
 export class TestJournal {
@@ -51,7 +51,7 @@ export class TestJournal {
   }
 
   get bytes(): number {
-    return this.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+    return journalBytes(this.entries);
   }
 
   /** The entries that the next attempt gets. Interrupted steps are left out, because they are only for display. */
@@ -70,7 +70,7 @@ export class TestJournal {
     if (entries.length > maxEntries) {
       return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${maxEntries} steps and waits: do more in each step, or call restart`;
     }
-    const bytes = entries.reduce((sum, other) => sum + entryBytes(other), 0);
+    const bytes = journalBytes(entries);
     if (bytes > this.maxBytes) {
       return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${this.maxBytes}: keep large data in a store, and return its address`;
     }
@@ -147,8 +147,15 @@ export function bytesOfMessages(messages: readonly WireMailboxMessage[]): number
   return messages.reduce((sum, { topic, data }) => sum + Buffer.byteLength(topic) + Buffer.byteLength(data), 0);
 }
 
-export function receivedBytes(messages: readonly WireMailboxMessage[]): number {
-  return bytesOfMessages(messages) + messages.length * MESSAGE_OVERHEAD_BYTES;
+/** A cluster exempts as much data of messages as one mailbox holds, and stores the rest unless it is secret. */
+function journalBytes(entries: readonly WireJournalEntry[]): number {
+  const received: readonly TestMessage[] = entries.flatMap(({ messages }) => messages);
+  const secretBytes = received.reduce((sum, { data, isSecret }) => sum + (isSecret ? Buffer.byteLength(data) : 0), 0);
+  return entries.reduce((sum, entry) => sum + entryBytes(entry), Math.max(0, secretBytes - MAILBOX_MAX_BYTES));
+}
+
+function receivedBytes(messages: readonly WireMailboxMessage[]): number {
+  return messages.reduce((sum, { topic }) => sum + Buffer.byteLength(topic) + MESSAGE_OVERHEAD_BYTES, 0);
 }
 
 function entryBytes(entry: WireJournalEntry): number {

@@ -1,24 +1,21 @@
 import { MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
-import type { WireJournalEntry, WireMailboxMessage, WireReceive } from '@synod/wire';
+import type { WireJournalEntry, WireReceive } from '@synod/wire';
 import { clientError } from '../../errors.js';
 import type { OutgoingMessage } from '../../messages.js';
 import type { TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
-import {
-  bytesOfMessages,
-  finishEntry,
-  newEntry,
-  receivedBytes,
-  type TestJournal,
-  type TestMessage,
-} from './test-journal.js';
+import { bytesOfMessages, finishEntry, newEntry, type TestJournal, type TestMessage } from './test-journal.js';
 
 const RECEIVE = 'JOURNAL_ENTRY_KIND_RECEIVE';
 
 /** @throws SynodClientError `resourceExhausted` */
-export function appendMessage({ job, journal }: TestJob, { topic, data }: OutgoingMessage, byKey: boolean): void {
-  const mailbox = [...journal.mailbox, { topic, data, byKey, sentAtMs: String(testTime.wallMs()) }];
-  if (mailbox.length > MAILBOX_MAX_MESSAGES || bytesOfMessages(mailbox) > MAILBOX_MAX_BYTES) {
+export function appendMessage({ job, spec, journal }: TestJob, { topic, data }: OutgoingMessage, byKey: boolean): void {
+  const isSecret = spec.handler?.secretPayload === true;
+  const mailbox = [
+    ...journal.mailbox,
+    { topic, data, dataRef: null, byKey, isSecret, sentAtMs: String(testTime.wallMs()) },
+  ];
+  if (mailbox.length > MAILBOX_MAX_MESSAGES || (isSecret && bytesOfMessages(mailbox) > MAILBOX_MAX_BYTES)) {
     const message = `the mailbox of job ${job.jobId} is full: send the message again when the job has received some`;
     throw clientError('resourceExhausted', message, { reason: 'MAILBOX_FULL' });
   }
@@ -60,24 +57,15 @@ export function recordReceive(
     const refusal = journal.add(wait);
     if (refusal !== undefined) return refusal;
   }
-  const roomBytes = journal.maxBytes - journal.bytes;
-  const taken = firstWithin(messagesFor(journal, wait).slice(0, max), roomBytes / 2);
-  if (receivedBytes(taken) > roomBytes) {
-    return `the next message for "${name}" doesn't fit into the job's journal: call restart before the journal is full`;
-  }
+  const taken = messagesFor(journal, wait).slice(0, max);
   wait.messages = taken;
+  if (taken.length > 0 && journal.bytes > journal.maxBytes) {
+    wait.messages = [];
+    return `the messages for "${name}" don't fit into the job's journal: lower max, or call restart earlier`;
+  }
   journal.firstReceive ??= wait;
   journal.hasReceived ||= taken.length > 0;
   journal.mailbox = journal.mailbox.filter((message) => !taken.includes(message));
   if (taken.length > 0 || timeoutMs === '0') finishEntry(wait);
   return undefined;
-}
-
-/** Returns the first message, and as many further messages as keep the total within `maxBytes`. */
-function firstWithin(messages: readonly WireMailboxMessage[], maxBytes: number): WireMailboxMessage[] {
-  let bytes = 0;
-  return messages.filter((message, index) => {
-    bytes += receivedBytes([message]);
-    return index === 0 || bytes <= maxBytes;
-  });
 }

@@ -300,6 +300,7 @@ export class Session {
         'journalsV2',
         'values',
         'resultCopies',
+        'storedMessages',
         ...(extraSlots ? ['moreHandlers'] : []),
       ],
       resources: this.options.resources && withoutUnset(this.options.resources),

@@ -6,10 +6,11 @@ import type { AttemptStore } from '../stored-values/attempt-store.js';
 const READ_AHEAD_ENTRIES = 4;
 const READ_AHEAD_BYTES = 16 * 1024 * 1024;
 
-/** Returns the size of the results that an entry has in the value store, and that its replay needs. */
-export function storedBytesOf({ valueRef, children, cancelled }: WireJournalEntry): number {
+/** Returns the size of the results and messages that an entry has in the value store, and that its replay needs. */
+export function storedBytesOf({ valueRef, children, messages, cancelled }: WireJournalEntry): number {
   let bytes = Number(valueRef?.sizeBytes ?? 0);
   for (const { resultRef } of children) bytes += Number(resultRef?.sizeBytes ?? 0);
+  for (const { dataRef } of messages) bytes += Number(dataRef?.sizeBytes ?? 0);
   return cancelled ? 0 : bytes;
 }
 
@@ -69,6 +70,12 @@ export class JournalReader {
       const result = await this.store.read(`the result of job ${child.jobId} of the call "${name}"`, child.resultRef);
       children[index] = { ...child, result, resultRef: null };
     });
-    return { ...entry, children };
+    const messages = [...entry.messages];
+    await inParallel(entry.messages.entries(), async ([index, message]) => {
+      if (!message.dataRef) return;
+      const data = await this.store.read(`a message of "${name}"`, message.dataRef);
+      messages[index] = { ...message, data: data.toString(), dataRef: null };
+    });
+    return { ...entry, children, messages };
   }
 }

@@ -32,9 +32,21 @@ it('a message with an idempotency key is sent once, even after its job has ended
   await expect(send(2)).rejects.toMatchObject({ facts: { reason: 'IDEMPOTENCY_KEY_REUSED' } });
 });
 
-it('a full mailbox refuses a message', async () => {
+it('a batch of large messages arrives whole', async () => {
+  const client = clientOf(async ({ receive }) => {
+    await receive('start', { topics: ['go'] });
+    return (await receive('all', { max: 10 })).map(({ data }) => String(data).length);
+  });
+  const sizes = [60_000, 60_000, 60_000, 300_000, 5_000_000];
+  for (const size of sizes) await client.send(keyed, 'add', 'x'.repeat(size));
+  const { jobId } = await client.send(keyed, 'go');
+  expect(resultOf(await client.wait(jobId))).toEqual(sizes);
+});
+
+it('the full mailbox of a job with a secret payload refuses a message', async () => {
   const client = clientOf(({ waitForSignal }) => waitForSignal('never'));
-  const send = () => client.send(keyed, 'add', 'x'.repeat(60_000));
+  const secret = { ...keyed, handler: { ...keyed.handler, secretPayload: true } };
+  const send = () => client.send(secret, 'add', 'x'.repeat(60_000));
   await Promise.all([send(), send(), send(), send()]);
   await expect(send()).rejects.toMatchObject({ facts: { reason: 'MAILBOX_FULL' } });
 });

@@ -17,6 +17,7 @@ type Labels = Readonly<Record<string, string>>;
  * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`). It needs `values` if
  * its task, its journal or the steps before it give it a stored value, or if it has outputs. No job needs
  * `resultCopies`, which says that the worker uploads a copy of a result that exceeds its share of a workflow.
+ * A job needs `storedMessages` once it has received a message whose data is stored.
  */
 export type WorkerFeature =
   | 'scripts'
@@ -32,6 +33,7 @@ export type WorkerFeature =
   | 'journalsV2'
   | 'values'
   | 'resultCopies'
+  | 'storedMessages'
   | 'moreHandlers';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */

@@ -34,7 +34,7 @@ export class ValueDriver extends WorkflowDriver {
 
   constructor(options: Partial<JobsOptions> = {}) {
     super(options);
-    const labels = { [CHILD_JOBS_LABEL]: '', ...featureLabels(['journals', 'journalsV2', 'values']) };
+    const labels = { [CHILD_JOBS_LABEL]: '', ...featureLabels(['journals', 'journalsV2', 'values', 'storedMessages']) };
     this.open(aWorker('w1', { incarnation: 2, runsHttp: true, handlers: ['work'], labels }));
     this.setStore();
   }

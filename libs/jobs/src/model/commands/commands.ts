@@ -131,6 +131,12 @@ const sendMessage = record({
   idempotencyKeyLifetimeMs: optional(count),
   /** Who submits the job, if one is created. */
   source: optional(jobSource),
+  /** Set if the data is in the value store. `data` is then empty. */
+  dataRef: added(since(15, valueRef), 'dataRef'),
+  /** Set if the coordinator can store the data. If the job is short of room, the reply is then `valueNotUploaded`. */
+  storable: added(since(15, only(true)), 'storable'),
+  /** With `dataRef`, the hash that the message has with its data inline. Its idempotency key remembers that hash. */
+  inlineHash: added(since(15, record({ a: integer, b: integer })), 'inlineHash'),
 });
 /** Appends a message to the mailbox of a handler job. */
 export type SendMessage = ValueOf<typeof sendMessage>;

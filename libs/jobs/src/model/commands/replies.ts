@@ -76,8 +76,11 @@ const signalOutcome = word(
  */
 export type SignalOutcome = ValueOf<typeof signalOutcome>;
 
-const undeliverableCause = word('finished', 'noHandler', 'atMostOnce', 'otherHandler');
-/** Why a job can't get a message. With `otherHandler`, a job of another handler holds the unique key. */
+const undeliverableCause = word('finished', 'noHandler', 'atMostOnce', 'otherHandler', 'secretPayload');
+/**
+ * Why a job can't get a message. With `otherHandler`, a job of another handler holds the unique key. With
+ * `secretPayload`, the message's data needs the value store, which keeps no secrets.
+ */
 export type UndeliverableCause = ValueOf<typeof undeliverableCause>;
 
 const expiredValueUse = word('payload', 'journal', 'step');

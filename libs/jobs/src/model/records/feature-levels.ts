@@ -151,6 +151,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 15,
     starts: [
       'a return is final, and unread messages for a unique key go on to its next job',
+      'messages in the value store, and batches of messages that are never cut short',
       'a retried consumer takes turns with the other jobs of its unique key',
       'the runs of a repair are cancelled with the runs that they wait for',
       'a run is outdated by the days of a wait that failed or was skipped',
@@ -332,6 +333,9 @@ export const VALUE_RETENTION_LEVEL = 15;
 
 /** The feature level from which unread messages don't restart a job, and retried consumers share their unique key. */
 export const FINAL_RETURNS_LEVEL = 15;
+
+/** The feature level from which a message's data may be in the value store, and a `receive` takes its whole batch. */
+export const STORED_MESSAGES_LEVEL = 15;
 
 /** The feature level from which a day with several times has succeeded only when all of them have. */
 export const DAY_TIMES_LEVEL = 14;

@@ -39,7 +39,7 @@ export function childrenWithoutValues(spec: JobSpec, children: ChildrenRecord): 
   return { ...children, notes };
 }
 
-function entryWithoutValues({ valueRef: _, ...entry }: JournalEntry): JournalEntry {
+function entryWithoutValues({ valueRef: _ref, exemptBytes: _size, ...entry }: JournalEntry): JournalEntry {
   const { error, signal, children, messages } = entry;
   return {
     ...entry,
@@ -51,7 +51,7 @@ function entryWithoutValues({ valueRef: _, ...entry }: JournalEntry): JournalEnt
   };
 }
 
-function messageWithoutData(message: MailboxMessage): MailboxMessage {
+function messageWithoutData({ dataRef: _, ...message }: MailboxMessage): MailboxMessage {
   return { ...message, data: '' };
 }
 

@@ -1,5 +1,5 @@
 import type { JobSpec } from './job.js';
-import type { Journal } from './journal.js';
+import type { Journal, JournalEntry } from './journal.js';
 
 /** The prefix of the internal labels that stand for a worker's features. */
 export const FEATURE_LABEL_PREFIX = '!supports.';
@@ -11,16 +11,19 @@ type JournalFeature = 'journals' | 'journalsV2';
 
 /**
  * Returns the features that a worker needs in order to follow this journal, if any. They are separated by a space, so
- * that they can be compared cheaply.
+ * that they can be compared cheaply. A stored message counts only once it is received, so that an older worker still
+ * gets the messages before it.
  */
 export function featuresOfJournal(
   journal: Journal | undefined,
-): JournalFeature | `${JournalFeature} values` | undefined {
+): JournalFeature | `${JournalFeature} values` | 'journalsV2 storedMessages values' | undefined {
   if (journal === undefined) return undefined;
   const { entries, mailbox, restarts, cleanUp } = journal;
   let isV2 = (mailbox ?? restarts ?? cleanUp) !== undefined;
   let hasValues = false;
-  for (const { kind, tries, valueRef, children } of entries) {
+  for (const entry of entries) {
+    if (hasStoredMessages(entry)) return 'journalsV2 storedMessages values';
+    const { kind, tries, valueRef, children } = entry;
     isV2 ||= kind === 'receive' || tries !== undefined;
     hasValues ||= valueRef !== undefined;
     if (children !== undefined) for (const { resultRef } of children) hasValues ||= resultRef !== undefined;
@@ -28,6 +31,10 @@ export function featuresOfJournal(
   if (hasValues) return isV2 ? 'journalsV2 values' : 'journals values';
   if (isV2) return 'journalsV2';
   return entries.length > 0 ? 'journals' : undefined;
+}
+
+export function hasStoredMessages({ messages }: JournalEntry): boolean {
+  return messages?.some(({ dataRef }) => dataRef !== undefined) ?? false;
 }
 
 /**
@@ -41,6 +48,7 @@ export function specToPlace(job: { readonly spec: JobSpec; readonly journal?: Jo
   if (features === undefined && !cleansUp) return spec;
   const journalFeature = cleansUp || features?.startsWith('journalsV2') ? 'journalsV2' : 'journals';
   const placed = { ...spec, workerLabels: { ...spec.workerLabels, [FEATURE_LABEL_PREFIX + journalFeature]: '' } };
+  if (features?.includes('storedMessages')) placed.workerLabels[`${FEATURE_LABEL_PREFIX}storedMessages`] = '';
   return features?.endsWith('values') ? withValuesNeeded(placed, true) : placed;
 }
 

@@ -25,7 +25,7 @@ export function journalBytes(journal: Journal | undefined): number {
   return bytes;
 }
 
-/** Returns the size of an entry's texts and results in UTF-8, with the room that a call reserves. */
+/** Returns the size of an entry's texts and results in UTF-8, with a call's reserve and without exempt data. */
 export function entryBytes(entry: JournalEntry): number {
   const known = remembered.get(entry);
   if (known !== undefined) return known;
@@ -35,6 +35,7 @@ export function entryBytes(entry: JournalEntry): number {
   for (const child of entry.children ?? []) bytes += calledJobBytes(child);
   for (const topic of entry.topics ?? []) bytes += utf8Length(topic);
   for (const message of entry.messages ?? []) bytes += receivedBytes(message);
+  bytes -= entry.exemptBytes ?? 0;
   remembered.set(entry, bytes);
   return bytes;
 }
@@ -53,12 +54,22 @@ export function fingerprintBytes({ children }: JournalEntry): number {
   return children?.reduce((sum, { fingerprint = '' }) => sum + fingerprint.length, 0) ?? 0;
 }
 
-/** References to stored results take memory, but don't count towards `MAX_JOURNAL_BYTES`. */
-export function referenceBytes({ valueRef, children }: JournalEntry): number {
+/** References to stored values take memory, but don't count towards `MAX_JOURNAL_BYTES`. */
+export function referenceBytes({ valueRef, children, messages }: JournalEntry): number {
   let bytes = valueRef === undefined ? 0 : VALUE_REF_BYTES;
   if (children !== undefined)
     for (const { resultRef } of children) if (resultRef !== undefined) bytes += VALUE_REF_BYTES;
+  if (messages !== undefined) for (const message of messages) bytes += dataRefBytes(message);
   return bytes;
+}
+
+export function dataRefBytes({ dataRef }: Pick<MailboxMessage, 'dataRef'>): number {
+  return dataRef === undefined ? 0 : VALUE_REF_BYTES;
+}
+
+/** Returns what a message takes of its mailbox. */
+export function unreadBytes(message: Pick<MailboxMessage, 'topic' | 'data' | 'dataRef'>): number {
+  return messageBytes(message) + dataRefBytes(message);
 }
 
 /** A job keeps its reserve until it has a result, so a retry that runs it again needs no more room. */

@@ -45,6 +45,8 @@ const mailboxMessage = record({
   order: count,
   /** Set if the message was sent to a unique key, and not to a job's id. */
   byKey: added(since(15, only(true)), 'byKey'),
+  /** Set if the data is in the value store. `data` is then empty. */
+  dataRef: added(since(15, valueRef), 'dataRef'),
 });
 /** A message for a job's handler. It is either in the job's mailbox, or in the entry that has received it. */
 export type MailboxMessage = ValueOf<typeof mailboxMessage>;
@@ -106,6 +108,8 @@ const journalEntry = record({
   dueAtMs: added(since(14, count), 'dueAtMs'),
   /** Set if the step's result is in the value store. `value` is then empty. */
   valueRef: added(since(14, valueRef), 'valueRef'),
+  /** How much of the data in `messages` doesn't count towards the journal's size. See `receiveMessages`. */
+  exemptBytes: added(since(15, count), 'exemptBytes'),
 });
 /** One durable step or wait of a handler. */
 export type JournalEntry = ValueOf<typeof journalEntry>;

@@ -1,5 +1,5 @@
 import { keptSignalBytes, senderBytes } from './journal-signals.js';
-import { entryBytes, receivedBytes, referenceBytes, VALUE_REF_BYTES } from './journal-sizes.js';
+import { dataRefBytes, entryBytes, receivedBytes, referenceBytes, VALUE_REF_BYTES } from './journal-sizes.js';
 import type { Journal } from './journal.js';
 import { usedSignalBytes } from './used-signals.js';
 import type { ChildNote } from './workflow.js';
@@ -27,10 +27,10 @@ export function keptJournalBytes({
   usedSignals,
 }: Journal): number {
   let bytes = ITEM_BYTES + keptSignalBytes(keptSignals) + (payloadRef ? VALUE_REF_BYTES : payload.length);
-  for (const message of mailbox) bytes += receivedBytes(message);
+  for (const message of mailbox) bytes += receivedBytes(message) + dataRefBytes(message);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0);
-    bytes += items * ITEM_BYTES + entryBytes(entry) + referenceBytes(entry);
+    bytes += items * ITEM_BYTES + entryBytes(entry) + referenceBytes(entry) + (entry.exemptBytes ?? 0);
     if (entry.signal !== undefined) bytes += ITEM_BYTES + senderBytes(entry.signal);
   }
   for (const { signal } of keptSignals) bytes += ITEM_BYTES + senderBytes(signal);

@@ -1,13 +1,13 @@
 import { isParent } from './is-parent.js';
 import type { JobSpec } from './job.js';
-import { messageBytes } from './journal-sizes.js';
+import { unreadBytes } from './journal-sizes.js';
 import type { Journal, JournalEntry, MailboxMessage, ReceiveSummary } from './journal.js';
 import { EMPTY_JOURNAL } from './journal.js';
 
 // These limits decide what a command does, so changing one needs a new feature level.
 
 export const MAX_MAILBOX_MESSAGES = 1_000;
-/** The most that the topics and data of one job's unread messages may take together. */
+/** The most that the topics and data of one job's unread messages may take together, unless data can be stored. */
 export const MAX_MAILBOX_BYTES = 256 * 1024;
 
 /** Whether a `receive` takes messages of this topic. */
@@ -50,16 +50,21 @@ const rememberedBytes = new WeakMap<readonly MailboxMessage[], number>();
 /** Returns the size that counts towards {@link MAX_MAILBOX_BYTES}. */
 export function mailboxBytes(mailbox: readonly MailboxMessage[]): number {
   if (mailbox.length === 0) return 0;
-  const bytes = rememberedBytes.get(mailbox) ?? mailbox.reduce((sum, message) => sum + messageBytes(message), 0);
+  const bytes = rememberedBytes.get(mailbox) ?? mailbox.reduce((sum, message) => sum + unreadBytes(message), 0);
   rememberedBytes.set(mailbox, bytes);
   return bytes;
+}
+
+/** Returns how much data of received messages a journal holds beside its own limit, at most {@link MAX_MAILBOX_BYTES}. */
+export function exemptBytesOf({ entries }: Journal): number {
+  return entries.reduce((sum, { exemptBytes = 0 }) => sum + exemptBytes, 0);
 }
 
 /** Returns the journal with one more unread message. */
 export function withMessage(journal: Journal, message: MailboxMessage): Journal {
   const earlier = journal.mailbox ?? [];
   const mailbox = [...earlier, message];
-  rememberedBytes.set(mailbox, mailboxBytes(earlier) + messageBytes(message));
+  rememberedBytes.set(mailbox, mailboxBytes(earlier) + unreadBytes(message));
   return withMailbox(journal, mailbox);
 }
 

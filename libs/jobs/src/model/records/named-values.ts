@@ -39,16 +39,18 @@ export function valuesOfEnd({ resultRef, outputs }: AttemptEnd): readonly ValueR
   return joinValues(resultRef ? [resultRef] : NO_VALUES, outputs?.map(({ value }) => value) ?? NO_VALUES);
 }
 
-/** Returns the payload of the last restart, and the results of the steps and of the called jobs. */
+/** Returns the payload of the last restart, the results of the steps and of the called jobs, and the messages' data. */
 export function valuesOfJournal(journal: Journal | undefined): readonly ValueRef[] {
   if (journal === undefined) return NO_VALUES;
   const values = journal.payloadRef ? [journal.payloadRef] : [];
   for (const entry of journal.entries) for (const value of valuesOfEntry(entry)) values.push(value);
+  for (const { dataRef } of journal.mailbox ?? []) if (dataRef !== undefined) values.push(dataRef);
   return values;
 }
 
-export function valuesOfEntry({ valueRef, children }: JournalEntry): readonly ValueRef[] {
+export function valuesOfEntry({ valueRef, children, messages }: JournalEntry): readonly ValueRef[] {
   if (valueRef !== undefined) return [valueRef];
+  if (messages !== undefined) return messages.flatMap(({ dataRef }) => dataRef ?? []);
   return children?.flatMap(({ resultRef }) => resultRef ?? []) ?? NO_VALUES;
 }
 

@@ -9,8 +9,8 @@ import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
 import {
   entryBytes,
   fingerprintBytes,
-  messageBytes,
   referenceBytes,
+  unreadBytes,
   VALUE_REF_BYTES,
 } from '../records/journal-sizes.js';
 import type { Journal, MailboxMessage } from '../records/journal.js';
@@ -121,7 +121,8 @@ function measureJournal({
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0) + (entry.messages?.length ?? 0);
     bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + fingerprintBytes(entry) + signalCharge(entry.signal);
-    if ((entry.valueRef ?? entry.children) !== undefined) bytes += referenceBytes(entry);
+    if ((entry.valueRef ?? entry.children ?? entry.messages) !== undefined) bytes += referenceBytes(entry);
+    bytes += entry.exemptBytes ?? 0;
   }
   for (const { signal } of keptSignals) bytes += signalCharge(signal);
   for (const topic of earlierReceives?.topics ?? []) bytes += topic.length;
@@ -130,8 +131,8 @@ function measureJournal({
   return bytes;
 }
 
-export function messageCharge(message: Pick<MailboxMessage, 'topic' | 'data'>): number {
-  return JOURNAL_ITEM_BYTES + messageBytes(message);
+export function messageCharge(message: Pick<MailboxMessage, 'topic' | 'data' | 'dataRef'>): number {
+  return JOURNAL_ITEM_BYTES + unreadBytes(message);
 }
 
 /** Returns the charge of a signal without its data and reason, which the sizes of the journal include. */

@@ -12,14 +12,17 @@ from urllib.parse import quote, urlencode
 from synod._value_limits import MAX_STORED_BYTES
 from synod.client._encode import encode, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
-from synod.client._large_payloads import PayloadRefs
+from synod.client._large_payloads import LargePayload, PayloadRefs
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
 from synod.models import ValueRef
-from synod.worker.durable.limits import topic_problem
+from synod.worker.durable.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
 
 _USER_AGENT = "synod-python/0.5"
 """Tells coordinators which fields of schedules and queues this library knows, so that an edit drops no others."""
+
+_MAX_SENT_DATA_BYTES = 2 * 1024 * 1024
+"""A message's data is uploaded if it is larger. Escaping can triple its size, and a request's body may have 8 MiB."""
 
 PATIENT_TRY_SECONDS = 5.0
 """The shortest try of a slow call, or of a write whose repetition would get a misleading answer."""
@@ -157,7 +160,19 @@ def message_data(topic: object, data: object) -> str:
     """Check a message's topic, and return its data as JSON text."""
     if problem := topic_problem(topic):
         raise InvalidArgumentError.for_field("topic", problem)
-    return "" if data is None else json_text(data, "data", f"the message {topic!r}")
+    text = "" if data is None else json_text(data, "data", f"the message {topic!r}")
+    if utf8_size(text) > MAX_STORED_BYTES:
+        raise InvalidArgumentError.for_field(
+            "data", f"has more than {MAX_STORED_BYTES} bytes: store it, and send its id"
+        )
+    return text
+
+
+def check_secret_data(text: str) -> None:
+    """Check a message's data for a job with a secret payload. Such data never goes to the value store."""
+    if utf8_size(text) > MAX_VALUE_BYTES:
+        problem = f"has more than {MAX_VALUE_BYTES} bytes, which is the limit for a job with a secret payload"
+        raise InvalidArgumentError.for_field("data", problem)
 
 
 def message(
@@ -166,15 +181,20 @@ def message(
     """Create the request that sends a message to a job's id, or by a job's unique key."""
     lifetime_ms = _key_lifetime_ms(key, lifetime)
     key = key_or_random(key)
+    text = message_data(topic, data)
+    content = {"data": text} if utf8_size(text) <= _MAX_SENT_DATA_BYTES else {"dataRef": LargePayload(text.encode())}
     body = {
         "topic": topic,
-        "data": message_data(topic, data),
+        **content,
         "idempotencyKey": key,
         "idempotencyKeyLifetimeMs": lifetime_ms,
     }
     if isinstance(to, str):
         return Request("POST", path_of("jobs", to, "/messages"), body, idempotency_key=key)
-    by_key = {**body, "spec": encode("JobSpec", to), "submitter": submitter}
+    spec = encode("JobSpec", to)
+    if spec.get("handler", {}).get("secretPayload"):
+        check_secret_data(text)
+    by_key = {**body, "spec": spec, "submitter": submitter}
     return Request("POST", "/v1/messages", by_key, idempotency_key=key)
 
 

@@ -677,6 +677,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "topic": Field("topic", "string"),
         "data": Field("data", "string"),
         "sent_at": Field("sentAtMs", "time"),
+        "data_ref": Field("dataRef", "ValueRef", has_presence=True),
     },
     "CalledBy": {
         "job_id": Field("jobId", "string"),

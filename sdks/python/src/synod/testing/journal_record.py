@@ -27,6 +27,8 @@ class JournalRecord:
     """The signals that came before the handler waited for them."""
     waits_for: str | None = None
     mailbox: list[MailboxMessage] = field(default_factory=list)
+    has_secret_messages: bool = False
+    """Whether a cluster would keep the data of all messages out of its value store."""
     first_receive: JournalEntry | None = None
     has_received: bool = False
     """Whether any `receive` has taken a message. Like `first_receive`, it outlasts a restart."""
@@ -83,11 +85,16 @@ class JournalRecord:
     def room_beside(self, entry: JournalEntry) -> int:
         """How many bytes are free once the entry is stored."""
         used_bytes = 0
-        for each in {**self.entries, entry.name: entry}.values():
+        entries = {**self.entries, entry.name: entry}.values()
+        for each in entries:
             used_bytes += _size_without_results(each)
             for size_bytes in _result_sizes(each):
                 if not limits.is_stored_by_reference(size_bytes, used_bytes):
                     used_bytes += size_bytes
+        if self.has_secret_messages:
+            # As much data as one mailbox holds is exempt from the journal's limit.
+            data_bytes = sum(limits.utf8_size(message.data) for each in entries for message in each.messages)
+            used_bytes += max(0, data_bytes - limits.MAX_MAILBOX_BYTES)
         return self.max_bytes - used_bytes
 
     def end_wait(self, entry: JournalEntry, error: JournalError | None = None) -> None:
@@ -187,6 +194,6 @@ def _size_without_results(entry: JournalEntry) -> int:
     reason = "" if entry.signal is None else entry.signal.reason
     data = "" if entry.kind == "step" else entry.value
     texts = [entry.name, data, entry.prompt, reason, *(it.type + it.message + it.details for it in errors)]
-    texts += [*entry.topics, *(message.topic + message.data for message in entry.messages)]
+    texts += [*entry.topics, *(message.topic for message in entry.messages)]
     overhead = len(entry.messages) * RECEIVED_MESSAGE_OVERHEAD_BYTES
     return overhead + sum(len(text.encode()) for text in texts)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from synod.client._job_id import JobId
-from synod.client._request import message_data
+from synod.client._request import check_secret_data, message_data
 from synod.context import Context
 from synod.errors import ConflictError, InvalidArgumentError, ResourceExhaustedError
 from synod.models import (
@@ -16,7 +16,7 @@ from synod.models import (
     SendResult,
 )
 from synod.testing.jobs import _checked_spec, _handler_of, _Submission
-from synod.testing.journal_record import RECEIVED_MESSAGE_OVERHEAD_BYTES, JournalRecord, new_scope, now
+from synod.testing.journal_record import JournalRecord, new_scope, now
 from synod.testing.journals import InMemoryJournals, Refused, is_handler_job
 from synod.worker.durable import limits
 from synod.worker.durable.entries import ReceiveWrite, Write
@@ -26,10 +26,10 @@ from synod.worker.handlers.options import snapshot
 class InMemoryMailboxes(InMemoryJournals):
     def send(self, to: str | JobSpec | HasSpec, topic: str, data: object, key: str | None) -> SendResult:
         message = MailboxMessage(topic=topic, data=message_data(topic, data), sent_at=now())
-        if len(message.data.encode()) > limits.MAX_VALUE_BYTES:
-            raise InvalidArgumentError.for_field("data", f"has more than {limits.MAX_VALUE_BYTES} bytes")
         to = snapshot(to)
         target = to if isinstance(to, str) else _checked_spec(to)
+        if not isinstance(target, str) and _is_secret(target):
+            check_secret_data(message.data)
         recipient = target if isinstance(target, str) else (target["queue"], target.get("unique_key"))
         content = (recipient, topic, message.data)
         with self._lock:
@@ -68,8 +68,11 @@ class InMemoryMailboxes(InMemoryJournals):
         if job.parent is not None and job.state == "waiting" and not job.attempts:
             raise _undeliverable(job, "is a step that has not had its turn")
         record = self._records.setdefault(job.job_id, JournalRecord())
+        if _is_secret(job.spec):
+            check_secret_data(message.data)
         mailbox = [*record.mailbox, message]
-        if len(mailbox) > limits.MAX_MAILBOX_MESSAGES or sum(map(_size_of, mailbox)) > limits.MAX_MAILBOX_BYTES:
+        lacks_room = _is_secret(job.spec) and sum(map(_size_of, mailbox)) > limits.MAX_MAILBOX_BYTES
+        if len(mailbox) > limits.MAX_MAILBOX_MESSAGES or lacks_room:
             raise ResourceExhaustedError(
                 f"the mailbox of job {job.job_id} is full: let the job receive its messages first",
                 reason="MAILBOX_FULL",
@@ -81,6 +84,7 @@ class InMemoryMailboxes(InMemoryJournals):
         super()._apply_write(job_id, attempt, write)
         record = self._records[job_id]
         if isinstance(write, ReceiveWrite) and record.entries[write.name].state == "waiting":
+            record.has_secret_messages = _is_secret(self.get(job_id).spec)
             _take_messages(record, write)
 
     def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
@@ -107,22 +111,19 @@ class InMemoryMailboxes(InMemoryJournals):
 
 def _take_messages(record: JournalRecord, write: ReceiveWrite) -> None:
     entry = record.entries[write.name]
-    room_bytes = record.room_beside(entry)
-    taken: list[MailboxMessage] = []
-    size_bytes = 0
-    for message in record.unread_for(entry)[: write.max]:
-        size_bytes += _size_of(message) + RECEIVED_MESSAGE_OVERHEAD_BYTES
-        # A batch leaves room for the steps that handle it.
-        if taken and size_bytes > room_bytes / 2:
-            break
-        if size_bytes > room_bytes:
-            raise Refused("the next message doesn't fit into the journal: call restart() after each batch")
-        taken.append(message)
+    taken = record.unread_for(entry)[: write.max]
+    if taken and not record.has_room_for(replace(entry, messages=taken)):
+        raise Refused("the messages don't fit into the journal: lower max, or call restart() after each batch")
+    for message in taken:
         record.mailbox.remove(message)
     record.first_receive = record.first_receive or entry
     record.has_received |= bool(taken)
     if taken or write.timeout_ms == 0:
         record.end_wait(replace(entry, messages=taken))
+
+
+def _is_secret(spec: JobSpec) -> bool:
+    return "handler" in spec and bool(spec["handler"].get("secret_payload"))
 
 
 def _size_of(message: MailboxMessage) -> int:

@@ -7,6 +7,7 @@ import { poolKindOf } from '../../../model/records/idempotency-key.js';
 import { mintJobId } from '../../../model/records/job-id.js';
 import type { SpecsHash } from '../../../model/records/specs-hash.js';
 import { SpecsHasher } from '../../../model/records/specs-hash.js';
+import type { ValueRef } from '../../../model/records/value-ref.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { scopedKey } from '../../../model/tables/jobs/unique-keys.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
@@ -39,11 +40,22 @@ export function rememberMessageKey(state: JobsState, command: SendMessage, job: 
   rememberKey(state, { key, kind: poolKindOf(key, lifetimeMs), queue: job.terms.queue, lifetimeMs, submission });
 }
 
-/** A spec counts only with its queue and unique key, because the rest is ignored whenever the key has a job. */
-function hashMessage({ jobId, job, topic, data }: SendMessage): SpecsHash {
-  const recipient = job === undefined ? jobId : scopedKey(job.queue, job.uniqueKey ?? '');
-  const { a, b } = new HashLanes().begin(0).text(recipient).text(topic).text(data).finish();
+/** Replaces a message's data by its reference. An idempotency key takes both forms for the same message. */
+export function withStoredData(command: SendMessage, dataRef: ValueRef): SendMessage {
+  return { ...command, data: '', dataRef, inlineHash: hashContent(command) };
+}
+
+function hashMessage(command: SendMessage): SpecsHash {
+  const { a, b } = command.inlineHash ?? hashContent(command);
   const hasher = new SpecsHasher();
   hasher.addHashed(a, b);
   return hasher.finish();
+}
+
+/** A spec counts only with its queue and unique key, because the rest is ignored whenever the key has a job. */
+function hashContent({ jobId, job, topic, data, dataRef }: SendMessage): NonNullable<SendMessage['inlineHash']> {
+  const recipient = job === undefined ? jobId : scopedKey(job.queue, job.uniqueKey ?? '');
+  const content = dataRef === undefined ? data : `sha256:${dataRef.sha256}`;
+  const { a, b } = new HashLanes().begin(0).text(recipient).text(topic).text(content).finish();
+  return { a, b };
 }

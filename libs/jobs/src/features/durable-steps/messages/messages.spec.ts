@@ -78,9 +78,24 @@ describe('messages', () => {
       driver.record(attempt, step(name, large));
     }
     expect(causeOf(send(attempt.jobId, large))).toBe('mailboxFull');
+    driver.record(attempt, receive('exempt', { max: 4 }));
+    for (let sent = 0; sent < 4; sent += 1) send(attempt.jobId, large);
     expect(driver.write({ ...attempt, entry: receive('e') })).toMatchObject([{ outcome: 'refused' }]);
     driver.command({ type: 'setBacklogBudget', budgetBytes: 1_000 });
     expect(causeOf(send(attempt.jobId, '1'))).toBe('backlogOverBudget');
+    expect(unread(attempt.jobId)).toHaveLength(4);
+  });
+
+  it('a receive takes a full mailbox at once, and a batch that does not fit is refused as a whole', () => {
+    const attempt = driver.startCaller();
+    const large = '1'.repeat(60_000);
+    for (let sent = 0; sent < 4; sent += 1) send(attempt.jobId, large);
+    driver.record(attempt, receive('first', { max: 4 }), step('digest', large));
+    expect(unread(attempt.jobId)).toEqual([]);
+
+    for (let sent = 0; sent < 4; sent += 1) send(attempt.jobId, large);
+    const [result] = driver.write({ ...attempt, entry: receive('second', { max: 4 }) });
+    expect(result?.message).toContain('the 4 messages for "second" don\'t fit');
     expect(unread(attempt.jobId)).toHaveLength(4);
   });
 

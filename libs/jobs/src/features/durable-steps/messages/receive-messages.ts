@@ -3,10 +3,11 @@ import type { JournalWriteResult, ReceiveWrite } from '../../../model/commands/j
 import { refusedWrite, WRITE_ACCEPTED } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { receivedBytes } from '../../../model/records/journal-sizes.js';
+import { STORED_MESSAGES_LEVEL } from '../../../model/records/feature-levels.js';
+import { receivedBytes, utf8Length } from '../../../model/records/journal-sizes.js';
 import type { Journal, JournalEntry, MailboxMessage } from '../../../model/records/journal.js';
 import { withEntry } from '../../../model/records/journal.js';
-import { takesTopic, withMailbox } from '../../../model/records/mailbox.js';
+import { exemptBytesOf, MAX_MAILBOX_BYTES, takesTopic, withMailbox } from '../../../model/records/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { texts } from '../../../record-declarations/cells.js';
 import { freeJournalBytes } from '../../../model/records/journal-limits.js';
@@ -14,6 +15,9 @@ import { freeJournalBytes } from '../../../model/records/journal-limits.js';
 /**
  * Moves the oldest messages of the write's topics from the job's mailbox into a journal entry, or starts the wait for
  * one. `stored` is the entry that an earlier write has created under the same name.
+ *
+ * As much data as one mailbox holds is exempt from the journal's limit. So a handler can receive a full mailbox at once,
+ * and still has room for the steps that handle it.
  */
 export function receiveMessages(
   state: JobsState,
@@ -34,13 +38,18 @@ export function receiveMessages(
     return isRepeated ? WRITE_ACCEPTED : recordEntry(state, job, wait);
   }
 
-  const messages = thoseThatFit(wanted, freeJournalBytes(journal));
-  if (messages.length === 0) {
-    return refusedWrite(
-      `the next message for "${write.name}" doesn't fit into the job's journal, and stays in the mailbox: call restart earlier to empty the journal`,
-    );
-  }
-  const result = recordEntry(state, job, { ...wait, state: 'succeeded', finishedAtMs: entry.timeMs, messages });
+  const takesWholeBatch = state.featureLevel >= STORED_MESSAGES_LEVEL;
+  const exemptBytes = takesWholeBatch ? exemptPartOf(wanted, journal) : 0;
+  const freeBytes = freeJournalBytes(journal) + exemptBytes;
+  const messages = takesWholeBatch ? allOrNone(wanted, freeBytes) : thoseThatFit(wanted, freeBytes);
+  if (messages.length === 0) return refuseForRoom(write.name, takesWholeBatch ? wanted.length : 1);
+  const result = recordEntry(state, job, {
+    ...wait,
+    state: 'succeeded',
+    finishedAtMs: entry.timeMs,
+    messages,
+    ...(exemptBytes > 0 && { exemptBytes }),
+  });
   if (result.outcome !== 'accepted') return result;
   const taken = new Set(messages);
   const unread = mailbox.filter((message) => !taken.has(message));
@@ -60,7 +69,25 @@ function newWait({ timeMs }: EntryContext, job: JobEntry, { name, timeoutMs }: R
   };
 }
 
-/** The first message may take all the free room. A batch takes at most half, and leaves the rest to the steps for it. */
+function exemptPartOf(messages: readonly MailboxMessage[], journal: Journal): number {
+  const dataBytes = messages.reduce((sum, { data }) => sum + utf8Length(data), 0);
+  return Math.min(dataBytes, MAX_MAILBOX_BYTES - exemptBytesOf(journal));
+}
+
+/** A handler would take a part of its batch for all that has arrived. */
+function allOrNone(messages: readonly MailboxMessage[], freeBytes: number): readonly MailboxMessage[] {
+  return messages.reduce((sum, message) => sum + receivedBytes(message), 0) <= freeBytes ? messages : [];
+}
+
+function refuseForRoom(name: string, count: number): JournalWriteResult {
+  return refusedWrite(
+    count === 1
+      ? `the next message for "${name}" doesn't fit into the job's journal, and stays in the mailbox: call restart earlier to empty the journal`
+      : `the ${count} messages for "${name}" don't fit into the job's journal, and stay in the mailbox: lower max, or call restart earlier to empty the journal`,
+  );
+}
+
+/** The rule of feature level 14: the first message may take all the free room, and a batch at most half of it. */
 function thoseThatFit(messages: readonly MailboxMessage[], freeBytes: number): readonly MailboxMessage[] {
   let bytes = 0;
   for (const [index, message] of messages.entries()) {

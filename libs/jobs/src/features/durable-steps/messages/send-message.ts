@@ -9,17 +9,8 @@ import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
 import type { JobSpec } from '../../../model/records/job.js';
-import { messageBytes } from '../../../model/records/journal-sizes.js';
 import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import {
-  lastOrder,
-  mailboxBytes,
-  MAX_MAILBOX_BYTES,
-  MAX_MAILBOX_MESSAGES,
-  obstacleToMessages,
-  takesTopic,
-  withMessage,
-} from '../../../model/records/mailbox.js';
+import { lastOrder, obstacleToMessages, takesTopic, withMessage } from '../../../model/records/mailbox.js';
 import type { CommandCaller } from '../../../model/records/tokens.js';
 import { messageCharge, specCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
@@ -30,6 +21,7 @@ import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import { refuseUngrantedSecrets } from '../../secrets/grants.js';
 import { handlerOf } from '../../unique-jobs/handler-conflict.js';
 import { rememberMessageKey, replyOfKnownKey } from './message-keys.js';
+import { refusalOfRoom, refusalOfStoredData } from './room-for-messages.js';
 import { refuseForeignValues } from '../../values/check-specs.js';
 
 /** Appends a message to a job's mailbox, and creates the job if its unique key has none. A refusal changes nothing. */
@@ -44,19 +36,25 @@ export function sendMessage(
   let job = recipientOf(state, command);
   const created = job === undefined;
   if (job !== undefined) {
-    const refusal = refuseDelivery(job, command) ?? refuseGrowth(state, command);
+    const refusal = refuseDelivery(state, job, command) ?? refuseData(state, job, command, caller);
     if (refusal !== undefined) return refusal;
   } else {
     if (command.job === undefined) return refused({ code: 'jobUnknown', jobId: command.jobId });
-    const refusal = refuseCreation(state, entry, command.job, caller) ?? refuseGrowth(state, command);
+    const refusal = refuseCreation(state, entry, command.job, caller) ?? refuseData(state, job, command, caller);
     if (refusal !== undefined) return refusal;
     job = createJob(state, entry, state.specs.share(command.job), state.jobs.origins.of(principal, command.source));
   }
 
   const journal = job.journal ?? EMPTY_JOURNAL;
-  const { topic, data } = command;
+  const { topic, data, dataRef } = command;
   // The state machine's time stands still while a restored cluster is held, so the command's timestamp may be later.
-  const message = { topic, data, sentAtMs: Math.max(entry.timeMs, stampMs), order: lastOrder(journal) + 1 };
+  const message = {
+    topic,
+    data,
+    sentAtMs: Math.max(entry.timeMs, stampMs),
+    order: lastOrder(journal) + 1,
+    ...(dataRef && { dataRef }),
+  };
   const byKey = command.job !== undefined && state.featureLevel >= FINAL_RETURNS_LEVEL;
   replaceJournal(state, job, withMessage(journal, byKey ? { byKey, ...message } : message));
   const wait = awaitedEntry(journal);
@@ -79,19 +77,24 @@ export function messageGrowth(state: JobsState, command: SendMessage): number {
   return messageCharge(command) + (createsJob ? specCharge(job) : 0);
 }
 
-function refuseGrowth(state: JobsState, command: SendMessage): StoredReply | undefined {
+/** The upload is checked last, so that a coordinator stores only data that the job can take. */
+function refuseData(
+  state: JobsState,
+  job: JobEntry | undefined,
+  command: SendMessage,
+  caller: CommandCaller | undefined,
+): StoredReply | undefined {
   const bytes = messageGrowth(state, command);
-  return refuseOverBudget(state, bytes) ?? refuseOverMemory(state, bytes);
+  const ofStoredData = refusalOfStoredData(state, job, command, caller);
+  return refuseOverBudget(state, bytes) ?? refuseOverMemory(state, bytes) ?? (ofStoredData && refused(ofStoredData));
 }
 
-function refuseDelivery(job: JobEntry, command: SendMessage): StoredReply | undefined {
+function refuseDelivery(state: JobsState, job: JobEntry, command: SendMessage): StoredReply | undefined {
   const { jobId } = job;
   const cause = undeliverableCause(job, command);
   if (cause !== undefined) return refused({ code: 'messageUndeliverable', jobId, cause });
-  const mailbox = job.journal?.mailbox ?? [];
-  const bytes = mailboxBytes(mailbox);
-  const hasRoom = mailbox.length < MAX_MAILBOX_MESSAGES && bytes + messageBytes(command) <= MAX_MAILBOX_BYTES;
-  return hasRoom ? undefined : refused({ code: 'mailboxFull', jobId, messages: mailbox.length, bytes });
+  const refusal = refusalOfRoom(state, job, command);
+  return refusal && refused(refusal);
 }
 
 function undeliverableCause(job: JobEntry, command: SendMessage): UndeliverableCause | undefined {

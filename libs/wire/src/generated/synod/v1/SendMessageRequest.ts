@@ -1,6 +1,7 @@
 // Original file: synod/v1/job_service.proto
 
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
+import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface SendMessageRequest {
@@ -11,6 +12,7 @@ export interface SendMessageRequest {
   'idempotencyKey'?: (string) | undefined;
   'idempotencyKeyLifetimeMs'?: (number | string | Long) | undefined;
   'submitter'?: (string) | undefined;
+  'dataRef'?: (_synod_v1_ValueRef | null) | undefined;
 }
 
 export interface SendMessageRequest__Output {
@@ -21,4 +23,5 @@ export interface SendMessageRequest__Output {
   'idempotencyKey': (string);
   'idempotencyKeyLifetimeMs': (string);
   'submitter': (string);
+  'dataRef': (_synod_v1_ValueRef__Output | null);
 }

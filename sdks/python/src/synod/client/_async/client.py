@@ -456,7 +456,8 @@ class AsyncClient:
         Args:
             to: A job's id, or a handler's job with a `unique_key`. The message then goes to the key's started job, or
                 else to its pending job. If there is neither, the given job is created, without submit middleware.
-            data: Encoded like a payload, in at most 64 KiB.
+            data: Encoded like a payload, in at most 64 MiB. Without a value store, or if the job's payload is secret,
+                the limit is 64 KiB.
             idempotency_key: Sending the same message with the same key adds no second one. The default is a random
                 key, which covers the client's own retries.
 

@@ -79,6 +79,7 @@ class StoredMessage(NamedTuple):
     topic: str
     data: str
     """JSON text, or empty."""
+    data_ref: ValueRef | None = None
 
 
 class Entry(NamedTuple):
@@ -102,9 +103,11 @@ class Entry(NamedTuple):
 
     @property
     def value_refs(self) -> list[ValueRef]:
-        """The stored results that the handler needs from this entry."""
+        """The stored results and messages that the handler needs from this entry."""
         if self.value_ref is not None:
             return [self.value_ref]
+        if self.messages:
+            return [it.data_ref for it in self.messages if it.data_ref is not None]
         return [] if self.is_cancelled else [it.result_ref for it in self.children if it.result_ref is not None]
 
 

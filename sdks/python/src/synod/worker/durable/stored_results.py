@@ -1,4 +1,4 @@
-"""Reads the results of steps and called jobs that a journal only names, because they are in the value store."""
+"""Reads the results and messages that a journal only names, because they are in the value store."""
 
 from __future__ import annotations
 
@@ -91,4 +91,12 @@ def _filled(entry: Entry, outcomes: dict[ValueRef, bytes | ValueProblem]) -> Ent
                 return outcome.of_reading(f"the result of job {child.job_id}, which {entry.name!r} has called", ref)
             child = child._replace(result=outcome, result_ref=None)
         children.append(child)
-    return entry._replace(children=children)
+    messages = []
+    for message in entry.messages:
+        if (ref := message.data_ref) is not None:
+            outcome = outcomes[ref]
+            if isinstance(outcome, ValueProblem):
+                return outcome.of_reading(f"a message of {entry.name!r}", ref)
+            message = message._replace(data=outcome.decode(errors="replace"), data_ref=None)
+        messages.append(message)
+    return entry._replace(children=children, messages=messages)

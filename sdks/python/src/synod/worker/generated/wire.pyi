@@ -338,7 +338,8 @@ class MailboxMessage(Message):
     topic: str
     data: str
     sent_at_ms: int
-    def __init__(self, *, topic: str | None = ..., data: str | None = ..., sent_at_ms: int | None = ...) -> None: ...
+    data_ref: ValueRef
+    def __init__(self, *, topic: str | None = ..., data: str | None = ..., sent_at_ms: int | None = ..., data_ref: ValueRef | None = ...) -> None: ...
 
 class Mount(Message):
     source: str

@@ -43,7 +43,7 @@ def _size_of(entry: Entry) -> int:
     for child in entry.children:
         size_bytes += max(limits.REFERENCE_BYTES, len(child.result) + _error_size(child.error))
     for message in entry.messages:
-        size_bytes += _MESSAGE_BYTES + sum(map(limits.utf8_size, message))
+        size_bytes += _MESSAGE_BYTES + limits.utf8_size(message.topic) + limits.utf8_size(message.data)
     return size_bytes
 
 

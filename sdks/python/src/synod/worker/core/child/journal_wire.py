@@ -113,7 +113,7 @@ def _entry_of(entry: wire.JournalEntry) -> Entry:
         error=_error_of(entry),
         reason=entry.signal.reason,
         children=children,
-        messages=[StoredMessage(it.topic, it.data) for it in entry.messages],
+        messages=[StoredMessage(it.topic, it.data, _ref_of(it, "data_ref")) for it in entry.messages],
         tries=entry.tries,
         is_caught=entry.caught,
         is_cancelled=entry.cancelled,
@@ -121,7 +121,7 @@ def _entry_of(entry: wire.JournalEntry) -> Entry:
     )
 
 
-def _ref_of(holder: wire.JournalEntry | wire.CalledJob, field: str) -> ValueRef | None:
+def _ref_of(holder: wire.JournalEntry | wire.CalledJob | wire.MailboxMessage, field: str) -> ValueRef | None:
     if not holder.HasField(field):
         return None
     ref = getattr(holder, field)
