@@ -35,6 +35,7 @@ export async function proposeMessage(
   if (refusal?.code === 'messageUndeliverable' && refusal.cause === 'secretPayload') {
     throw tooLarge(sizeBytes, 'because the job has a secret payload, and the value store keeps no secrets');
   }
+  if (refusal !== undefined && modules.view.values.store() === undefined) throw tooLarge(sizeBytes, NEEDS_STORE);
   return reply;
 }
 

@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import type { CallContext } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -9,6 +8,7 @@ import type { Feature } from '../feature.js';
 import type { Peers } from '../peers/index.js';
 import { adoptStore } from './adopt-store.js';
 import { AdoptedFolders } from './adopted-folders.js';
+import { BufferedUploads } from './buffered-uploads.js';
 import { LostValues } from './lost-values.js';
 import { askPeersForProbe, probeRpcs } from './probe-rpcs.js';
 import { SignsOfLife } from './signs-of-life.js';
@@ -60,6 +60,7 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
     lostValues,
   });
   const uploads = new ValueUploads({ view, timers, propose, proposeFor, access, monitor, transfers });
+  const buffered = new BufferedUploads(uploads, timers);
   const publisher = new StorePublisher({ view, proposeAsLeader, clock, timers, logger, own, survey });
   const signs = new SignsOfLife({ view, clock, timers, logger, monitor });
   const adopted = new AdoptedFolders({ view, proposeAsLeader, logger, signs });
@@ -70,8 +71,7 @@ export function valuesFeature(kernel: Kernel, options: ValuesOptions) {
   }
   return {
     exports: {
-      storeValue: (bytes: Uint8Array, call: CallContext) =>
-        uploads.receive({ sizeBytes: bytes.length, chunks: Readable.from([bytes]) }, call),
+      storeValue: (bytes: Uint8Array, call: CallContext) => buffered.store(bytes, call),
     },
     rpcs: defineRpcs({
       ...probeRpcs({ own, access, checkMember }),
