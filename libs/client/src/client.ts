@@ -1,6 +1,6 @@
 import { parseJoinToken } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
-import { callUnary } from '@synod/rpc';
+import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import {
   readExplainJobResponse,
   readGetClusterStatusResponse,
@@ -208,6 +208,8 @@ const REMOVAL_TRY_MS = 15_000;
 const INVITATION_TRY_MS = 20_000;
 /** How long `get` tries to load a stored result after a failure. A store that is down must not hide the job for long. */
 const RESULT_RETRY_MS = 2_000;
+/** Further messages wait in the client. At a coordinator that has to store them, their tries would time out. */
+const MAX_CONCURRENT_SENDS = 128;
 
 /**
  * A client that submits and monitors jobs. Calls fail over between coordinators and are retried automatically. Each
@@ -228,6 +230,7 @@ export class SynodClient {
   private readonly calls: Calls;
   private readonly waits: JobWaits;
   private readonly singleJobs: SingleJobs;
+  private readonly sendTurns = new ConcurrencyLimiter(MAX_CONCURRENT_SENDS);
   /** Manages queue settings, and reports job counts per queue. */
   readonly queues: QueuesClient;
   /** Counts jobs, reports statistics, and acts on many jobs at once. */
@@ -553,7 +556,8 @@ export class SynodClient {
     const uploaded = large && { data: '', dataRef: await uploadData(this.calls, large, options) };
     const request = { ...to, ...message, ...uploaded, submitter: this.submittedBy };
     if ('spec' in to) await uploadPayloads(this.calls, detachLargePayloads([to.spec]), options);
-    const response = await submitUnderKey(this.calls, message.idempotencyKey, options, ({ jobs }, once) =>
+    const inTurn = { ...options, firstTries: this.sendTurns };
+    const response = await submitUnderKey(this.calls, message.idempotencyKey, inTurn, ({ jobs }, once) =>
       callUnary(jobs, 'sendMessage', request, once),
     );
     return readSendMessageResponse(response);
