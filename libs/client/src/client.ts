@@ -208,8 +208,13 @@ const REMOVAL_TRY_MS = 15_000;
 const INVITATION_TRY_MS = 20_000;
 /** How long `get` tries to load a stored result after a failure. A store that is down must not hide the job for long. */
 const RESULT_RETRY_MS = 2_000;
-/** Further messages wait in the client. At a coordinator that has to store them, their tries would time out. */
-const MAX_CONCURRENT_SENDS = 128;
+/**
+ * Messages longer than this can fill a mailbox, so that a coordinator has to store them. They take turns and get longer
+ * tries, because each try that times out wastes an upload.
+ */
+const SMALL_MESSAGE_CHARACTERS = 256;
+const MAX_CONCURRENT_SENDS = 64;
+const SEND_TRY_MS = 5_000;
 
 /**
  * A client that submits and monitors jobs. Calls fail over between coordinators and are retried automatically. Each
@@ -556,8 +561,9 @@ export class SynodClient {
     const uploaded = large && { data: '', dataRef: await uploadData(this.calls, large, options) };
     const request = { ...to, ...message, ...uploaded, submitter: this.submittedBy };
     if ('spec' in to) await uploadPayloads(this.calls, detachLargePayloads([to.spec]), options);
-    const inTurn = { ...options, firstTries: this.sendTurns };
-    const response = await submitUnderKey(this.calls, message.idempotencyKey, inTurn, ({ jobs }, once) =>
+    const isSmall = request.data.length <= SMALL_MESSAGE_CHARACTERS;
+    const tryOptions = isSmall ? options : { ...options, firstTries: this.sendTurns, enoughMs: SEND_TRY_MS };
+    const response = await submitUnderKey(this.calls, message.idempotencyKey, tryOptions, ({ jobs }, once) =>
       callUnary(jobs, 'sendMessage', request, once),
     );
     return readSendMessageResponse(response);
