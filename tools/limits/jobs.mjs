@@ -36,7 +36,7 @@ export const JOBS = [
         count('apps/coordinator/src/features/jobs/submissions.ts', 'MAX_UNSTAGED_JOBS'),
       ],
       [
-        'Size of one submission as it is stored, with what workflow steps inherit',
+        'Size of one submission with what workflow steps inherit, but without payloads that a value store can take',
         'just under ',
         bytes(LOG, 'LOG_ENTRY_MAX_BYTES'),
       ],

@@ -76,6 +76,7 @@ import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
 import { dataToUpload, uploadData } from './stored-values/large-messages.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { sendSpecs } from './stored-values/send-specs.js';
 import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './workdays.js';
@@ -300,23 +301,26 @@ export class SynodClient {
     warnOfJobSettings(options);
     const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
     const request = { spec: specToWire(spec), submitter: this.submittedBy, file, ...key };
-    const large = detachLargePayloads([request.spec]);
-    if (large.length > 0) await uploadPayloads(this.calls, large, options);
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
-      const { jobIds, replayed, duplicates } = await submitUnderKey(
-        this.calls,
-        request.idempotencyKey,
-        withSubmitTimeout([spec], options),
-        ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
+      const { jobIds, replayed, duplicates } = await sendSpecs(this.calls, [request.spec], options, () =>
+        submitUnderKey(this.calls, request.idempotencyKey, withSubmitTimeout([spec], options), ({ jobs }, once) =>
+          callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
+        ),
       ).then(warnOfHandlerConflict);
       return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
     }
+    // Nothing else in a single job is large enough to take the room of its payload.
+    if (spec.onFailure !== undefined || spec.params !== undefined) {
+      return sendSpecs(this.calls, [request.spec], options, () => this.singleJobs.submit(request, options));
+    }
+    const large = detachLargePayloads([request.spec]);
+    if (large.length > 0) await uploadPayloads(this.calls, large, options);
     return this.singleJobs.submit(request, options);
   }
 
-  /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
+  /** Submits up to 10,000 jobs atomically. Resolves with the job ids, in the order of `specs`. */
   async submitMany(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly string[]> {
     return jobIdsOf(await this.submitJobs(specs, options));
   }
@@ -345,11 +349,11 @@ export class SynodClient {
     warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
-    const large = detachLargePayloads(request.specs);
-    if (large.length > 0) await uploadPayloads(this.calls, large, options);
     const patient = withSubmitTimeout(specs, options);
-    return submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
-      callUnary(jobs, 'submitJobs', request, once),
+    return sendSpecs(this.calls, request.specs, options, () =>
+      submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
+        callUnary(jobs, 'submitJobs', request, once),
+      ),
     )
       .then(warnOfHandlerConflict)
       .then(submitResultsOf);
@@ -482,11 +486,11 @@ export class SynodClient {
       dryRun,
       ...corrected,
     };
-    const large = detachLargePayloads([corrected?.spec]);
-    if (!dryRun) await uploadPayloads(this.calls, large, options);
     const send = dryRun ? 'change' : 'changeOnce';
     return readRetryJobResponse(
-      await this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
+      await sendSpecs(this.calls, [corrected?.spec], { ...options, dryRun }, () =>
+        this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
+      ),
     );
   }
 
@@ -560,11 +564,12 @@ export class SynodClient {
     const large = dataToUpload(to, message);
     const uploaded = large && { data: '', dataRef: await uploadData(this.calls, large, options) };
     const request = { ...to, ...message, ...uploaded, submitter: this.submittedBy };
-    if ('spec' in to) await uploadPayloads(this.calls, detachLargePayloads([to.spec]), options);
     const isSmall = request.data.length <= SMALL_MESSAGE_CHARACTERS;
     const tryOptions = isSmall ? options : { ...options, firstTries: this.sendTurns, enoughMs: SEND_TRY_MS };
-    const response = await submitUnderKey(this.calls, message.idempotencyKey, tryOptions, ({ jobs }, once) =>
-      callUnary(jobs, 'sendMessage', request, once),
+    const response = await sendSpecs(this.calls, 'spec' in to ? [to.spec] : [], options, () =>
+      submitUnderKey(this.calls, message.idempotencyKey, tryOptions, ({ jobs }, once) =>
+        callUnary(jobs, 'sendMessage', request, once),
+      ),
     );
     return readSendMessageResponse(response);
   }
@@ -572,10 +577,8 @@ export class SynodClient {
   /** Reports what would happen to each job and step if `specs` were submitted now. Nothing is submitted. */
   async plan(specs: readonly JobSpec[], options: CallOptions = {}): Promise<readonly PlannedJob[]> {
     const request = { specs: specsToWire(specs) };
-    detachLargePayloads(request.specs);
-    const response = await this.calls.withFailover(
-      ({ jobs }, once) => callUnary(jobs, 'planJobs', request, once),
-      options,
+    const response = await sendSpecs(this.calls, request.specs, { ...options, dryRun: true }, () =>
+      this.calls.withFailover(({ jobs }, once) => callUnary(jobs, 'planJobs', request, once), options),
     );
     return readPlanJobsResponse(response).jobs;
   }

@@ -4,8 +4,7 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked, within } from './convert/checks.js';
 import { changeFromWire, definitionToWire } from './convert/definition.js';
 import type { AppliedDefinition, Definition, DefinitionChange, DefinitionKind } from './definition-types.js';
-import { detachLargePayloads } from './stored-values/large-payloads.js';
-import { uploadPayloads } from './stored-values/transfers.js';
+import { sendSpecs } from './stored-values/send-specs.js';
 
 /** Each try of `plan`, and its default deadline, get this much time for each definition that must be validated. */
 const PLAN_TRY_MS_PER_DEFINITION = 5;
@@ -48,15 +47,17 @@ export class Definitions {
       pruneSet,
       allowEmpty,
     };
-    detachLargePayloads(request.definitions.map(({ schedule }) => schedule?.job));
+    const specs = request.definitions.map(({ schedule }) => schedule?.job);
     const enoughMs = definitions.length * PLAN_TRY_MS_PER_DEFINITION;
-    const response = await this.calls.withFailover(
-      ({ definitions: service }, once) =>
-        callUnary(service, 'planDefinitions', request, {
-          ...once,
-          metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
-        }),
-      { ...options, enoughMs, deadlineMs: options.deadlineMs ?? this.calls.deadlineMs + enoughMs },
+    const response = await sendSpecs(this.calls, specs, { ...options, dryRun: true }, () =>
+      this.calls.withFailover(
+        ({ definitions: service }, once) =>
+          callUnary(service, 'planDefinitions', request, {
+            ...once,
+            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+          }),
+        { ...options, enoughMs, deadlineMs: options.deadlineMs ?? this.calls.deadlineMs + enoughMs },
+      ),
     );
     return readPlanDefinitionsResponse(response).changes.map(changeFromWire);
   }
@@ -73,14 +74,15 @@ export class Definitions {
       ...checked('ApplyDefinitionRequest', { ifRevision, force, submitter: this.submitter }),
       definition: within('definition', () => definitionToWire(definition)),
     };
-    await uploadPayloads(this.calls, detachLargePayloads([request.definition.schedule?.job]), options);
-    const { change, generatedKey } = await this.calls.change(
-      ({ definitions }, once) =>
-        callUnary(definitions, 'applyDefinition', request, {
-          ...once,
-          metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
-        }),
-      options,
+    const { change, generatedKey } = await sendSpecs(this.calls, [request.definition.schedule?.job], options, () =>
+      this.calls.change(
+        ({ definitions }, once) =>
+          callUnary(definitions, 'applyDefinition', request, {
+            ...once,
+            metadata: knownFieldsMetadata('ScheduleSpec', 'QueueSettings'),
+          }),
+        options,
+      ),
     );
     return { change, ...(generatedKey === '' ? {} : { generatedKey }) };
   }

@@ -6,4 +6,5 @@ export { specsToWire } from './convert/spec.js';
 export { setNotificationRequest } from './notifications.js';
 export { setQueueRequest } from './queues.js';
 export { detachLargePayloads } from './stored-values/large-payloads.js';
+export { detachSurplus, detachUnsendable, SIZE_REFUSAL, type Specs } from './stored-values/surplus-payloads.js';
 export { setWorkdaysRequest } from './workdays.js';

@@ -39,8 +39,7 @@ import type {
   TriggerResult,
 } from './schedule-types.js';
 import { generateKey, submitUnderKey } from './own-keys.js';
-import { detachLargePayloads } from './stored-values/large-payloads.js';
-import { uploadPayloads } from './stored-values/transfers.js';
+import { sendSpecs } from './stored-values/send-specs.js';
 import type { ParameterValues } from './types.js';
 
 export interface SetScheduleOptions extends CallOptions {
@@ -93,11 +92,12 @@ export class Schedules {
     const { submitter } = this;
     const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
     const request = { ...atRevision(scheduleId, ifRevision), ...definition };
-    await uploadPayloads(this.calls, detachLargePayloads([request.spec.job]), options);
-    const { revision, change, webhookKey, warnings } = await this.calls.change(
-      ({ schedules }, once) =>
-        callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
-      options,
+    const { revision, change, webhookKey, warnings } = await sendSpecs(this.calls, [request.spec.job], options, () =>
+      this.calls.change(
+        ({ schedules }, once) =>
+          callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
+        options,
+      ),
     );
     return {
       revision: Number(revision),

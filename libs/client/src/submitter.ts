@@ -15,6 +15,8 @@ import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { generateKey } from './own-keys.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
+import { sendSpecs } from './stored-values/send-specs.js';
+import { isSizeRefusal, movableBytes } from './stored-values/surplus-payloads.js';
 import { uploadPayloads } from './stored-values/transfers.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
@@ -92,12 +94,18 @@ interface Batch {
    * in a stream, so the batch is sent as a call of its own, which such a coordinator refuses.
    */
   readonly isStreamed: boolean;
-  /** True if a job has a unique key. Such batches are sent one at a time, so that duplicates are merged in order. */
+  /**
+   * True if a job has a unique key, or if the batch may have to wait for uploads. Such batches are sent one at a time, so
+   * that later jobs don't overtake them, and duplicates are merged in order.
+   */
   readonly isOrdered: boolean;
 }
 
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
 const MAX_BUNDLE_BYTES = 1024 * 1024;
+
+/** Separate submissions are joined into a batch only up to this size, so that the batch fits a request. */
+const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 
 /** `room` doesn't resolve while the payloads that wait for their upload take this much memory. */
 const MAX_UPLOADING_BYTES = 256 * 1024 * 1024;
@@ -153,7 +161,7 @@ export class Submitter {
     return this.submitMany([spec]).then(([jobId]) => jobId ?? '');
   }
 
-  /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
+  /** Submits up to 10,000 jobs atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
     if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
     return warnOfOwnDuplicate(
@@ -281,8 +289,10 @@ export class Submitter {
     // An ordered batch may have failed with all others while it waited for its turn.
     if (!this.inFlight.has(batch.requestId)) return;
     const request = submissionOf(batch, this.submittedBy);
+    const send = () => this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
     try {
-      const response = await this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
+      // A batch of several submissions that is too large is split instead, which needs no value store.
+      const response = await (batch.units.length === 1 ? sendSpecs(this.calls, request.specs ?? [], {}, send) : send());
       this.accepted(batch, warnOfHandlerConflict(response).jobIds);
     } catch (error) {
       this.rejected(batch, toClientError(error));
@@ -312,9 +322,11 @@ export class Submitter {
   private nextBatch(): Batch {
     const units: Unit[] = [];
     let jobs = 0;
+    let bytes = 0;
     for (let unit = this.waiting.first; unit !== undefined; unit = this.waiting.first) {
       jobs += unit.specs.length;
-      if (jobs > this.maxBatchJobs && units.length > 0) break;
+      bytes += unit.bytes;
+      if ((jobs > this.maxBatchJobs || bytes > MAX_BATCH_BYTES) && units.length > 0) break;
       units.push(unit);
       this.waiting.shift();
     }
@@ -324,8 +336,11 @@ export class Submitter {
   private batchOf(units: readonly Unit[]): Batch {
     const requestId = String(this.nextRequest);
     this.nextRequest += 1;
-    const isStreamed = units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
-    const isOrdered = !isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey)));
+    const first = units[0] as Unit;
+    const mayNeedStore = first.bytes > MAX_BATCH_BYTES && movableBytes(first.specs) > MAX_BATCH_BYTES;
+    const isStreamed = !mayNeedStore && units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
+    const isOrdered =
+      mayNeedStore || (!isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey))));
     return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed, isOrdered };
   }
 
@@ -390,7 +405,11 @@ export class Submitter {
       });
       return;
     }
-    this.rejected(batch, fault);
+    if (batch.units.length > 1 || !isSizeRefusal(fault)) return this.rejected(batch, fault);
+    // Only a call of its own can move the batch's payloads to the value store.
+    const unstreamed = { ...batch, isStreamed: false, isOrdered: true };
+    this.inFlight.set(batch.requestId, unstreamed);
+    this.start([unstreamed]);
   }
 
   private rejected(batch: Batch, fault: SynodClientError): void {

@@ -103,18 +103,18 @@ export class TestClient extends SynodClient {
 
   /** @internal */
   protected override async sendMessage(to: Recipient, message: OutgoingMessage): Promise<SendResult> {
-    if ('spec' in to) this.jobs.values.takePayloads([to.spec]);
-    return this.jobs.messages.send(to, message);
+    return this.jobs.values.sendSpecs('spec' in to ? [to.spec] : [], () => this.jobs.messages.send(to, message));
   }
 
   private store(specs: WireJobSpecInput[], options: SubmitOptions = {}, isBatch = false): readonly SubmitResult[] {
     warnOfJobSettings(options);
-    this.jobs.values.takePayloads(specs);
     const { SubmitJob, SubmitJobs } = services.JobService.service;
     const key = keyOf(options.idempotencyKey, options.idempotencyKeyLifetimeMs);
-    const command = isBatch
-      ? readRequest(SubmitJobs, { specs, ...key }, clusterRules.submitJobsFromWire)
-      : readRequest(SubmitJob, { spec: specs[0], ...key }, clusterRules.submitJobFromWire);
+    const command = this.jobs.values.sendSpecs(specs, () =>
+      isBatch
+        ? readRequest(SubmitJobs, { specs, ...key }, clusterRules.submitJobsFromWire)
+        : readRequest(SubmitJob, { spec: specs[0], ...key }, clusterRules.submitJobFromWire),
+    );
     // JSON drops the properties that are undefined, which must not make two submissions differ.
     const content: unknown = JSON.parse(JSON.stringify(command.specs.map(clusterRules.withoutTraceContext)));
     return this.jobs.submit(specs, options.idempotencyKey ?? '', content);

@@ -114,7 +114,7 @@ export { factsOfValue, secretNameFromWire, secretUpdateFromWire } from './named-
 export type { SecretUpdate } from './named-secrets.js';
 export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';
-export { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
+export { jobSpecFromWire, jobSpecToWire, specSizeProblem } from './job-spec.js';
 export type { SpecDefaults } from './job-spec.js';
 export { specBytes, boundOf, specBytesBound } from './spec-bytes.js';
 export {

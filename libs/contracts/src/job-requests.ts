@@ -153,6 +153,7 @@ export class SubmissionReader {
     if (this.sizeBytes + this.boundBytes <= SUBMIT_MAX_BYTES) return;
     this.measure();
     if (this.sizeBytes <= SUBMIT_MAX_BYTES) return;
+    // The libraries recognize these words, and then move payloads to the value store.
     const size = `take ${this.sizeBytes} bytes as stored, counting only the first ${this.measured}`;
     this.violations.add('', 'specs', `${size}; at most ${SUBMIT_MAX_BYTES} are allowed: submit them in parts`);
     this.violations.throwIfAny();

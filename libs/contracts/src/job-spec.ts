@@ -182,13 +182,18 @@ export function readJobSpec(
   }
   const maxBytes = maxBytesOf(task);
   if (!violations.any && specBytesBound(spec) > maxBytes) {
-    const sizeBytes = specBytes(spec);
-    if (sizeBytes > maxBytes) {
-      const most = `at most ${maxBytes} are allowed: keep large data in a store`;
-      violations.add(prefix, '', `takes ${sizeBytes} bytes; ${most}`);
-    }
+    const problem = specSizeProblem(spec);
+    if (problem !== undefined) violations.add(prefix, '', problem);
   }
   return spec;
+}
+
+/** Says why a valid spec is too large. The libraries recognize these words, and then move payloads to the value store. */
+export function specSizeProblem(spec: JobSpec): string | undefined {
+  const sizeBytes = specBytes(spec);
+  const maxBytes = maxBytesOf(spec.task);
+  if (sizeBytes <= maxBytes) return undefined;
+  return `takes ${sizeBytes} bytes; at most ${maxBytes} are allowed: keep large data in a store`;
 }
 
 /** A worker checks the size again, and by then the values of the named secrets are part of the spec. */

@@ -200,6 +200,7 @@ function readCall(
   if (specs.reduce((sum, spec) => sum + specBytesBound(spec), 0) <= SUBMIT_MAX_BYTES) return call;
   const sizeBytes = specs.reduce((sum, spec) => sum + specBytes(spec), 0);
   if (sizeBytes > SUBMIT_MAX_BYTES) {
+    // The libraries recognize these words, and then move payloads to the value store.
     violations.add('', 'jobs', `take ${sizeBytes} bytes; at most ${SUBMIT_MAX_BYTES} are allowed: make several calls`);
   }
   return call;

@@ -26,6 +26,8 @@ export class FakeStore {
   readonly responses: Record<string, object> = {};
   /** Is awaited before an upload is answered, and in the middle of a download. It may throw. */
   onTransfer: () => unknown = () => undefined;
+  /** Is called for each recorded request. It may throw. */
+  onRequest: (request: object) => void = () => undefined;
   private readonly server: RpcServer = createRpcServer({ security: { insecure: false }, reflection: false });
   private client: SynodClient | undefined;
 
@@ -54,6 +56,7 @@ export class FakeStore {
     const handlers = Object.entries(methods).map(([method, { requestStream, responseStream }]) => {
       const handler = unary((request: object) => {
         this.requests.push({ message: methodShape(service, method).request, request });
+        this.onRequest(request);
         return this.responses[method] ?? {};
       });
       const key = method.charAt(0).toLowerCase() + method.slice(1);

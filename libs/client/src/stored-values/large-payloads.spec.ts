@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { unavailable } from '@synod/rpc';
+import { invalidArgument, unavailable } from '@synod/rpc';
 import { messageShape, methodShape, PAYLOAD_MAX_BYTES, services, VALUE_MAX_BYTES } from '@synod/wire';
 import type { SynodClient } from '../client.js';
 import { Signal } from '../fake-coordinator.spec-support.js';
@@ -10,34 +10,40 @@ import { refOf } from './large-payloads.js';
 const PAYLOAD = randomBytes(PAYLOAD_MAX_BYTES + 1);
 const REF = refOf(PAYLOAD);
 const JOB = { handler: { handler: 'work', payload: PAYLOAD } };
-const WORKFLOW: JobSpec = { workflow: { steps: [{ name: 'first', job: JOB }] }, onFailure: JOB };
+const MEDIUM = { handler: { handler: 'work', payload: randomBytes(200 * 1024) } };
+const TOO_LARGE = { field: 'specs', description: 'take 5000000 bytes as stored: submit them in parts' };
+const workflowOf = (job: typeof JOB): JobSpec => ({ workflow: { steps: [{ name: 'first', job }] }, onFailure: job });
 
 type Send = (client: SynodClient) => Promise<unknown>;
 
 /** Each way in which a job leaves the client: its request message, and whether it needs more than the hash. */
-const WAYS_OUT: readonly [name: string, message: string, uploads: 0 | 1, send: Send][] = [
-  ['submit', 'SubmitJobRequest', 1, (client) => client.submit({ ...JOB, onFailure: JOB })],
-  ['submit of a workflow', 'SubmitJobsRequest', 1, (client) => client.submit(WORKFLOW)],
-  ['submitMany', 'SubmitJobsRequest', 1, (client) => client.submitMany([JOB, WORKFLOW])],
-  ['a submitter', 'SubmitJobsRequest', 1, (client) => client.submitter().submitMany([JOB, WORKFLOW])],
-  ['send', 'SendMessageRequest', 1, (client) => client.send({ ...JOB, uniqueKey: 'key' }, 'topic')],
-  ['retry', 'RetryJobRequest', 1, (client) => client.retry('j1', { spec: WORKFLOW })],
-  ['a dry run of retry', 'RetryJobRequest', 0, (client) => client.retry('j1', { spec: WORKFLOW, dryRun: true })],
-  ['plan', 'PlanJobsRequest', 0, (client) => client.plan([WORKFLOW])],
-  ['schedules.set', 'SetScheduleRequest', 1, (client) => client.schedules.set('s', { job: WORKFLOW })],
+const waysOut = (
+  job: typeof JOB,
+  workflow = workflowOf(job),
+): readonly [name: string, message: string, uploads: 0 | 1, send: Send][] => [
+  ['submit', 'SubmitJobRequest', 1, (client) => client.submit({ ...job, onFailure: job })],
+  ['submit of a workflow', 'SubmitJobsRequest', 1, (client) => client.submit(workflow)],
+  ['submitMany', 'SubmitJobsRequest', 1, (client) => client.submitMany([job, workflow])],
+  ['a submitter', 'SubmitJobsRequest', 1, (client) => client.submitter().submitMany([job, workflow])],
+  ['send', 'SendMessageRequest', 1, (client) => client.send({ ...job, uniqueKey: 'key' }, 'topic')],
+  ['retry', 'RetryJobRequest', 1, (client) => client.retry('j1', { spec: workflow })],
+  ['a dry run of retry', 'RetryJobRequest', 0, (client) => client.retry('j1', { spec: workflow, dryRun: true })],
+  ['plan', 'PlanJobsRequest', 0, (client) => client.plan([workflow])],
+  ['schedules.set', 'SetScheduleRequest', 1, (client) => client.schedules.set('s', { job: workflow })],
   [
     'definitions.plan',
     'PlanDefinitionsRequest',
     0,
-    (client) => client.definitions.plan([{ name: 's', schedule: { job: WORKFLOW } }]),
+    (client) => client.definitions.plan([{ name: 's', schedule: { job: workflow } }]),
   ],
   [
     'definitions.apply',
     'ApplyDefinitionRequest',
     1,
-    (client) => client.definitions.apply({ name: 's', schedule: { job: WORKFLOW } }),
+    (client) => client.definitions.apply({ name: 's', schedule: { job: workflow } }),
   ],
 ];
+const WAYS_OUT = waysOut(JOB);
 
 /** The other requests that can hold a job, with the reason why they are not in the list above. */
 const OTHER_REQUESTS = {
@@ -95,6 +101,32 @@ it.each(WAYS_OUT)('%s sends a %s with references, after %i uploads', async (name
   expect(store.uploads).toBe(uploads);
   expect([...store.values.keys()]).toEqual(uploads === 0 ? [] : [REF.sha256]);
   expect(Object.keys(JOB.handler)).toEqual(['handler', 'payload']);
+});
+
+function refuseInlinePayloads(request: object): void {
+  const tasks = handlerTasksIn(request) as { payload: Buffer }[];
+  if (tasks.some(({ payload }) => payload.length > 0)) throw invalidArgument([TOO_LARGE]);
+}
+
+// The fake coordinator doesn't answer on a submitter's stream.
+it.each(waysOut(MEDIUM).filter(([name]) => name !== 'a submitter'))(
+  '%s sends its %s again with references if it is refused for its size',
+  async (_name, _message, uploads, send) => {
+    store.onRequest = refuseInlinePayloads;
+    await send(await store.start());
+    expect(store.requests.length).toBeGreaterThan(1);
+    expect(store.values.size).toBe(uploads);
+  },
+);
+
+it('without a value store, a refusal for size keeps its violations and names the option', async () => {
+  const client = await store.start({ knowsValues: false });
+  store.onRequest = refuseInlinePayloads;
+  await expect(client.submitMany([MEDIUM])).rejects.toMatchObject({
+    code: 'invalidArgument',
+    message: expect.stringMatching(/in parts.*--value-store/) as string,
+    facts: { violations: [TOO_LARGE] },
+  });
 });
 
 it('a payload at the inline limit is not uploaded', async () => {

@@ -31,8 +31,8 @@ export function uploadPayloads(calls: Calls, payloads: readonly Uint8Array[], op
     try {
       await uploadValue(calls, payload, options);
     } catch (error) {
-      const { facts, message } = toClientError(error);
-      if (facts.reason !== 'NO_VALUE_STORE' && facts.reason !== 'FEATURE_LEVEL_TOO_LOW') throw error;
+      if (!lacksValueStore(error)) throw error;
+      const { message } = toClientError(error);
       // For such a cluster, the payload is simply too large. Programs know that refusal by its code.
       throw invalid(
         'handler.payload',
@@ -40,6 +40,12 @@ export function uploadPayloads(calls: Calls, payloads: readonly Uint8Array[], op
       );
     }
   });
+}
+
+/** Whether an upload has failed because the cluster has no value store, or is too old to have one. */
+export function lacksValueStore(error: unknown): boolean {
+  const { reason } = toClientError(error).facts;
+  return reason === 'NO_VALUE_STORE' || reason === 'FEATURE_LEVEL_TOO_LOW';
 }
 
 /** @throws SynodClientError */

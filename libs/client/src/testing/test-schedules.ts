@@ -52,9 +52,10 @@ export class TestSchedules {
     { ifRevision, paused = false, file = '' }: SetScheduleOptions = {},
   ): SetScheduleResult {
     const spec = scheduleSpecToWire(definition);
-    this.jobs.values.takePayloads([spec.job]);
     const { SetSchedule } = services.ScheduleService.service;
-    const { params = [] } = readRequest(SetSchedule, { scheduleId, spec, file }, clusterRules.readSchedule);
+    const { params = [] } = this.jobs.values.sendSpecs([spec.job], () =>
+      readRequest(SetSchedule, { scheduleId, spec, file }, clusterRules.readSchedule),
+    );
     this.checkRevision(scheduleId, ifRevision);
     const nowMs = testTime.wallMs();
     const stored = this.schedules.get(scheduleId);

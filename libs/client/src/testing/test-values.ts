@@ -1,9 +1,10 @@
 import { ValueTransferError } from '@synod/rpc';
 import type { ValueName, ValueSource } from '@synod/rpc';
-import type { WireJobSpecInput, WireValueRef, WireValueRefInput } from '@synod/wire';
+import type { WireValueRef, WireValueRefInput } from '@synod/wire';
 import { clientError } from '../errors.js';
 import type { ValueRef } from '../generated/api-types.js';
 import { detachLargePayloads, refOf } from '../stored-values/large-payloads.js';
+import { detachAfterRefusal, detachUnsendable, type Specs } from '../stored-values/surplus-payloads.js';
 import type { ValueTransfers } from '../worker/stored-values/attempt-store.js';
 
 /** Returns a reference as a coordinator would pass it on. */
@@ -40,11 +41,19 @@ export class TestValues {
   }
 
   /**
-   * Moves the large payloads of these specs into the store, as a client does before it sends them.
+   * Calls `send`, which validates `specs`, with the payloads that don't fit in the store, as a real client does.
    * @throws SynodClientError `invalidArgument`
    */
-  takePayloads(specs: readonly (WireJobSpecInput | null | undefined)[]): void {
-    for (const payload of detachLargePayloads(specs)) this.put(payload);
+  sendSpecs<Response>(specs: Specs, send: () => Response): Response {
+    let payloads = [...detachLargePayloads(specs), ...detachUnsendable(specs)];
+    for (;;) {
+      for (const payload of payloads) this.put(payload);
+      try {
+        return send();
+      } catch (error) {
+        payloads = detachAfterRefusal(specs, error);
+      }
+    }
   }
 
   private async upload(source: ValueSource): Promise<ValueName> {

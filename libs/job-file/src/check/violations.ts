@@ -1,12 +1,16 @@
 import { SynodClientError, type FieldViolation, type JobSpec } from '@synod/client';
 import {
   detachLargePayloads,
+  detachSurplus,
+  detachUnsendable,
   scheduleSpecToWire,
   setNotificationRequest,
   setQueueRequest,
   setWorkdaysRequest,
+  SIZE_REFUSAL,
   specsToWire,
   within,
+  type Specs,
 } from '@synod/client/requests';
 import {
   ContractError,
@@ -60,8 +64,9 @@ export function scheduleViolations({ scheduleId, spec, paused, pauseReason }: Sc
   const thrown = violationsOf(() => {
     const sent = { scheduleId, spec: scheduleSpecToWire(spec) };
     within('spec.job', () => detachLargePayloads([sent.spec.job]));
-    const request = received(services.ScheduleService.service.SetSchedule, sent);
-    violations.push(...violationsOf(() => setScheduleFromWire(request)));
+    const receive = () => received(services.ScheduleService.service.SetSchedule, sent);
+    violations.push(...violationsOfSpecs([sent.spec.job], () => setScheduleFromWire(receive())));
+    const request = receive();
     const when = request.spec === null ? undefined : scheduleTimingFromWire(request.spec);
     if (when !== undefined) violations.push(...timingViolations(when));
     else if (spec.timeZone) violations.push(...zoneViolations(spec.timeZone));
@@ -71,15 +76,28 @@ export function scheduleViolations({ scheduleId, spec, paused, pauseReason }: Sc
 }
 
 export function submissionViolations(jobs: readonly JobSpec[], key?: SubmissionKey): readonly FieldViolation[] {
-  return violationsOf(() => {
+  const violations: FieldViolation[] = [];
+  const thrown = violationsOf(() => {
     const request = {
       specs: specsToWire(jobs),
       idempotencyKey: key?.idempotencyKey ?? '',
       idempotencyKeyLifetimeMs: key?.idempotencyKey === undefined ? 0 : (key.idempotencyKeyLifetimeMs ?? 0),
     };
     for (const [index, spec] of request.specs.entries()) within(`specs[${index}]`, () => detachLargePayloads([spec]));
-    submitJobsFromWire(received(services.JobService.service.SubmitJobs, request));
+    const validate = () => submitJobsFromWire(received(services.JobService.service.SubmitJobs, request));
+    violations.push(...violationsOfSpecs(request.specs, validate));
   });
+  return [...violations, ...thrown];
+}
+
+/** Validates a request that holds `specs`, without the payloads that the client would move to the value store. */
+function violationsOfSpecs(specs: Specs, validate: () => unknown): readonly FieldViolation[] {
+  detachUnsendable(specs);
+  for (;;) {
+    const violations = violationsOf(validate);
+    const isTooLarge = violations.some(({ description }) => SIZE_REFUSAL.test(description));
+    if (!isTooLarge || detachSurplus(specs).length === 0) return violations;
+  }
 }
 
 function timingViolations({ timing, names }: TimingQuery): readonly FieldViolation[] {

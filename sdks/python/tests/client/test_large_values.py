@@ -10,6 +10,7 @@ import threading
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import ExitStack
 from datetime import timedelta
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -17,6 +18,7 @@ import pytest
 
 import synod
 from synod.client._schema import FIELDS
+from synod.client._surplus_payloads import pick_surplus
 from synod.models import JobSpec, ValueRef
 
 PAYLOAD = b'"' + b"x" * 300_000 + b'"'
@@ -26,6 +28,14 @@ REF_JSON = {"sha256": SHA256, "sizeBytes": str(len(PAYLOAD))}
 LARGE: JobSpec = {"handler": {"handler": "echo", "payload": PAYLOAD}}
 SMALL: JobSpec = {"handler": {"handler": "echo"}}
 FINISHED = {"jobId": "j1", "state": "succeeded", "attempts": [{"state": "succeeded", "resultRef": REF_JSON}]}
+MEDIUM: JobSpec = {"handler": {"handler": "echo", "payload": PAYLOAD[:1000]}}
+TOO_LARGE = {
+    "type": "urn:synod:problem:x",
+    "status": 400,
+    "code": "INVALID_REQUEST",
+    "detail": "Submit them in parts.",
+    "violations": [{"field": "jobs", "description": "take 5000000 bytes as stored"}],
+}
 ANY_ANSWER = {"jobId": "j1", "jobIds": ["j1", "j2"], "replayed": False, "jobs": [], "changes": []}
 
 
@@ -38,6 +48,7 @@ class Coordinator(ThreadingHTTPServer):
         self.job: dict[str, Any] = FINISHED
         self.value = PAYLOAD
         self.breaks_off = False
+        self.refuses_inline_payloads = False
         self.refusal: tuple[int, str] | None = None
         """The status and the code with which uploads and downloads fail."""
 
@@ -62,7 +73,10 @@ class Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         if self.path != "/v1/values":
             self.server.bodies.append(body.decode())
-            self.answer(ANY_ANSWER)
+            if self.server.refuses_inline_payloads and b'"payload"' in body:
+                self.answer(TOO_LARGE, 400)
+            else:
+                self.answer(ANY_ANSWER)
         elif self.server.refusal:
             self.refuse(*self.server.refusal)
         else:
@@ -115,18 +129,18 @@ def call(request: pytest.FixtureRequest, coordinators: list[Coordinator]) -> Cal
 
 
 UPLOADING: dict[str, Call] = {
-    "submit": lambda client: client.submit({**SMALL, "on_failure": LARGE}),
-    "submit_many": lambda client: client.submit_many([LARGE, synod.group([LARGE, LARGE], then=LARGE)]),
-    "run": lambda client: client.run(synod.Workflow(on_failure=LARGE).step("a", LARGE)),
-    "retry": lambda client: client.retry("j1", spec=LARGE),
-    "send": lambda client: client.send({**LARGE, "unique_key": "k"}, "topic"),
-    "schedules.set": lambda client: client.schedules.set("s", cron="@daily", job=LARGE),
-    "definitions.apply": lambda client: client.definitions.apply({"name": "s", "schedule": {"job": LARGE}}),
+    "submit": lambda client, job=LARGE: client.submit({**SMALL, "on_failure": job}),
+    "submit_many": lambda client, job=LARGE: client.submit_many([job, synod.group([job, job], then=job)]),
+    "run": lambda client, job=LARGE: client.run(synod.Workflow(on_failure=job).step("a", job)),
+    "retry": lambda client, job=LARGE: client.retry("j1", spec=job),
+    "send": lambda client, job=LARGE: client.send({**job, "unique_key": "k"}, "topic"),
+    "schedules.set": lambda client, job=LARGE: client.schedules.set("s", cron="@daily", job=job),
+    "definitions.apply": lambda client, job=LARGE: client.definitions.apply({"name": "s", "schedule": {"job": job}}),
 }
 HASHING: dict[str, Call] = {
-    "plan": lambda client: client.plan([LARGE]),
-    "retry": lambda client: client.retry("j1", spec=LARGE, dry_run=True),
-    "definitions.plan": lambda client: client.definitions.plan([{"name": "s", "schedule": {"job": LARGE}}]),
+    "plan": lambda client, job=LARGE: client.plan([job]),
+    "retry": lambda client, job=LARGE: client.retry("j1", spec=job, dry_run=True),
+    "definitions.plan": lambda client, job=LARGE: client.definitions.plan([{"name": "s", "schedule": {"job": job}}]),
 }
 
 
@@ -246,3 +260,35 @@ def test_get_returns_a_job_whose_result_cannot_be_had_and_reading_that_raises_th
     with pytest.raises(error_type, match="result of job j1") as caught:
         _ = job.attempts[-1].result
     assert caught.value.reason == reason
+
+
+@pytest.mark.parametrize(("ways", "uploads"), [(UPLOADING, 1), (HASHING, 0)], ids=["writes", "dry runs"])
+def test_every_request_is_sent_again_with_references_if_it_is_refused_for_its_size(
+    call: Call, coordinators: list[Coordinator], ways: dict[str, Call], uploads: int
+) -> None:
+    for server in coordinators:
+        server.refuses_inline_payloads = True
+    for way in ways.values():
+        call(partial(way, job=MEDIUM))
+    assert sum(len(server.bodies) for server in coordinators) == 2 * len(ways)
+    assert [data for server in coordinators for data in server.uploads] == [PAYLOAD[:1000]] * uploads * len(ways)
+
+
+def test_without_a_store_a_refusal_for_size_names_the_option_unless_the_payloads_are_secret(
+    call: Call, coordinators: list[Coordinator]
+) -> None:
+    for server in coordinators:
+        server.refuses_inline_payloads = True
+        server.refusal = (409, "NO_VALUE_STORE")
+    with pytest.raises(synod.InvalidArgumentError, match=r"in parts.*--value-store"):
+        call(lambda client: client.submit_many([MEDIUM]))
+    with pytest.raises(synod.InvalidArgumentError, match=r"in parts\.$"):
+        call(lambda client: client.submit_many([{"handler": {**MEDIUM["handler"], "secret_payload": True}}]))
+
+
+@pytest.mark.parametrize(
+    ("kib", "picked"),
+    [([200, 250, 250, 250, 256, 250, 250, 250, 250, 250], [4, 1]), ([200, 1, 200], [0]), ([1, 255], [1, 0]), ([], [])],
+)
+def test_the_same_payloads_go_to_the_store_as_in_the_typescript_library(kib: list[int], picked: list[int]) -> None:
+    assert pick_surplus([size * 1024 for size in kib]) == picked

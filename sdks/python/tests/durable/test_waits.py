@@ -8,6 +8,7 @@ import pytest
 from typing_extensions import assert_type
 
 import synod
+from synod.client._encode import encode
 from synod.client._large_payloads import PayloadRefs
 from synod.testing import TestClient
 from synod.worker.core.child.spec import decode_spec, encode_spec
@@ -183,7 +184,7 @@ def test_the_options_of_a_called_job_reach_the_workers_protocol_unchanged() -> N
         constraints=["zone=a"],
         retry={"max_attempts": 2, "backoff": "fixed", "initial": DAY, "not_retried_errors": ["X"]},
     ).job(1)
-    assert decode_spec(encode_spec(job, PayloadRefs()).SerializeToString(), b"") == job.spec
+    assert decode_spec(encode_spec(encode("JobSpec", job), PayloadRefs()).SerializeToString(), b"") == job.spec
 
 
 def test_a_retry_from_an_entry_keeps_an_early_signal() -> None:

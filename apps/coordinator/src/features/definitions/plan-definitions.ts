@@ -22,6 +22,7 @@ import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
 import { callerOf } from '../../api/access/caller.js';
+import { withKnownPayloads } from '../../api/known-payloads.js';
 import { MAX_DECODED_BYTES, tooLargeToDecode } from '../../api/large-messages/decoded-size.js';
 import type { OnThreadPool } from '../../kernel/thread-pool.js';
 import type { NotificationWarnings } from '../notifications/index.js';
@@ -67,7 +68,7 @@ export async function planDefinitions(
   for await (const definition of inTurns(inCreationOrder(definitions), call)) {
     const { set, paused } = definition.wire;
     const { command } = await prepareDefinition(view, definition, '', call);
-    planned.push({ command, set, paused });
+    planned.push({ command: comparable(view, command), set, paused });
     if (command.type !== 'setSchedule' || command.spec.job.task.kind !== 'workflow') continue;
     workflowBytes += MEMORY_PER_STORED_BYTE * specBytes(command.spec.job);
     if (workflowBytes > maxWorkflowBytes) {
@@ -93,6 +94,14 @@ export async function planDefinitions(
     changes.push(replaced.length === 0 ? change : { ...change, replacedFiles: await replacedFiles.of(replaced) });
   }
   return changes;
+}
+
+/** A large plan has references for payloads that are inline when their schedule is applied by itself. */
+function comparable(view: JobsView, command: DefinitionCommand): DefinitionCommand {
+  if (command.type !== 'setSchedule') return command;
+  const known = view.schedule(command.scheduleId)?.spec.job;
+  if (known === undefined) return command;
+  return { ...command, spec: { ...command.spec, job: withKnownPayloads(view, command.spec.job, known) } };
 }
 
 type Show = (definition: SetDefinition, set: string) => WireDefinitionInput | undefined;

@@ -1,9 +1,11 @@
-import { correctedSpecFromWire, retryJobFromWire } from '@synod/contracts';
+import { correctedSpecFromWire, retryJobFromWire, specSizeProblem } from '@synod/contracts';
 import type { JobRecord, RetryJob } from '@synod/jobs';
+import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
 import type { WireRetryJobRequest, WireRetryJobResponseInput } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
+import { withKnownPayloads } from '../../api/known-payloads.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import {
@@ -72,8 +74,11 @@ async function withCorrection(
   if (!request.spec) return command;
   const wire = withRunValues(request.spec, job);
   await checkStepsInSlices(wire, queueDefaults(view));
-  const { spec, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view), job);
-  checkSpec(call, spec);
+  const { spec: given, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view), job);
+  checkSpec(call, given);
+  const spec = job === undefined ? given : withKnownPayloads(view, given, job.spec);
+  const sizeProblem = spec === given ? undefined : specSizeProblem(spec);
+  if (sizeProblem !== undefined) throw invalidArgument([{ field: 'spec', description: sizeProblem }]);
   if (job?.firing !== undefined) checkUpstreamsOfRun(view, job.firing.scheduleId, spec, call);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
   const corrected = { ...correctedRetry(job, command, spec), ...source };

@@ -1,12 +1,13 @@
 import type { WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import { inParallel } from '../../stored-values/in-parallel.js';
+import { detachSurplus, movableBytes, SIZE_REFUSAL } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintOf, inStoredOrder, matchJobs } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
 import type { RunState } from './run-state.js';
 import type { WaitRunner } from './wait-runner.js';
-import { callOf, callResults, checkCalledJobs } from './waits.js';
+import { callOf, callResults, checkCalledJobs, type PreparedCall } from './waits.js';
 
 interface Call {
   readonly name: string;
@@ -35,9 +36,16 @@ export async function callJobs(
   const fingerprints = journalVersion >= 2 ? inStoredOrder(listed, match) : [];
 
   function send(given: readonly JobSpec[]): Promise<WireJournalAnswer | undefined> {
-    const { call, payloads } = run.checked(() => callOf(name, given, isList, hasStore));
-    const write = () => run.send({ name, call: { ...call, fingerprints } });
-    return payloads.length === 0 ? write() : upload(payloads).then(write);
+    return write(run.checked(() => callOf(name, given, isList, hasStore)));
+  }
+
+  async function write({ call, payloads }: PreparedCall): Promise<WireJournalAnswer | undefined> {
+    const sent = call.specs ?? [];
+    const hasSurplus = ({ outcome, message }: WireJournalAnswer): boolean =>
+      outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && SIZE_REFUSAL.test(message) && movableBytes(sent) > 0;
+    if (payloads.length > 0) await upload(payloads);
+    const answer = await run.send({ name, call: { ...call, fingerprints } }, hasSurplus);
+    return answer !== undefined && hasSurplus(answer) ? write({ call, payloads: detachSurplus(sent) }) : answer;
   }
 
   async function upload(payloads: readonly Uint8Array[]): Promise<void> {

@@ -117,8 +117,14 @@ export class RunState {
     if (this.host.journalVersion < 2) this.fail(`${what} needs feature level 14: upgrade all coordinators`);
   }
 
-  /** Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. */
-  async send(write: EntryWrite): Promise<WireJournalAnswer | undefined> {
+  /**
+   * Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. A refusal ends the run,
+   * unless `canCorrect` says that the caller will send a corrected write.
+   */
+  async send(
+    write: EntryWrite,
+    canCorrect?: (answer: WireJournalAnswer) => boolean,
+  ): Promise<WireJournalAnswer | undefined> {
     const received: { answer?: WireJournalAnswer } = {};
     if (write.step) this.size.addStep(write.name ?? '', write.step);
     this.host.write(write, (answer) => {
@@ -126,7 +132,7 @@ export class RunState {
       received.answer = answer;
       // The exit is set at once, so that no other branch of the handler starts a step meanwhile.
       const exit = exitAfter(answer);
-      if (exit !== undefined) this.exitWith(exit);
+      if (exit !== undefined && !canCorrect?.(answer)) this.exitWith(exit);
       this.wake();
     });
     while (received.answer === undefined && !this.host.isGivenUp()) await this.nextWake();

@@ -20,6 +20,7 @@ import type { JobState } from '../../generated/api-types.js';
 import { parseResult } from '../../job-result.js';
 import { isTopic } from '../../messages.js';
 import { detachLargePayloads } from '../../stored-values/large-payloads.js';
+import { detachSurplus } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { isObject } from '../../values/plain.js';
 import { isWellFormed } from '../../values/text-of.js';
@@ -126,10 +127,15 @@ export function callOf(name: string, jobs: readonly JobSpec[], isList: boolean, 
   if (tooLarge !== undefined) throw new DurableStepError(`a payload of the call "${name}" ${tooLarge}`);
   const call = { specs, isList };
   // A larger message would break the worker's session each time that it is sent.
-  if (messageBytes('Call', call) <= CALL_MAX_BYTES) return { call, payloads };
-  throw new DurableStepError(
-    `the jobs of the call "${name}" take more than ${CALL_MAX_BYTES} bytes: store their inputs and pass where`,
-  );
+  while (messageBytes('Call', call) > CALL_MAX_BYTES) {
+    const surplus = hasStore ? detachSurplus(specs) : [];
+    if (surplus.length === 0) {
+      const advice = hasStore ? 'make several calls' : 'make several calls, or give the coordinators --value-store';
+      throw new DurableStepError(`the jobs of the call "${name}" take more than ${CALL_MAX_BYTES} bytes: ${advice}`);
+    }
+    payloads.push(...surplus);
+  }
+  return { call, payloads };
 }
 
 function refuseIfInvalid<Value>(what: string, convert: () => Value): Value {

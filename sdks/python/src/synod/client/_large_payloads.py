@@ -17,6 +17,8 @@ from synod.errors import InvalidArgumentError
 @dataclass(frozen=True)
 class LargePayload:
     data: bytes = field(repr=False)
+    is_surplus: bool = False
+    """Whether the payload is too large only together with the others of its request."""
 
 
 class PayloadRefs:
@@ -25,10 +27,12 @@ class PayloadRefs:
     def __init__(self) -> None:
         self.hashes: dict[bytes, str] = {}
         """The payloads that have been named, with their hashes."""
+        self.has_surplus = False
 
     def ref_of(self, payload: LargePayload) -> dict[str, str]:
         """Return the JSON of a `ValueRef`."""
         data = payload.data
+        self.has_surplus |= payload.is_surplus
         if data not in self.hashes:
             self.hashes[data] = hashlib.sha256(data).hexdigest()
         return {"sha256": self.hashes[data], "sizeBytes": str(len(data))}

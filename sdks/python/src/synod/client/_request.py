@@ -14,6 +14,7 @@ from synod.client._encode import encode, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
 from synod.client._large_payloads import LargePayload, PayloadRefs
 from synod.client._settings import header_value
+from synod.client._surplus_payloads import MAX_REQUEST_BYTES, Specs, detach_surplus, detach_unsendable
 from synod.errors import InvalidArgumentError
 from synod.models import ValueRef
 from synod.worker.durable.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
@@ -68,12 +69,19 @@ class Request:
     """How long a value may take on its way to or from the store, on top of the try's time and the call's deadline."""
     is_dry_run: bool = False
     """Whether the request stores nothing, so that its large payloads needn't be uploaded."""
+    specs: Specs = ()
+    """The jobs in `body`. If they are too large together, their payloads are replaced in place."""
 
     def encode_body(self, refs: PayloadRefs) -> bytes:
         """Return the content for `build`. Afterwards, `refs` has the large payloads that it names."""
         if self.body is None:
             return self.content or b""
-        return refs.dump(_without_none(self.body))
+        if len(self.specs) > 1 or "workflow" in self.body:
+            detach_unsendable(self.specs)
+        while True:
+            content = refs.dump(_without_none(self.body))
+            if len(content) <= MAX_REQUEST_BYTES or not detach_surplus(self.specs):
+                return content
 
     def build(self, endpoint: Endpoint, token: str, try_seconds: float, content: bytes = b"") -> HttpRequest:
         """Create one try of this request."""
@@ -143,7 +151,7 @@ def key_or_random(key: str | None) -> str:
     return header_value(key, "idempotency_key") if key else f"{_OWN_KEY_PREFIX}{uuid.uuid4()}"
 
 
-def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
+def submission(body: dict[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
     """Create the request that submits a job, or a list of `jobs`. All its tries share one idempotency key."""
     lifetime_ms = _key_lifetime_ms(key, lifetime)
     key = key_or_random(key)
@@ -153,7 +161,15 @@ def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetim
     if submitter:
         headers["Synod-Submitter"] = submitter
     min_try_seconds = PATIENT_TRY_SECONDS if "jobs" in body else 0
-    return Request("POST", "/v1/jobs", body, headers=headers, idempotency_key=key, min_try_seconds=min_try_seconds)
+    return Request(
+        "POST",
+        "/v1/jobs",
+        body,
+        headers=headers,
+        idempotency_key=key,
+        min_try_seconds=min_try_seconds,
+        specs=body.get("jobs", [body]),
+    )
 
 
 def message_data(topic: object, data: object) -> str:
@@ -195,7 +211,7 @@ def message(
     if spec.get("handler", {}).get("secretPayload"):
         check_secret_data(text)
     by_key = {**body, "spec": spec, "submitter": submitter}
-    return Request("POST", "/v1/messages", by_key, idempotency_key=key)
+    return Request("POST", "/v1/messages", by_key, idempotency_key=key, specs=[spec])
 
 
 def _key_lifetime_ms(key: str | None, lifetime: timedelta | None) -> int | None:

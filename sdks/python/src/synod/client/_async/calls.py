@@ -16,6 +16,7 @@ from synod.client._large_payloads import PayloadRefs
 from synod.client._problems import explain_failed_upload, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
+from synod.client._surplus_payloads import detach_surplus, is_size_refusal
 from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError
 from synod.models import NotKept, ValueRef
 
@@ -35,31 +36,40 @@ class AsyncCalls:
         `deadline_seconds` limits the whole call. The client's default deadline doesn't count the time spent waiting
         behind calls that succeed, so that a large burst of calls doesn't fail on a healthy cluster.
 
-        The request's large payloads are uploaded first, each with a deadline of its own.
+        The request's large payloads are uploaded first, each with a deadline of its own. If the cluster refuses the
+        request for its size, further payloads are uploaded, and the request is sent again.
         """
         refs = PayloadRefs()
-        content = request.encode_body(refs)
-        if not request.is_dry_run:
-            for payload, sha256 in refs.hashes.items():
-                await self._upload_payload(payload, sha256)
-        started_at = monotonic_seconds()
-        turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
-        async with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
-            if deadline_seconds is None:
-                ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
-            else:
-                ends_at = started_at + deadline_seconds
-            failover = Failover(self.coordinators, request, ends_at - monotonic_seconds())
-            while True:
-                self.check_open()
-                try:
-                    answer = await self._try(request, content, failover)
-                except (SynodError, TransportError) as failure:
-                    pause_seconds = failover.failed(failure)
+        refusal: SynodError | None = None
+        while True:
+            uploaded = len(refs.hashes)
+            content = request.encode_body(refs)
+            if refs.hashes and not request.is_dry_run:
+                for payload in list(refs.hashes)[uploaded:]:
+                    await self._upload_payload(payload, refs, refusal)
+            started_at = monotonic_seconds()
+            turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
+            async with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
+                if deadline_seconds is None:
+                    ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
                 else:
-                    failover.succeeded()
-                    return answer
-                await sleep(pause_seconds)
+                    ends_at = started_at + deadline_seconds
+                failover = Failover(self.coordinators, request, ends_at - monotonic_seconds())
+                while True:
+                    self.check_open()
+                    try:
+                        answer = await self._try(request, content, failover)
+                    except TransportError as failure:
+                        pause_seconds = failover.failed(failure)
+                    except SynodError as failure:
+                        if is_size_refusal(failure) and detach_surplus(request.specs):
+                            refusal = failure
+                            break
+                        pause_seconds = failover.failed(failure)
+                    else:
+                        failover.succeeded()
+                        return answer
+                    await sleep(pause_seconds)
 
     async def send_patiently(self, request: Request) -> dict[str, Any]:
         """Like `send`, but wait longer for a slow coordinator before the request is repeated."""
@@ -109,16 +119,23 @@ class AsyncCalls:
         if self.pool.is_closed:
             raise ClientClosedError("this client is closed: create a new one")
 
-    async def _upload_payload(self, payload: bytes, sha256: str) -> None:
+    async def _upload_payload(self, payload: bytes, refs: PayloadRefs, refusal: SynodError | None) -> None:
+        """`refusal` is the cluster's answer to the request while this payload was inline."""
         try:
-            await self.upload_value(payload, sha256)
+            await self.upload_value(payload, refs.hashes[payload])
         except SynodError as error:
             message = f"a payload of {len(payload)} bytes needs the value store: {error}"
-            if error.reason in ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW"):
-                # For such a cluster, the payload is simply too large.
+            if error.reason not in ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW"):
+                error.args = (message,)
+                raise
+            # For such a cluster, the payload or its request is simply too large.
+            if not refs.has_surplus:
                 raise InvalidArgumentError(message, reason=error.reason) from None
-            error.args = (message,)
-            raise
+            refusal = refusal or InvalidArgumentError(
+                "The jobs are too large for one request: send less at a time.", reason="REQUEST_TOO_LARGE"
+            )
+            refusal.args = (f"{refusal} Their payloads wouldn't count if the coordinators had a --value-store.",)
+            raise refusal from None
 
     async def _try(self, request: Request, content: bytes, failover: Failover) -> dict[str, Any]:
         endpoint = failover.endpoint

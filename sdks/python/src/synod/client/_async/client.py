@@ -154,7 +154,7 @@ class AsyncClient:
         idempotency_key: str | None = None,
         idempotency_key_lifetime: timedelta | None = None,
     ) -> builtins.list[JobId[Result]]:
-        """Submit up to 10,000 jobs or 4 MiB in one request, all or none. Return their ids in the same order."""
+        """Submit up to 10,000 jobs in one request, all or none. Return their ids in the same order."""
         specs, decoders = [], []
         # A generator may yield one dict again and again, so each job is encoded before the next is taken.
         for index, job in enumerate(jobs):
@@ -276,7 +276,13 @@ class AsyncClient:
         body = encode("RetryOptions", options)
         if "spec" in body:
             body["submitter"] = self._submitter
-        request = Request("POST", path_of("jobs", job_id, ":retry"), body, is_dry_run=bool(options.get("dry_run")))
+        request = Request(
+            "POST",
+            path_of("jobs", job_id, ":retry"),
+            body,
+            is_dry_run=bool(options.get("dry_run")),
+            specs=[body.get("spec")],
+        )
         return decode(models.RetryResult, await self._calls.send_once(request))
 
     async def resubmit(self, job_id: str, *, idempotency_key: str | None = None) -> JobId[Any]:
@@ -475,7 +481,8 @@ class AsyncClient:
     async def plan(self, jobs: Iterable[models.JobSpec | models.HasSpec]) -> Sequence[models.PlannedJob]:
         """Say what would happen to each job or step if it were submitted now, without submitting it."""
         specs = [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]
-        answer = await self._calls.send_patiently(Request("POST", "/v1/jobs:plan", {"specs": specs}, is_dry_run=True))
+        request = Request("POST", "/v1/jobs:plan", {"specs": specs}, is_dry_run=True, specs=specs)
+        answer = await self._calls.send_patiently(request)
         return [decode(models.PlannedJob, job) for job in answer["jobs"]]
 
     async def check_fence(self, job_id: str, fencing_token: int) -> models.FenceCheck:

@@ -35,7 +35,10 @@ class AsyncDefinitions:
         encoded = [encode("Definition", each, f"definitions[{index}]") for index, each in enumerate(definitions)]
         body = {"definitions": encoded, "pruneSet": prune_set, "allowEmpty": allow_empty}
         try_seconds = PATIENT_TRY_SECONDS + len(encoded) * _PLAN_SECONDS_PER_DEFINITION
-        request = Request("POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds, is_dry_run=True)
+        specs = [each.get("schedule", {}).get("job") for each in encoded]
+        request = Request(
+            "POST", "/v1/definitions:plan", body, min_try_seconds=try_seconds, is_dry_run=True, specs=specs
+        )
         answer = await self._calls.send(request)
         return [decode(models.DefinitionChange, change) for change in answer["changes"]]
 
@@ -48,13 +51,15 @@ class AsyncDefinitions:
             ConflictError: The definition no longer has the `revision` that `plan` returned. Or, without `force`,
                 somebody has changed it in another way, or it belongs to another set.
         """
+        encoded = encode("Definition", definition, "definition")
+        specs = [encoded.get("schedule", {}).get("job")]
         body = {
-            "definition": encode("Definition", definition, "definition"),
+            "definition": encoded,
             "ifRevision": if_revision,
             "force": force,
             "submitter": self._submitter,
         }
-        answer = await self._calls.send_patiently(Request("POST", "/v1/definitions:apply", body))
+        answer = await self._calls.send_patiently(Request("POST", "/v1/definitions:apply", body, specs=specs))
         return decode(models.AppliedDefinition, answer)
 
     async def prune(

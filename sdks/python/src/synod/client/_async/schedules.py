@@ -37,13 +37,14 @@ class AsyncSchedules:
         await client.schedules.set("often", every=timedelta(minutes=5), job=report.job(1))
         ```
         """
+        encoded = encode("ScheduleSpec", spec)
         body = {
-            "spec": encode("ScheduleSpec", spec),
+            "spec": encoded,
             "paused": paused,
             "ifRevision": if_revision,
             "submitter": self._submitter,
         }
-        request = Request("PUT", path_of("schedules", schedule_id), body)
+        request = Request("PUT", path_of("schedules", schedule_id), body, specs=[encoded.get("job")])
         return decode(models.ScheduleChange, await self._calls.send_patiently(request))
 
     async def get(self, schedule_id: str) -> models.Schedule:

@@ -40,13 +40,14 @@ class Schedules:
         client.schedules.set("often", every=timedelta(minutes=5), job=report.job(1))
         ```
         """
+        encoded = encode("ScheduleSpec", spec)
         body = {
-            "spec": encode("ScheduleSpec", spec),
+            "spec": encoded,
             "paused": paused,
             "ifRevision": if_revision,
             "submitter": self._submitter,
         }
-        request = Request("PUT", path_of("schedules", schedule_id), body)
+        request = Request("PUT", path_of("schedules", schedule_id), body, specs=[encoded.get("job")])
         return decode(models.ScheduleChange, self._calls.send_patiently(request))
 
     def get(self, schedule_id: str) -> models.Schedule:

@@ -6,17 +6,20 @@ import itertools
 from collections.abc import Mapping, Sequence
 from concurrent.futures import Future
 from functools import partial
+from typing import TYPE_CHECKING
 
 from synod._retries import NEEDS_UPGRADE
-from synod._value_limits import payload_size_problem
 from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
 from synod.worker.core.messages import JournalAnswer, JournalWrite, Run, TryAnnounced
 from synod.worker.core.shared_state import SharedState
-from synod.worker.durable.entries import Answer, Entry, OpenTry, StepWrite, ValueRef, Write
+from synod.worker.durable.entries import Answer, CallWrite, Entry, OpenTry, StepWrite, ValueRef, Write
 from synod.worker.durable.limits import AT_MOST_ONCE
 from synod.worker.durable.stored_results import StoredResults
+
+if TYPE_CHECKING:
+    from synod.worker.core.child.outgoing_call import OutgoingCall
 
 
 class JournalWrites:
@@ -102,17 +105,34 @@ class ClusterStore:
         from synod.worker.core.child.journal_wire import encode_write
 
         try:
-            data, payloads = encode_write(write)
+            if isinstance(write, CallWrite):
+                # This imports the client, which steps and sleeps don't need.
+                from synod.worker.core.child.outgoing_call import OutgoingCall
+
+                self._send_call(OutgoingCall(write, has_store=self._size is not None), answer)
+            else:
+                self._writes.send(self._key, encode_write(write), answer)
+        except ValueError as error:
+            answer.set_result(Answer("refused", str(error)))
+
+    def _send_call(self, call: OutgoingCall, answer: Future[Answer]) -> None:
+        def on_reply(reply: Future[Answer]) -> None:
+            if call.shrink_after(reply.result()):
+                in_background(partial(self._send_call, call, answer))
+            else:
+                answer.set_result(reply.result())
+
+        try:
+            data, payloads = call.encode()
         except ValueError as error:
             answer.set_result(Answer("refused", str(error)))
             return
-        if not payloads:
-            self._writes.send(self._key, data, answer)
-        elif self._size is None:
-            problem = payload_size_problem(max(map(len, payloads)), is_secret=False, has_store=False)
-            answer.set_result(Answer("refused", f"a payload {problem}"))
+        reply: Future[Answer] = Future()
+        reply.add_done_callback(on_reply)
+        if payloads:
+            in_background(partial(self._store_payloads_and_send, call.name, payloads, data, reply))
         else:
-            in_background(partial(self._store_payloads_and_send, write.name, payloads, data, answer))
+            self._writes.send(self._key, data, reply)
 
     def _store_result_and_send(self, write: StepWrite, answer: Future[Answer]) -> None:
         data = write.value.encode()

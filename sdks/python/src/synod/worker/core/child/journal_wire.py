@@ -1,12 +1,10 @@
 """Converts a journal's entries, writes and answers to and from the cluster's messages."""
 
-from collections.abc import Mapping
 from typing import Any, Literal
 
 from synod.worker.core.session.enum_words import enum_number, enum_word
 from synod.worker.durable.entries import (
     Answer,
-    CallWrite,
     CancelledWrite,
     CaughtWrite,
     Child,
@@ -22,9 +20,6 @@ from synod.worker.durable.entries import (
 )
 from synod.worker.generated import wire
 
-# The cluster's limit. It is checked here, because a much larger message would end the worker's session.
-_MAX_CALL_BYTES = 4 * 1024 * 1024
-
 _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {
     wire.JOURNAL_OUTCOME_ACCEPTED: "accepted",
     wire.JOURNAL_OUTCOME_STALE: "stale",
@@ -33,12 +28,11 @@ _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {
 }
 
 
-def encode_write(write: Write) -> tuple[bytes, Mapping[bytes, str]]:
-    """Returns the message, and the large payloads that it names, with their hashes.
+def encode_write(write: Write) -> bytes:
+    """Takes any write but a call, for which there is `OutgoingCall`.
 
-    Raises ValueError for a call that can't be sent. The supervisor adds the sequence number and the attempt.
+    The supervisor adds the sequence number and the attempt.
     """
-    payloads: Mapping[bytes, str] = {}
     message = wire.JournalWrite(name=str.__str__(write.name))
     match write:
         case StepWrite():
@@ -60,16 +54,13 @@ def encode_write(write: Write) -> tuple[bytes, Mapping[bytes, str]]:
         case SignalWrite():
             message.signal.CopyFrom(wire.SignalWait(timeout_ms=write.timeout_ms, prompt=write.prompt))
             message.signal.SetInParent()
-        case CallWrite():
-            call, payloads = _encode_call(write)
-            message.call.CopyFrom(call)
         case ReceiveWrite():
             message.receive.CopyFrom(wire.Receive(topics=write.topics, max=write.max, timeout_ms=write.timeout_ms))
         case CaughtWrite():
             message.caught = True
         case CancelledWrite():
             message.cancelled = enum_number(message.DESCRIPTOR.fields_by_name["cancelled"].enum_type, write.kind)
-    return message.SerializeToString(), payloads
+    return message.SerializeToString()
 
 
 def decode_entry(data: bytes, assigned_at_ms: int) -> Entry:
@@ -85,19 +76,6 @@ def decode_answer(data: bytes) -> Answer:
         _entry_of(answer.entry) if answer.HasField("entry") else None,
         (answer.failed_attempts, answer.tries_left) if answer.tries_left else None,
     )
-
-
-def _encode_call(write: CallWrite) -> tuple[wire.Call, Mapping[bytes, str]]:
-    # This imports the client, which steps and sleeps don't need.
-    from synod.client._large_payloads import PayloadRefs
-    from synod.worker.core.child.spec import encode_spec
-
-    refs = PayloadRefs()
-    call = wire.Call(specs=[encode_spec(job, refs) for job in write.jobs], is_list=write.is_list)
-    if call.ByteSize() > _MAX_CALL_BYTES:
-        raise ValueError(f"its jobs take {call.ByteSize()} bytes, more than {_MAX_CALL_BYTES}: make several calls")
-    call.MergeFrom(wire.Call(fingerprints=write.fingerprints))
-    return call, refs.hashes
 
 
 def _entry_of(entry: wire.JournalEntry) -> Entry:

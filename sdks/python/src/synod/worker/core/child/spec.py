@@ -7,7 +7,6 @@ from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import Message
 
 from synod.client._decode import decode
-from synod.client._encode import encode
 from synod.client._large_payloads import LargePayload, PayloadRefs
 from synod.models import JobSpec
 from synod.worker.core.session.enum_words import enum_number, enum_word
@@ -22,10 +21,10 @@ def decode_spec(data: bytes, payload: bytes) -> JobSpec:
     return spec
 
 
-def encode_spec(job: object, refs: PayloadRefs) -> wire.JobSpec:
-    """Takes whatever the client's `submit` takes. Raises ValueError."""
+def encode_spec(encoded: dict[str, Any], refs: PayloadRefs) -> wire.JobSpec:
+    """Takes a job as the client's `encode` returns it. Raises ValueError."""
     spec = wire.JobSpec()
-    _fill(spec, encode("JobSpec", job), refs)
+    _fill(spec, encoded, refs)
     return spec
 
 
