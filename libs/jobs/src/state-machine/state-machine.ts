@@ -11,7 +11,7 @@ import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';
 import type { BackfillKey, CommandEnvelope } from '../model/commands/commands.js';
 import { advanceCalls } from '../features/durable-steps/calls/advance-calls.js';
-import { inlineResultShare } from '../features/values/inline-result-share.js';
+import { inlineResultShare } from './inline-result-share.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';

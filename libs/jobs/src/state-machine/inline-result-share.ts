@@ -1,8 +1,8 @@
-import type { JobsState } from '../../model/jobs-state.js';
-import type { CalledBy } from '../../model/records/journal.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
-import { shareOfJournal } from '../durable-steps/calls/inline-results.js';
-import { shareOfWorkflow } from '../workflows/result-shares.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { CalledBy } from '../model/records/journal.js';
+import type { ChildPlace } from '../model/records/workflow.js';
+import { shareOfJournal } from '../features/durable-steps/calls/inline-results.js';
+import { shareOfWorkflow } from '../features/workflows/result-shares.js';
 
 /**
  * Returns how many bytes of an unfinished job's result its workflow or its caller can keep inline. The job's worker
