@@ -7,7 +7,7 @@ import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
 import { resultWithoutGaps } from '../../model/records/skipped-items.js';
 import { earlierSteps } from '../../model/records/step-graph.js';
-import { closesGaps, storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
+import { closesGaps, storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import type { StoredInputs } from '../../model/tables/jobs/stored-inputs.js';
 
 /** The input that a child job of a workflow or job array receives, in addition to its job spec. */
@@ -38,9 +38,15 @@ export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const inputs = inputsOf(job);
   const { parent, index, step } = place;
   if (step !== undefined)
-    return { parent, step, results: resultsBefore(parts, index), inputs, ...storedInputsOf(parts, index) };
+    return { parent, step, results: resultsBefore(parts, index), inputs, ...storedBefore(parts, index) };
   const own = { parent, index, size: parts.states.size, item: parts.items[index], inputs };
   return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
+}
+
+/** A request downloads nothing, but its agent must know that results are stored, or it would send only the others. */
+function storedBefore(parts: ChildrenEntry, index: number): StoredInputs | undefined {
+  const storedResults = unsendableResultsOf(parts, index);
+  return storedResults.length > 0 ? { storedResults, outputs: [] } : storedInputsOf(parts, index);
 }
 
 function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<string, string>> {
@@ -52,7 +58,7 @@ function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<str
     const note = parts.noteOf(at);
     const { outcomes, values } = note;
     const result = closesGaps(parts, at, index) ? resultWithoutGaps(note) : note.result;
-    // A request gets no stored results, so it must not get their empty placeholders either.
+    // An agent without the feature `values` would send the empty placeholders of stored results.
     if (!isRequest || !values?.some((kept) => kept.result !== undefined)) results.push([name, result]);
     if (outcomes !== undefined) results.push([name + OUTCOMES_SUFFIX, outcomes]);
   }

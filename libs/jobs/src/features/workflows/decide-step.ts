@@ -1,5 +1,5 @@
 import { failedItemIndexes } from '../../model/records/allowed-failures.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { WHOLE_REQUESTS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { Step } from '../../model/records/job.js';
 import { parameterAt, readParameter, readsParameter } from './read-parameter.js';
 import type { RunInputs } from '../../model/records/parameter.js';
@@ -7,6 +7,7 @@ import { comparisonsOf, parseResultPath } from '../../model/records/conditions.j
 import type { ResultPath } from '../../model/records/conditions.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { evaluateCondition } from './evaluate-condition.js';
+import { sendsInputsAsBody } from './inline-readers.js';
 import { isMalformedList } from './malformed-lists.js';
 import { missingInputOf, missingInputText } from './mark-steps.js';
 import { parseCondition } from './parse-condition.js';
@@ -15,7 +16,7 @@ import type { NotRun } from './read-result.js';
 import { MAX_ITEMS } from '../../model/records/workflow.js';
 import { excerpt, itemsOf, plainText } from '../../model/records/result-values.js';
 import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/kept-values.js';
-import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
+import { storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { graphOf } from '../../model/records/step-graph.js';
 
 export interface ReadyStep {
@@ -41,7 +42,20 @@ export function decideStep(
     byMarkedSteps(parts, index) ??
     byCondition(parts, step, isExact, inputs) ??
     byItems(parts, step, isExact, inputs);
-  return (decision.state === 'ready' && byStoredResults(parts, index)) || decision;
+  if (decision.state !== 'ready') return decision;
+  return byStoredResults(parts, index) ?? byRequestBody(parts, index, featureLevel) ?? decision;
+}
+
+/** Fails a request whose body would lack a stored result. Only agents with the feature `values` would notice that. */
+function byRequestBody(parts: ChildrenEntry, index: number, featureLevel: number): NotRun | undefined {
+  const { task } = (parts.steps[index] as Step).job;
+  if (featureLevel < WHOLE_REQUESTS_LEVEL || task.kind !== 'http' || !sendsInputsAsBody(task)) return undefined;
+  const [stored] = unsendableResultsOf(parts, index);
+  if (stored === undefined) return undefined;
+  return {
+    state: 'failed',
+    reason: `the result of ${stored.step} is in the value store, so a request can't send it: return less, or give this step a body of its own`,
+  };
 }
 
 function byStoredResults(parts: ChildrenEntry, index: number): NotRun | undefined {

@@ -96,6 +96,21 @@ it('a list that fits into the header of a request stays inline despite a copy', 
   expect(driver.machine.partInput(placeOf(id, 1)).results).toEqual({ a: `[${'1'.repeat(300)}]` });
 });
 
+it('a request whose body would lack a stored result fails, and names that result', () => {
+  const id = submitPair(HANDLER, request('POST'));
+  const resultRef = driver.upload(aValue(1, 70_000), BY_ATTEMPT);
+  driver.finish('w1', driver.assign(driver.part(id, 0), 'w1'), anEnd('succeeded', { resultRef }));
+  const { state, parts } = driver.job(id);
+  expect(state).toBe('failed');
+  expect(parts?.notes.find(({ index }) => index === 1)?.reason).toContain('the result of a is in the value store');
+});
+
+it('the agent of a request without a body is told which results are stored', () => {
+  const id = submitPair(tasks(1), request('GET'));
+  succeedWithCopy(driver.part(id, 0), 0, 'x'.repeat(5_000));
+  expect(driver.machine.partInput(placeOf(id, 1)).storedResults).toMatchObject([{ step: 'a', index: 0 }]);
+});
+
 it('a step still has its warning when the copy of a truncated response is kept', () => {
   const id = submitPair(request('GET'));
   succeedWithCopy(id, 0, `{"body":"${'x'.repeat(5_000)}","truncated":true}`);

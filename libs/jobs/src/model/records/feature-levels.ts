@@ -161,6 +161,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a restart keeps the submitted payload and the first start',
       'a signal that repeats one of an earlier round is refused',
       'a workflow keeps the stored copy of a result that exceeds its share, and says when values may expire early',
+      'an HTTP step fails at once if its body would lack a stored result',
       'items keep their indexes after an allowed failure',
     ],
   },
@@ -327,6 +328,9 @@ export const VALUES_LEVEL = 14;
 
 /** The feature level from which a report may have a stored copy of its result, and a parent records unkept values. */
 export const RESULT_COPIES_LEVEL = 15;
+
+/** The feature level from which an HTTP step fails without a job if its body would lack a stored result. */
+export const WHOLE_REQUESTS_LEVEL = 15;
 
 /** The feature level from which neither a jump of the time nor an adoption shortens the retention of values. */
 export const VALUE_RETENTION_LEVEL = 15;

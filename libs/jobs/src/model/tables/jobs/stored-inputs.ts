@@ -38,6 +38,12 @@ export function storedInputsOf(parts: ChildrenEntry, index: number): StoredInput
   return storedResults.length + outputs.length === 0 ? undefined : { storedResults, outputs };
 }
 
+/** Returns the stored results of earlier steps if the step at `index` is an HTTP request, which can't carry them. */
+export function unsendableResultsOf(parts: ChildrenEntry, index: number): readonly StoredResult[] {
+  if (parts.valueUnits === 0 || parts.steps[index]?.job.task.kind !== 'http') return [];
+  return [...earlierSteps(parts.steps, index)].flatMap((at) => inputsFrom(parts, at).storedResults);
+}
+
 /**
  * Returns the indexes of the steps whose values the step at `index` gets. Commands and handlers get the results of all
  * earlier steps. Only a command gets outputs, from the steps that it directly needs.
