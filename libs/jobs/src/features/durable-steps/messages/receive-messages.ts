@@ -69,9 +69,11 @@ function newWait({ timeMs }: EntryContext, job: JobEntry, { name, timeoutMs }: R
   };
 }
 
+/** Messages that were passed on may have joined a full mailbox, so the first batch has the room of two. */
 function exemptPartOf(messages: readonly MailboxMessage[], journal: Journal): number {
   const dataBytes = messages.reduce((sum, { data }) => sum + utf8Length(data), 0);
-  return Math.min(dataBytes, MAX_MAILBOX_BYTES - exemptBytesOf(journal));
+  const usedBytes = exemptBytesOf(journal);
+  return Math.min(dataBytes, usedBytes === 0 ? 2 * MAX_MAILBOX_BYTES : Math.max(0, MAX_MAILBOX_BYTES - usedBytes));
 }
 
 /** A handler would take a part of its batch for all that has arrived. */

@@ -92,6 +92,18 @@ it('passed messages go before those of the pending job, even if its mailbox is f
   expect(driver.unread(pending)).toEqual(['2', large]);
 });
 
+it('two full mailboxes that have merged are received in one batch', () => {
+  const attempt = startBusyConsumer();
+  const pending = driver.submitOne(CONSUMER);
+  const large = '1'.repeat(MAX_MAILBOX_BYTES - 10);
+  driver.sendTo(CONSUMER, large);
+  driver.sendTo(pending, large);
+  driver.finish('w', attempt);
+  expect(driver.unread(pending)).toHaveLength(3);
+  driver.round(pending, receive('all', { max: 100 }));
+  expect(driver.unread(pending)).toEqual([]);
+});
+
 it.each([
   ['is a command', CONSUMER, aSpec({ uniqueKey: 'account' })],
   ['is atMostOnce', CONSUMER, { ...CONSUMER, mode: 'atMostOnce' }],
