@@ -34,8 +34,8 @@ export const DURABLE_STEP_MUTANTS = [
     edits: [
       edit(
         RUN_STATE,
-        'if (exit !== undefined) this.exitWith(exit);',
-        "if (exit?.kind === 'stopped') this.goesOn = true; else if (exit !== undefined) this.exitWith(exit);",
+        'if (exit !== undefined && !canCorrect?.(answer)) this.exitWith(exit);',
+        "if (exit?.kind === 'stopped') this.goesOn = true; else if (exit !== undefined && !canCorrect?.(answer)) this.exitWith(exit);",
       ),
       edit(RUN_STATE, '&& !this.host.isGivenUp()', ''),
       edit(RUN_STATE, 'haltUnlessActive(): void {', 'haltUnlessActive(): void { if (this.goesOn) return;'),

@@ -333,7 +333,7 @@ export interface CleanUp {
    */
   readonly deadlineMs: number;
   /** Set if a failure has started the clean-up, such as the job's timeout. The job then ends as failed. */
-  readonly failure:
+  readonly failure?:
     | {
         /** The name of the error or of its class. At most 128 characters. */
         readonly type: string;
@@ -347,7 +347,7 @@ export interface CleanUp {
       }
     | undefined;
   /** True while the clean-up and its time have not begun, because called jobs are still being cancelled. */
-  readonly awaitsCalledJobs: boolean | undefined;
+  readonly awaitsCalledJobs?: boolean | undefined;
 }
 
 /** The status of one coordinator. */
@@ -1227,7 +1227,7 @@ export interface MailboxMessage {
   /** When the cluster accepted the message, in Unix milliseconds. */
   readonly sentAtMs: number;
   /** Set if the data is in the value store. `data` is then empty for a worker, and a placeholder for a client. */
-  readonly dataRef: ValueRef | undefined;
+  readonly dataRef?: ValueRef | undefined;
 }
 
 /** The cluster's membership after a coordinator was removed. */
@@ -1319,7 +1319,7 @@ export interface Parts {
    */
   readonly turn?: string | undefined;
   /** Set if some stored results or outputs of the child jobs may expire while the workflow or array still runs. */
-  readonly warning: string | undefined;
+  readonly warning?: string | undefined;
 }
 
 /** The effects of a simulated placement change. */
