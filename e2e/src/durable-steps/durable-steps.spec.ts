@@ -127,6 +127,10 @@ describe('durable steps on a cluster of three coordinators', () => {
     const { jobId } = await cluster.client.send(loop.job(1, { uniqueKey: 'loop' }), 'note', 'kept');
     await startWorker({ handlers: [handler] });
 
+    // On a busy machine, all rounds together take longer than one wait may.
+    for (let round = 50; round < rounds; round += 50) {
+      await until(`round ${round}`, () => keys.size >= round || undefined);
+    }
     const job = await finished(jobId);
     expect(resultOf(job)).toEqual([{ topic: 'note', data: 'kept' }]);
     expect(job.journal?.restarts).toBe(rounds - 1);
