@@ -1,6 +1,8 @@
 import { SynodWorker } from '@synod/client';
 import { TestClient } from '@synod/client/testing';
 import { LocalCluster } from '../harness/cluster.js';
+import { until } from '../harness/until.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
 import { findPython } from '../worker-conformance/commands.js';
 import { clientTarget } from './runner/client-target.js';
 import { PythonTargets } from './runner/python-target.js';
@@ -27,7 +29,10 @@ describe('a real cluster', () => {
   let worker: SynodWorker;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
+    // Test clients accept what a cluster with a value store accepts.
+    const coordinatorArgs = ['--value-store', createWorkDirectory('synod-values-')];
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0, coordinatorArgs });
+    await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
     worker = new SynodWorker({ addresses: cluster.addresses, handlers: [scriptHandler], capacity: 100, log: false });
     await worker.start();
   });

@@ -30,5 +30,12 @@
     - { send: { script: [], uniqueKey: a, mode: atMostOnce }, refused: *invalid }
     - { send: { script: [], uniqueKey: a, array: { size: 2 } }, refused: *invalid }
     - { send: { script: [], uniqueKey: a }, topic: '', refused: *invalid }
-    - { send: { script: [], uniqueKey: a }, data: { characters: 70000 }, refused: *invalid }
     - { list: {}, expect: [] }
+
+- name: a message may be larger than the inline limit
+  actions:
+    - send: { script: [{ receive: next }], uniqueKey: a }
+      data: { characters: 70000 }
+      as: job
+    - wait: $job
+      expect: { state: succeeded, result: [[{ characters: 70000 }]] }
