@@ -94,7 +94,8 @@ export class PipelineRuns {
         run,
         step,
         item: undefined,
-        items: [...(run.stepJobs.get(step.name)?.items ?? [])],
+        // Skipped items leave holes in the list, which `slice` keeps.
+        items: run.stepJobs.get(step.name)?.items.slice() ?? [],
       };
       run.stepJobs.set(step.name, child);
       this.children.set(jobId, child);
