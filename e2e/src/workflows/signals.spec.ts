@@ -165,7 +165,8 @@ schedules:
       expect(text).toContain(`synod job signal ${jobId}.approve`);
     }
     const data = '{"replicas":3,"id":1234567890123456789}';
-    expect(await stdoutOf(`job signal ${jobId}.approve --data ${data}`)).toContain('is approved');
+    // The command sends the signal again if the new leader is slow to answer, and then reports the repetition.
+    expect(await stdoutOf(`job signal ${jobId}.approve --data ${data}`)).toMatch(/is approved|was approved before/);
     expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
     expect(await stdoutOf(`job logs ${jobId}.apply`)).toBe(data);
     expect(await deployment.result(client, jobId, 'approve')).toMatchObject({ replicas: 3 });
