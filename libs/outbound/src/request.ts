@@ -17,7 +17,7 @@ export interface ProxiedRequest extends Pick<RequestOptions, 'maxHeaderSize' | '
   readonly signal: AbortSignal;
   /** The IP address to which the proxy must connect. If absent, the proxy resolves the URL's host. */
   readonly address?: string | undefined;
-  /** Has the authorities of the destination's certificate, if they aren't Node's own. It doesn't apply to the proxy. */
+  /** The certificate authorities to trust for the destination, in place of Node's own. Not used for the proxy. */
   readonly secureContext?: SecureContext | undefined;
 }
 

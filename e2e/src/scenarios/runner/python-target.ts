@@ -9,7 +9,7 @@ import type { Outcome, Target } from './target.js';
 /** Runs python_target.py, which keeps a Python test client for each scenario. */
 export class PythonTargets {
   private readonly child: ChildProcessByStdio<Writable, Readable, null>;
-  /** Takes the outcome of each scenario's current call. */
+  /** For each scenario, the callback that resolves its pending call to the Python process. */
   private readonly callers = new Map<string, (outcome: Outcome) => void>();
   private readonly exited: Promise<void>;
 

@@ -124,7 +124,7 @@ export class FailureChecker {
   }
 }
 
-/** Returns a step's items by index, or undefined if it is no loop. A loop over another step skips its failed items. */
+/** Returns a loop's items by index, without those that failed in the step it loops over. Undefined for other steps. */
 function itemsOf({ run, step }: ChildJob): ReadonlyMap<number, unknown> | undefined {
   const source = step.forEach === undefined ? undefined : run.stepJobs.get(step.forEach);
   if (source === undefined) return step.items && new Map(step.items.entries());

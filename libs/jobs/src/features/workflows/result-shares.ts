@@ -18,7 +18,7 @@ import type { InlineReads } from './inline-readers.js';
 
 /** The largest result that a report can hold. */
 export const MAX_INLINE_RESULT_BYTES = 64 * 1024;
-/** A stored result takes its reference and a placeholder in its step's list. */
+/** The room that a stored result takes in its workflow: a reference, and a placeholder in the list of results. */
 const STORED_RESULT_UNITS = REFERENCE_UNITS + 'null,'.length;
 /** What one entry of a step's outcomes takes without its item. */
 const OUTCOME_UNITS = 48;

@@ -3,7 +3,7 @@ import { fingerprintOf } from './idempotency-key.js';
 import type { Journal, KeptSignal, UsedSignal } from './journal.js';
 import type { Signal } from './signal.js';
 
-// These figures decide what a command does, so changing one needs a new feature level.
+// These limits affect the state machine's decisions, so changing one needs a new feature level.
 
 /** How many signals a job remembers besides those of its last round. */
 const MAX_OLDER_SIGNALS = 100;

@@ -69,7 +69,7 @@ function canTakeOver(next: JobEntry, job: JobEntry, passed: readonly MailboxMess
   );
 }
 
-/** Submits the job again, without the points in time that were meant for its own start. */
+/** Creates a new job from the submitted spec. `runAtMs` and `expiresAtMs` applied only to the original job. */
 function createSuccessor(state: JobsState, entry: EntryContext, job: JobEntry): JobEntry {
   const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, ...spec } = submittedSpec(job);
   const { principal, source } = job.submittedBy;

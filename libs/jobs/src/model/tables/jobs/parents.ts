@@ -167,7 +167,7 @@ export class Parents {
     return problem;
   }
 
-  /** Records in a parent, and in its workflow, that some values of its child jobs may expire while it runs. */
+  /** Flags a parent job and its workflow, so that both warn that stored values of child jobs may expire early. */
   private noteUnkeptValues(parent: ParentEntry, featureLevel: number): void {
     if (featureLevel < RESULT_COPIES_LEVEL || parent.parts.hasUnkeptValues) return;
     parent.parts.hasUnkeptValues = true;
