@@ -25,6 +25,37 @@
       with: { groupBy: state }
       expect: { total: 3, groups: [{ key: failed, count: 1 }, { key: succeeded }, { key: waiting }] }
 
+- name: a handler is selected by its exact name, and an empty name is refused
+  actions:
+    - submitMany:
+        - { script: [{ signal: go }] }
+        - { handler: { handler: script-2 }, queue: $own }
+        - { exec: { command: script }, queue: $own }
+      as: [exact, longer, command]
+    - { list: { handler: script }, expect: [$exact] }
+    - { count: { handler: Script }, expect: { total: 0 } }
+    - { list: { handler: '' }, refused: { code: invalidArgument } }
+    - { count: { handler: '' }, refused: { code: invalidArgument } }
+    - { cancelMany: { handler: '' }, refused: { code: invalidArgument } }
+    - { cancelMany: { handler: script }, expect: { jobIds: [$exact] } }
+    - cancelMany: {}
+    - { deleteMany: { handler: script-2 }, expect: { jobIds: [$longer] } }
+
+- name: with childJobs, counts and cancellations reach the steps of a workflow in another queue
+  actions:
+    - submit:
+        queue: $own-other
+        workflow:
+          steps:
+            - { name: child, job: { script: [{ signal: go }], queue: $own } }
+            - { name: parent, job: { script: [], queue: $own }, needs: { child: succeeded } }
+      as: flow
+    - { until: $flow.child, expect: { waitReason: signal } }
+    - { count: { handler: script }, expect: { total: 0 } }
+    - { count: { handler: script, childJobs: true }, expect: { total: 1 } }
+    - cancelMany: { childJobs: true, states: [waiting, ready] }
+    - { wait: $flow.parent, expect: { state: cancelled } }
+
 - name: jobs are found by their worker and by a text, which never matches a secret
   except: { python: it refuses these filters }
   actions:

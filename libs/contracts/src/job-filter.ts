@@ -27,6 +27,8 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   }
   const uniqueKey = violations.text(prefix, 'unique_key', wire.uniqueKey, FILTER_VALUE_RULE);
   if (wire.uniqueKey === '') violations.add(prefix, 'unique_key', 'is empty: give a key, or leave it out');
+  const handler = violations.text(prefix, 'handler', wire.handler, FILTER_VALUE_RULE);
+  if (wire.handler === '') violations.add(prefix, 'handler', 'is empty: give a name, or leave it out');
   const { date } = wire;
   if (date !== undefined && !isCalendarDay(date)) {
     violations.add(prefix, 'date', `must be ${DATE_FORM}, not ${shown(date)}`);
@@ -40,6 +42,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(schedule === '' ? {} : { schedule }),
     ...(worker === '' ? {} : { worker }),
     ...(uniqueKey === '' ? {} : { uniqueKey }),
+    ...(handler === '' ? {} : { handler }),
     ...(wire.childJobs ? { childJobs: true } : {}),
     ...(wire.awaitingSignal ? { awaitingSignal: true } : {}),
     ...(date === undefined ? {} : { date }),

@@ -10,6 +10,7 @@ const state = option.choice({ summary: '', choices: STATES });
 export interface FilterFlags {
   readonly state?: readonly JobState[];
   readonly queue?: string;
+  readonly handler?: string;
   readonly label?: Record<string, string>;
   readonly uniqueKey?: string;
   readonly schedule?: string;
@@ -27,6 +28,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
   return command
     .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)
     .option('--queue <name>', 'only jobs of this queue')
+    .option('--handler <name>', 'only jobs of exactly this handler; --child-jobs finds steps too')
     .option('--label <key=value>', 'only jobs with this label; if repeated, all labels must match', keyValue('--label'))
     .option('--unique-key <key>', 'only jobs with this unique key, finished or not', parseUniqueKey)
     .option('--schedule <id>', 'only jobs that this schedule submitted')
@@ -47,33 +49,20 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
 }
 
 export function filterOf(flags: FilterFlags): JobSetFilter {
-  const {
-    state: states,
-    queue,
-    label: labels,
-    uniqueKey,
-    schedule,
-    date,
-    worker,
-    text,
-    childJobs,
-    awaitingSignal,
-    since: sinceMs,
-    until: untilMs,
-  } = flags;
   const fields = Object.entries({
-    states,
-    queue,
-    labels,
-    uniqueKey,
-    schedule,
-    date,
-    worker,
-    text,
-    childJobs,
-    awaitingSignal,
-    sinceMs,
-    untilMs,
+    states: flags.state,
+    queue: flags.queue,
+    handler: flags.handler,
+    labels: flags.label,
+    uniqueKey: flags.uniqueKey,
+    schedule: flags.schedule,
+    date: flags.date,
+    worker: flags.worker,
+    text: flags.text,
+    childJobs: flags.childJobs,
+    awaitingSignal: flags.awaitingSignal,
+    sinceMs: flags.since,
+    untilMs: flags.until,
   });
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }

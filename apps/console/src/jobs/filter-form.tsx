@@ -44,6 +44,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
       {isOpen && (
         <div class="fields">
           <Field label="Queue" {...bind('queue')} />
+          <Field label="Handler" {...bind('handler')} />
           <Field label="Unique key" {...bind('uniqueKey')} />
           <Field label="Schedule" {...bind('schedule')} />
           <Field label="For the day" type="date" {...bind('date')} />

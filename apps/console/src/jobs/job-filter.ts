@@ -10,6 +10,7 @@ export function filterOf(parameters: URLSearchParams) {
     labels: parameters.getAll('labels'),
     text: one('text'),
     queue: one('queue'),
+    handler: one('handler'),
     uniqueKey: one('uniqueKey'),
     schedule: one('schedule'),
     date: one('date'),

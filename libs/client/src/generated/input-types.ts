@@ -552,6 +552,11 @@ export interface JobFilter {
   readonly uniqueKey?: string;
   /** If true, selects only the runs of schedules that are outdated, and that no later run has replaced. */
   readonly outdated?: boolean;
+  /**
+   * Only jobs of the handler with exactly this name. Set `childJobs` to find workflow steps too. An empty name is
+   * refused.
+   */
+  readonly handler?: string;
 }
 
 /** Describes how, where and when a job runs. */

@@ -17,7 +17,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
       labels: spec.labels,
       uniqueKey: spec.uniqueKey,
       inputs: { date },
-      // Only a text search needs this conversion.
+      // Only a search by text or handler needs this conversion.
       get task() {
         return taskOf(spec);
       },

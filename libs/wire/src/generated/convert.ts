@@ -2940,6 +2940,7 @@ export interface GivenJobFilter {
   readonly awaitingSignal?: boolean | undefined;
   readonly date?: string | undefined;
   readonly uniqueKey?: string | undefined;
+  readonly handler?: string | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -2956,6 +2957,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     awaitingSignal: given.awaitingSignal,
     date: given.date,
     uniqueKey: given.uniqueKey,
+    handler: given.handler,
   };
 }
 
@@ -3459,6 +3461,7 @@ export interface GivenListJobsRequest {
   readonly date?: string | undefined;
   readonly uniqueKey?: string | undefined;
   readonly outdated?: boolean | undefined;
+  readonly handler?: string | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -3480,6 +3483,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     date: given.date,
     uniqueKey: given.uniqueKey,
     outdated: given.outdated,
+    handler: given.handler,
   };
 }
 

@@ -6676,6 +6676,11 @@ const schema: unknown = {
                   "oneof": [
                     "uniqueKey"
                   ]
+                },
+                "_handler": {
+                  "oneof": [
+                    "handler"
+                  ]
                 }
               },
               "fields": {
@@ -6760,6 +6765,13 @@ const schema: unknown = {
                 "outdated": {
                   "type": "bool",
                   "id": 190
+                },
+                "handler": {
+                  "type": "string",
+                  "id": 200,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -7944,6 +7956,11 @@ const schema: unknown = {
                   "oneof": [
                     "uniqueKey"
                   ]
+                },
+                "_handler": {
+                  "oneof": [
+                    "handler"
+                  ]
                 }
               },
               "fields": {
@@ -8005,6 +8022,13 @@ const schema: unknown = {
                 "uniqueKey": {
                   "type": "string",
                   "id": 131,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "handler": {
+                  "type": "string",
+                  "id": 200,
                   "options": {
                     "proto3_optional": true
                   }

@@ -991,6 +991,9 @@ class JobFilter(TypedDict, total=False):
     unique_key: str
     """Only jobs with this unique key, whether or not they have finished. Without `queue`, it matches in all
     queues. An empty key is refused."""
+    handler: str
+    """Only jobs of the handler with exactly this name. Set child_jobs to find workflow steps too. An empty
+    name is refused."""
 
 
 class ListOptions(TypedDict, total=False):
@@ -1033,6 +1036,9 @@ class ListOptions(TypedDict, total=False):
     queues. An empty key is refused."""
     outdated: bool
     """If true, selects only the runs of schedules that are outdated, and that no later run has replaced."""
+    handler: str
+    """Only jobs of the handler with exactly this name. Set child_jobs to find workflow steps too. An empty
+    name is refused."""
 
 
 class CancelOptions(TypedDict, total=False):

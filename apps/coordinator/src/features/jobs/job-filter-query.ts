@@ -4,6 +4,7 @@ import { time } from '../../api/http/query-time.js';
 export const FILTER_FIELDS = [
   'states',
   'queue',
+  'handler',
   'labels',
   'uniqueKey',
   'schedule',

@@ -11,6 +11,8 @@ export interface JobFilter {
   readonly labels?: Readonly<Record<string, string>>;
   /** Matches jobs with this unique key. */
   readonly uniqueKey?: string;
+  /** Matches jobs of the handler with exactly this name. */
+  readonly handler?: string;
   /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
@@ -63,6 +65,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
   if (queue !== '' && queue !== job.spec.queue) return false;
   if (filter.uniqueKey !== undefined && filter.uniqueKey !== job.spec.uniqueKey) return false;
+  if (filter.handler !== undefined && filter.handler !== handlerOf(job)) return false;
   for (const label in labels) {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
@@ -74,6 +77,10 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
 /** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */
 export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'part'>): string | undefined {
   return firing?.scheduleId ?? part?.scheduleId;
+}
+
+function handlerOf({ spec: { task } }: FilteredJob): string | undefined {
+  return task.kind === 'handler' ? task.handler : undefined;
 }
 
 function dateOf({ spec, firing, part }: FilteredJob, { dateOfParent }: JobFilter): string | undefined {

@@ -297,6 +297,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "awaiting_signal": Field("awaitingSignal", "bool"),
         "date": Field("date", "string", has_presence=True),
         "unique_key": Field("uniqueKey", "string", has_presence=True),
+        "handler": Field("handler", "string", has_presence=True),
     },
     "ListOptions": {
         "page_size": Field("pageSize", "int32"),
@@ -315,6 +316,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "date": Field("date", "string", has_presence=True),
         "unique_key": Field("uniqueKey", "string", has_presence=True),
         "outdated": Field("outdated", "bool"),
+        "handler": Field("handler", "string", has_presence=True),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),

@@ -12,6 +12,7 @@ from synod.testing.validation import check_fields, invalid
 _CONDITIONS: Mapping[str, Callable[[Job, Any], bool]] = {
     "states": lambda job, states: job.state in states,
     "queue": lambda job, queue: job.spec["queue"] == queue,
+    "handler": lambda job, name: "handler" in job.spec and job.spec["handler"]["handler"] == name,
     "labels": lambda job, labels: labels.items() <= job.spec.get("labels", {}).items(),
     "unique_key": lambda job, key: job.spec.get("unique_key") == key,
     "schedule": lambda job, schedule_id: job.schedule_id == schedule_id,
@@ -30,6 +31,8 @@ _SELECTING_CHILDREN = ("parent", "child_jobs", "awaiting_signal")
 def check_filter(options: ListOptions) -> None:
     check_fields("ListJobsRequest", encode("ListOptions", options))
     check_date(options.get("date"))
+    if options.get("handler") == "":
+        raise invalid("handler", "is empty: give a name, or leave it out")
     if options.get("awaiting_signal") and set(options.get("states") or ()) - {"waiting"}:
         raise invalid("states", "can only be waiting for jobs that await a signal: leave it out")
     if unsupported := {name for name, value in options.items() if value} - {*_CONDITIONS, "page_size", "view"}:

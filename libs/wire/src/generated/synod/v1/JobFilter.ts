@@ -16,10 +16,12 @@ export interface JobFilter {
   'awaitingSignal'?: (boolean) | undefined;
   'date'?: (string) | undefined;
   'uniqueKey'?: (string) | undefined;
+  'handler'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
   '_uniqueKey'?: "uniqueKey" | undefined;
+  '_handler'?: "handler" | undefined;
 }
 
 export interface JobFilter__Output {
@@ -35,8 +37,10 @@ export interface JobFilter__Output {
   'awaitingSignal': (boolean);
   'date'?: (string);
   'uniqueKey'?: (string);
+  'handler'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
   '_uniqueKey'?: "uniqueKey";
+  '_handler'?: "handler";
 }

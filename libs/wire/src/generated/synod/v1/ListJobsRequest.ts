@@ -22,10 +22,12 @@ export interface ListJobsRequest {
   'date'?: (string) | undefined;
   'uniqueKey'?: (string) | undefined;
   'outdated'?: (boolean) | undefined;
+  'handler'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
   '_uniqueKey'?: "uniqueKey" | undefined;
+  '_handler'?: "handler" | undefined;
 }
 
 export interface ListJobsRequest__Output {
@@ -46,8 +48,10 @@ export interface ListJobsRequest__Output {
   'date'?: (string);
   'uniqueKey'?: (string);
   'outdated': (boolean);
+  'handler'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
   '_uniqueKey'?: "uniqueKey";
+  '_handler'?: "handler";
 }
