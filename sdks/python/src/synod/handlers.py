@@ -142,6 +142,14 @@ class HandlerDefinition(Generic[Payload, Result]):
         """Raises TypeError if an annotation can't be resolved, or if JSON can't represent it."""
         _ = self._payload_codec, self._result_codec
 
+    def _impossible_annotations(self) -> list[str]:
+        """Describes each annotation that no value fits. Call it after `check_types`."""
+        refusals = {**self._input_refusals(), "the result": self._result_codec.refusal()}
+        return [f"no value fits {role} of {self.name}, because {error}" for role, error in refusals.items() if error]
+
+    def _input_refusals(self) -> dict[str, TypeError | None]:
+        return {"the payload": self._payload_codec.refusal()}
+
     def _payload_of(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Any:
         """Converts the arguments of `Context.restart` to a payload. Raises TypeError."""
         if len(args) + len(kwargs) != 1 or kwargs.keys() - {"payload"}:

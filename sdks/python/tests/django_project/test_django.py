@@ -65,6 +65,20 @@ def test_the_checks_name_the_tasks_whose_names_or_queues_the_cluster_would_refus
     ]
 
 
+def test_the_checks_warn_of_a_model_as_a_parameter_although_nothing_imports_the_task(project: Path) -> None:
+    append(project / "notes/tasks/writing.py", "@synod.task", "def archive(note: Note): ...")
+    [warning] = re.findall(r"\(synod\..*", manage(project, "check"))
+    assert "W007) no value fits the parameter `note` of notes.tasks.writing.archive" in warning
+
+
+def test_a_fixture_warns_that_it_overrides_eager_mode(project: Path) -> None:
+    append(project / "settings.py", 'SYNOD = {"EAGER": True}')
+    append(project / "test_fixture.py", "import django", "django.setup()", "def test(synod_test_client): ...")
+    environment = {**ENVIRONMENT, "DJANGO_SETTINGS_MODULE": "settings"}
+    command = [sys.executable, "-m", "pytest", "test_fixture.py"]
+    assert 'overrides SYNOD["EAGER"]' in subprocess.check_output(command, cwd=project, env=environment, text=True)
+
+
 def test_the_code_in_the_manual_passes_its_own_test(project: Path) -> None:
     page = Path(__file__).parents[4] / "docs/using/django.md"
     (project / "shop").mkdir()

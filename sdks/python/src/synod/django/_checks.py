@@ -1,7 +1,7 @@
 """System checks, which `manage.py check`, `runserver`, `test` and `synod_worker` run."""
 
+import sys
 from collections.abc import Callable
-from contextlib import suppress
 from typing import Any, cast
 
 from django.conf import settings
@@ -16,7 +16,7 @@ _BACKEND = "synod.django.backend.SynodBackend"
 
 def register() -> None:
     checks.register(check_settings, "synod")
-    checks.register(check_names, "synod")
+    checks.register(check_handlers, "synod")
     checks.register(check_deployment, "synod", deploy=True)
     entries = getattr(settings, "TASKS", None) if settings.is_overridden("TASKS") else None
     if isinstance(entries, dict) and any(isinstance(entry, dict) and "BACKEND" in entry for entry in entries.values()):
@@ -56,11 +56,18 @@ def check_settings(**_: Any) -> list[checks.CheckMessage]:
     return messages
 
 
-def check_names(**_: Any) -> list[checks.CheckMessage]:
-    """Checks the tasks that the apps and the URLconf import. Django's own check reports an error in the URLconf."""
-    with suppress(Exception):
-        _discovery.import_urls()
+def check_handlers(**_: Any) -> list[checks.CheckMessage]:
+    """Only `manage.py check` imports all tasks. Other commands check those that the apps and the URLconf import."""
     messages: list[checks.CheckMessage] = []
+    try:
+        _discovery.import_urls()
+        if sys.argv[1:2] == ["check"]:
+            _discovery.import_tasks()
+        for handler in _discovery.loaded(synod.Handler):
+            handler.check_types()
+            messages += [checks.Warning(problem, id="synod.W007") for problem in handler._impossible_annotations()]
+    except Exception as error:
+        messages.append(checks.Warning(f"Some tasks can't be checked: {error!r}", id="synod.W006"))
     for handler in _discovery.loaded(synod.Handler):
         queue = handler.options.get("queue")
         if queue and not QUEUE_NAME.accepts(queue):
@@ -73,7 +80,7 @@ def check_names(**_: Any) -> list[checks.CheckMessage]:
 
 
 def check_deployment(**_: Any) -> list[checks.CheckMessage]:
-    if any(_settings.problems()) or not _settings.read().get("EAGER"):
+    if not _settings.is_eager():
         return []
     message = 'SYNOD["EAGER"] is True, so tasks run inside the code that submits them.'
     return [checks.Warning(message, "Use it only in tests and in development.", id="synod.W004")]

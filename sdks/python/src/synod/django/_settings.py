@@ -68,6 +68,10 @@ def read() -> dict[str, Any]:
     return {key: value for key, value in getattr(settings, "SYNOD", {}).items() if value is not None}
 
 
+def is_eager() -> bool:
+    return not any(problems()) and bool(read().get("EAGER"))
+
+
 def client_arguments() -> dict[str, Any]:
     given = read()
     connection = {key.lower(): given[key] for key in _CONNECTION_KEYS if key in given}

@@ -12,7 +12,7 @@ import msgspec
 
 from synod.serialization._annotations import parts_of, unions_in, without_aliases
 from synod.serialization._differences import Comparison, Difference
-from synod.serialization._other_types import decode_other, encode_other
+from synod.serialization._other_types import decode_other, encode_other, refusals_in
 from synod.serialization._pydantic import PydanticCodec, needs_pydantic
 
 Value = TypeVar("Value")
@@ -71,6 +71,12 @@ class JsonCodec(Generic[Value]):
             return self._decode(data or b"null")
         except (msgspec.DecodeError, OverflowError, RecursionError) as error:
             raise ValueError(str(error)) from None
+
+    def refusal(self) -> TypeError | None:
+        """Returns why no value fits the type, if that is certain. Inspecting a type can raise anything."""
+        with suppress(Exception):
+            return None if self._pydantic else next(refusals_in(msgspec.inspect.type_info(self._annotation)), None)
+        return None
 
     def _encode_with_pydantic(self, value: Value) -> bytes | None:
         """Returns pydantic's JSON, if the value arrives unchanged in that form.

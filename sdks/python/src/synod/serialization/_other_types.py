@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 import sys
 from collections import Counter, OrderedDict, deque
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from pathlib import PurePath
@@ -83,6 +83,20 @@ def decode_other(annotation: Any, value: object) -> object:
     if plain_type is None:
         raise _unsupported(cls)
     return cls(msgspec.json.decode(msgspec.json.encode(value), type=plain_type, dec_hook=decode_other))
+
+
+def refusals_in(info: msgspec.inspect.Type, enclosing: tuple[int, ...] = ()) -> Iterator[TypeError]:
+    """Yields the errors that `decode_other` raises for any value of a type, of its items or of its required fields."""
+    if isinstance(info, msgspec.inspect.CustomType):
+        cls: Any = get_origin(info.cls) or info.cls
+        is_known = cls in (object, Iterable) or has_pydantic_schema(cls) or _real_date_class(cls)
+        if isinstance(cls, type) and not is_known and _plain_type_of(cls, ()) is None:
+            yield _unsupported(cls)
+    parts = [field.type for field in getattr(info, "fields", ()) if field.required]
+    parts += [getattr(info, name) for name in ("type", "item_type", "value_type") if hasattr(info, name)]
+    for part in [*parts, *getattr(info, "item_types", ())]:
+        if id(part) not in enclosing:
+            yield from refusals_in(part, (*enclosing, id(part)))
 
 
 def plain_type_of_numpy(cls: Any) -> type | None:

@@ -32,6 +32,9 @@ class ArgumentCodec:
     def is_typed(self) -> bool:
         return self.annotation is not Any and self._problem is None
 
+    def refusal(self) -> TypeError | None:
+        return None if self._allows_none else self._codec.refusal()
+
     def encode(self, value: object, name: str, warn: Callable[[list[Difference]], None]) -> bytes:
         def report(differences: list[Difference]) -> None:
             if self._problem is not None:

@@ -97,6 +97,9 @@ class Task(TaskWithOptions[Parameters, Returned], Handler[Mapping[str, Any], Any
     def check_types(self) -> None:
         self._signature.check_types()
 
+    def _input_refusals(self) -> dict[str, TypeError | None]:
+        return {f"the parameter `{name}`": codec.refusal() for name, codec in self._signature._codecs.items()}
+
     def _payload_of(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Any:
         return self._signature.arguments_of(args, kwargs)
 
@@ -164,7 +167,11 @@ def import_handlers(modules: Iterable[str]) -> dict[str, Handler[Any, Any]]:
         imported = [importlib.import_module(name) for name in modules]
     finally:
         _recordings.pop()
-    return find_handlers([*imported, *defined])
+    handlers = find_handlers([*imported, *defined])
+    for handler in handlers.values():
+        for problem in handler._impossible_annotations():
+            warn_once(problem, problem, at=getattr(handler.function, "__code__", None))
+    return handlers
 
 
 def tasks_in(job: object) -> Iterator[Task[..., Any]]:

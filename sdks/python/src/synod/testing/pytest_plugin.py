@@ -1,12 +1,14 @@
 """Fixtures that pytest loads wherever this package is installed."""
 
 import os
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 
 import pytest
 
 from synod._default_client import set_default_client
+from synod._warnings import warn_once
 from synod.client import Client
 from synod.testing.clients import TestClient
 from synod.testing.cluster import LocalCluster, is_setting
@@ -14,6 +16,10 @@ from synod.testing.cluster import LocalCluster, is_setting
 
 @contextmanager
 def _as_default(client: Client) -> Iterator[None]:
+    app = sys.modules.get("synod.django.apps")
+    if app and app.SynodConfig.has_started and app._settings.is_eager():
+        message = 'a Synod fixture overrides SYNOD["EAGER"], so jobs don\'t run at once: use only one of the two'
+        warn_once(os.environ.get("PYTEST_CURRENT_TEST"), message)
     previous = set_default_client(client)
     try:
         yield
