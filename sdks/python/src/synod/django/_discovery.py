@@ -14,6 +14,7 @@ from django.conf import settings
 from django.utils.module_loading import module_has_submodule
 
 from synod.django import _settings
+from synod.django._declarations import declares_task, outline_of
 
 Value = TypeVar("Value")
 
@@ -33,6 +34,7 @@ def import_tasks() -> None:
     for app in apps.get_app_configs():
         if not app.name.startswith(("django.", "synod.")):
             _import_other_modules(app)
+    outline_of.cache_clear()
 
 
 def import_urls() -> None:
@@ -63,9 +65,10 @@ def _import_other_modules(app: AppConfig) -> None:
             continue
         try:
             source = path.read_bytes()
-            if _TASK_DECORATOR.search(source) and _TASK_IMPORT.search(source):
+            # The usual spelling counts even if the decorator can't be traced, or the module has a syntax error.
+            if (_TASK_DECORATOR.search(source) and _TASK_IMPORT.search(source)) or declares_task(name):
                 importlib.import_module(name)
-        except Exception:
+        except (Exception, SystemExit):
             # Nothing has asked for this module. It may be an optional part of somebody else's app.
             logging.getLogger("synod.django").exception("The tasks in %s can't run, because its import fails.", name)
 
