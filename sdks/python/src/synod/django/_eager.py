@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import unittest
 from collections.abc import Awaitable, Iterable
 from typing import Any
 
@@ -11,8 +12,10 @@ from django.conf import settings
 from django.db import connections
 from django.utils import timezone, translation
 
+from synod._default_client import default_client
 from synod._warnings import warn_once
 from synod.client import JobId
+from synod.django import _settings
 from synod.django._handlers import project_handlers
 from synod.errors import JobFailedError
 from synod.handlers import Handler, HandlerJob, find_handlers
@@ -154,6 +157,26 @@ class EagerClient(TestClient):
             except Exception as error:
                 self._errors[attempt.context.job_id] = error
                 raise
+
+
+@functools.cache
+def isolate_tests() -> None:
+    """Removes each test's jobs when the test ends. Django has no signal for that, so this wraps `TestCase.run`."""
+    run = unittest.TestCase.run
+
+    def run_isolated(self: unittest.TestCase, result: Any = None) -> Any:
+        if _settings.is_eager() and isinstance(client := default_client(), EagerClient):
+            for table in vars(client._jobs).values():
+                if isinstance(table, dict):
+                    self.addCleanup(_keep_only, set(table), table)
+        return run(self, result)
+
+    unittest.TestCase.run = run_isolated  # type: ignore[method-assign]
+
+
+def _keep_only(keys: set[str], table: dict[str, Any]) -> None:
+    for key in table.keys() - keys:
+        del table[key]
 
 
 def _wait_for(awaitable: Awaitable[Any]) -> Any:

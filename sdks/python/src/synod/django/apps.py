@@ -39,6 +39,14 @@ class SynodConfig(AppConfig):
         else:
             _default_client.run_blocking = _run_blocking
             setting_changed.connect(_follow_setting)
+            _isolate_eager_tests()
+
+
+def _isolate_eager_tests() -> None:
+    if _settings.is_eager():
+        from synod.django._eager import isolate_tests
+
+        isolate_tests()
 
 
 def _create_client() -> "synod.Client":
@@ -60,5 +68,6 @@ def _follow_setting(*, setting: str, enter: bool = True, **_: Any) -> None:
         return
     if enter:
         _replaced_clients.append(synod.set_default_client(None))
+        _isolate_eager_tests()
     else:
         synod.set_default_client(_replaced_clients.pop() if _replaced_clients else None)

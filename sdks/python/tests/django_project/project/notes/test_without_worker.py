@@ -117,6 +117,24 @@ class EagerMode(TestCase):
         self.assertRegex(error.traceback, r"(?s)\AOSError.*KeyError: 'ann'.*LookupError: no mailbox.*Bounced: no such")
 
 
+@override_settings(SYNOD={"EAGER": True})
+class EagerJobsOfTwoTests(SimpleTestCase):
+    shared_id: str
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.shared_id = synod.default_client().submit({"handler": {"handler": "remote"}})
+
+    def test_a_test_sees_only_its_own_jobs_and_those_of_its_class(self) -> None:
+        client = synod.default_client()
+        self.assertEqual([job.job_id for job in client.list()], [self.shared_id])
+        self.assertFalse(client.submit({"handler": {"handler": "remote"}, "unique_key": "one"}).duplicate)
+
+    def test_the_jobs_and_unique_keys_of_another_test_are_gone(self) -> None:
+        self.test_a_test_sees_only_its_own_jobs_and_those_of_its_class()
+
+
 class OnCommit(TransactionTestCase):
     databases = "__all__"
 
