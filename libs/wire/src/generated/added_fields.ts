@@ -102,6 +102,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "CancelJobRequest.force",
   "CancelJobsRequest.cursor",
   "CancelJobsRequest.force",
+  "Cancellations.lost",
   "ChangeJobRequest.delayMs",
   "ChangeJobsRequest.cursor",
   "CheckJobFileRequest.text",

@@ -6144,6 +6144,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "AttemptRef",
                   "id": 2
+                },
+                "lost": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 3
                 }
               }
             },

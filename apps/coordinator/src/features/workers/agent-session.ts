@@ -138,7 +138,7 @@ const MAX_WORKERS_AT_LEADER = 100;
 type SessionState = 'opening' | 'open' | 'closing' | 'ended';
 
 /** An attempt that the worker must stop. If `terminated` is set, it stops without a grace period. */
-export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'>;
+export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'> & { readonly isLost?: true };
 
 /**
  * One worker's session with this coordinator.
@@ -234,7 +234,8 @@ export class AgentSession {
   cancel(attempts: readonly CancelledAttempt[]): void {
     if (attempts.length === 0) return;
     const withoutGrace = attempts.filter(({ terminated }) => terminated === true).map(attemptRefToWire);
-    this.send([{ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace } }]);
+    const lost = attempts.filter(({ isLost }) => isLost).map(attemptRefToWire);
+    this.send([{ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace, lost } }]);
   }
 
   /**

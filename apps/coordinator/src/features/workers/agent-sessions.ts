@@ -127,7 +127,7 @@ export class AgentSessions {
         const { jobId, attempt, fencingToken, workerId, end } = event;
         // If an attempt is declared lost while its worker is connected, the worker must stop it.
         if (end.outcome !== 'lost') return;
-        return add(messages.cancelled, this.sessions.get(workerId), { jobId, attempt, fencingToken });
+        return add(messages.cancelled, this.sessions.get(workerId), { jobId, attempt, fencingToken, isLost: true });
       }
       case 'workerChanged':
         return this.workerChanged(event.workerId, event.incarnation);

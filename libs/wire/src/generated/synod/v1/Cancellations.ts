@@ -5,9 +5,11 @@ import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v
 export interface Cancellations {
   'attempts'?: readonly (_synod_v1_AttemptRef)[] | undefined;
   'withoutGrace'?: readonly (_synod_v1_AttemptRef)[] | undefined;
+  'lost'?: readonly (_synod_v1_AttemptRef)[] | undefined;
 }
 
 export interface Cancellations__Output {
   'attempts': (_synod_v1_AttemptRef__Output)[];
   'withoutGrace': (_synod_v1_AttemptRef__Output)[];
+  'lost': (_synod_v1_AttemptRef__Output)[];
 }

@@ -108,7 +108,8 @@ class CalledJob(Message):
 class Cancellations(Message):
     attempts: Sequence[AttemptRef]
     without_grace: Sequence[AttemptRef]
-    def __init__(self, *, attempts: Sequence[AttemptRef] | None = ..., without_grace: Sequence[AttemptRef] | None = ...) -> None: ...
+    lost: Sequence[AttemptRef]
+    def __init__(self, *, attempts: Sequence[AttemptRef] | None = ..., without_grace: Sequence[AttemptRef] | None = ..., lost: Sequence[AttemptRef] | None = ...) -> None: ...
 
 class DownloadAttemptValueRequest(Message):
     worker_id: str
