@@ -5,6 +5,7 @@
  * the newest is a series. The oldest version of each dependency is its lower bound in pyproject.toml.
  */
 export const PYTHON_LIBRARIES = {
+  celery: { oldest: '5.3', newest: '5.7' },
   django: { oldest: '4.2', newest: '6.1' },
   'django-tasks': { oldest: '0.12', newest: '0.12' },
   'opentelemetry-api': { oldest: '1.20', newest: '1.46' },

@@ -58,7 +58,10 @@ class Harness:
 
     def start(self, *arguments: str, output: int | None = None) -> subprocess.Popen[bytes]:
         """Starts a worker for tasks.py, and waits until the cluster knows it."""
-        worker = self.spawn("tasks", *arguments, output=output)
+        return self.await_registration(self.spawn("tasks", *arguments, output=output))
+
+    def await_registration(self, worker: subprocess.Popen[bytes]) -> subprocess.Popen[bytes]:
+        """Takes the worker that was spawned last."""
         worker_id = list(self._workers)[-1]
         until(lambda: worker.poll() is not None or worker_id in self._registered())
         assert worker.returncode is None

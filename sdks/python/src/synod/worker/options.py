@@ -28,15 +28,19 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
     worker = parser.add_subparsers(required=True, metavar="worker").add_parser(
         "worker",
         help="run handlers for a cluster",
-        usage="%(prog)s MODULE [MODULE ...] [options]",
+        usage="%(prog)s (MODULE [MODULE ...] | --celery APP) [options]",
         description="Runs the handlers of the modules in child processes. At SIGTERM or Ctrl-C, the worker lets "
         "running attempts finish. A second signal asks them to stop, and a third kills them.",
     )
     worker.add_argument(
-        "modules", nargs="+", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
+        "modules", nargs="*", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
     )
+    worker.add_argument("--celery", metavar="APP", help="run a Celery application's tasks, such as proj.celery:app")
     add_flags(worker, environment)
-    return options_of(vars(parser.parse_args(arguments)), worker)
+    parsed = parser.parse_args(arguments)
+    if bool(parsed.modules) == bool(parsed.celery):
+        worker.error("give either a MODULE or --celery APP")
+    return options_of(vars(parsed), worker)
 
 
 def add_flags(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -> None:
@@ -49,7 +53,7 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     """Takes `modules` and the values of the worker's flags from `parsed`. Reports a problem with `parser.error`."""
     if problem := host.problem():
         parser.exit(1, f"{problem}\n")
-    values = {option.name: parsed[option.name] for option in fields(WorkerOptions)}
+    values: dict[str, Any] = {option.name: parsed.get(option.name) for option in fields(WorkerOptions)}
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
     options = WorkerOptions(**values)
@@ -103,7 +107,7 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         action="extend",
         default=[],
         metavar="A,B",
-        help="offer only the handlers that are declared with one of these queues",
+        help="offer only the handlers that are declared with one of these queues, or consume these queues of Celery",
     )
     add("--labels", type=_pairs, action="extend", default=[], metavar="K=V,...", help="labels that jobs can require")
     add(

@@ -106,7 +106,7 @@ class ChildProcess:
         self._transfers = transfers
         self._chunks: dict[int, list[bytes]] = defaultdict(list)
         """The large values that the child is handing over, by their numbers."""
-        self._spawn(environment)
+        self._spawn(environment, load.worker_file_fd)
         self._events = events
         self._recipient = Recipient(self._stops.enqueue, lambda: not self._is_ending)
         self._work.write(messages.encode(load))
@@ -256,7 +256,7 @@ class ChildProcess:
         self._end_remaining(process_exit, was_asked)
         return process_exit
 
-    def _spawn(self, environment: Mapping[str, str]) -> None:
+    def _spawn(self, environment: Mapping[str, str], worker_file_fd: int) -> None:
         shared_fd = host.anonymous_file()
         os.ftruncate(shared_fd, shared_state.SIZE_BYTES)
         self._shared = shared_state.SharedState(shared_fd)
@@ -279,7 +279,7 @@ class ChildProcess:
                 stdin=subprocess.DEVNULL,
                 stdout=their_stdout,
                 stderr=their_stderr,
-                pass_fds=inherited,
+                pass_fds=(*inherited, worker_file_fd),
                 env=environment,
                 start_new_session=True,
             )

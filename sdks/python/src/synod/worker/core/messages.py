@@ -21,6 +21,10 @@ class Load(NamedTuple):
     """The arguments of the default client."""
     reload: bool
     disabled_safeguards: list[str]
+    celery: str | None
+    queues: list[str]
+    worker_file_fd: int
+    """An anonymous file that all children of the worker inherit."""
 
 
 class Sources(NamedTuple):
@@ -36,7 +40,9 @@ class Ready(NamedTuple):
     pid: int
     observed_outcomes: set[str]
     """The outcomes of attempts for which the application has listeners."""
-    handlers_with_retry_for: frozenset[str] = frozenset()
+    handlers_with_retry_for: frozenset[str]
+    labels: dict[str, str]
+    """The labels that the application adds to the worker's."""
 
 
 class LoadFailed(NamedTuple):

@@ -8,6 +8,7 @@ from typing import Any
 @dataclass(frozen=True, kw_only=True)
 class WorkerOptions:
     modules: list[str]
+    celery: str | None
     processes: int
     concurrency: int
     max_jobs_per_process: int | None

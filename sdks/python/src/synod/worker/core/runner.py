@@ -184,7 +184,7 @@ class Runner:
             wire.AttemptRef(job_id=it.job_id, attempt=it.attempt, fencing_token=it.fencing_token) for it in assignments
         ]
 
-    def welcomed(self, welcome: wire.Welcome) -> None:
+    def welcomed(self, welcome: wire.Welcome, spared: Collection[wire.AttemptRef]) -> None:
         unfinished = {attempt.assignment.fencing_token for attempt in self.attempts()}
         reports = self._outbox.unacknowledged()
         for ref in welcome.outdated:
@@ -195,7 +195,7 @@ class Runner:
                     ref.attempt,
                     ref.job_id,
                 )
-        self.stop(welcome.outdated, "outdated", grace=False)
+        self.stop([ref for ref in welcome.outdated if ref not in spared], "outdated", grace=False)
         self._lease.welcomed()
         for child in self._pool.children:
             child.welcomed()

@@ -30,6 +30,7 @@ from synod.worker.core.session.log_pusher import LogPusher
 from synod.worker.core.session.outbox import Outbox
 from synod.worker.core.session.session import Session
 from synod.worker.core.source_watcher import SourceWatcher
+from synod.worker.core.system import host
 from synod.worker.core.system.process_tree import STOP_SIGNALS
 from synod.worker.core.tasks import race
 from synod.worker.core.values.transfers import Transfers
@@ -105,6 +106,8 @@ class Supervisor:
             on_stranded=self._session.move,
         )
         self._queue_by_handler: dict[str, str] = {}
+        self._labels = options.labels
+        self._worker_file_fd = host.anonymous_file()
         self._extra_slots: ExtraSlots | None = None
         self._most_processes = 0
         """The most children that have been ready for attempts at one time."""
@@ -155,7 +158,7 @@ class Supervisor:
         return wire.Hello(
             worker_id=self._options.worker_id,
             incarnation=self._incarnation,
-            labels=self._options.labels,
+            labels=self._labels,
             resources=self._options.resources,
             capacity=self._options.capacity + (extra.size if extra else 0),
             handlers=extra.handlers if extra else self.handlers,
@@ -171,7 +174,7 @@ class Supervisor:
         _logger.info(
             "Worker %s is connected to %s and runs %s.", self._options.worker_id, address, ", ".join(self.handlers)
         )
-        self._runner.welcomed(welcome)
+        self._runner.welcomed(welcome, self._spared(welcome.outdated))
         self._heartbeats.session_opened(welcome, address)
 
     def received(self, response: wire.SessionResponse, address: str) -> None:
@@ -181,7 +184,8 @@ class Supervisor:
                     self._session.renew()
             case "cancellations":
                 self._runner.stop(response.cancellations.without_grace, "cancelled", grace=False)
-                self._runner.stop(response.cancellations.attempts, "cancelled")
+                spared = self._spared(response.cancellations.lost)
+                self._runner.stop([ref for ref in response.cancellations.attempts if ref not in spared], "cancelled")
             case "evictions":
                 self._runner.stop(response.evictions.attempts, "evicted")
             case "tail_logs":
@@ -212,6 +216,12 @@ class Supervisor:
         self._extra_slots = extra
         self._session.renew()
         return True
+
+    def _spared(self, lost: Collection[wire.AttemptRef]) -> list[wire.AttemptRef]:
+        """As in Celery's own worker, a task that has started runs on, even if the cluster has given it up."""
+        if not self._options.celery:
+            return []
+        return [attempt.ref() for attempt in self.attempts() if attempt.started_at_ms and attempt.ref() in lost]
 
     async def _deliver_last_events(self) -> None:
         """Another signal ends the wait. Attempts that still run have no heartbeats, so they can't wait either."""
@@ -244,6 +254,9 @@ class Supervisor:
             options.client_arguments,
             options.reload,
             options.disabled_safeguards,
+            options.celery,
+            options.queues,
+            self._worker_file_fd,
         )
         return ChildProcess(
             load,
@@ -264,6 +277,7 @@ class Supervisor:
         self._safeguards[note.safeguard].note_received(attempt, note.content)
 
     def _child_ready(self, ready: messages.Ready) -> None:
+        self._labels = self._options.labels | ready.labels
         if self._options.reload and not self._announce(ready.queue_by_handler):
             return
         self._queue_by_handler = ready.queue_by_handler
@@ -366,6 +380,9 @@ class Supervisor:
 
 
 def _offered_handlers(queue_by_handler: Mapping[str, str], options: WorkerOptions) -> list[str]:
+    if options.celery:
+        # Celery's queues choose their workers by labels.
+        return sorted(queue_by_handler)
     if not queue_by_handler:
         modules = ", ".join(options.modules)
         raise WorkerError(

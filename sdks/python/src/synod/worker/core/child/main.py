@@ -44,6 +44,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSa
     if not isinstance(load, messages.Load):
         return
 
+    os.set_inheritable(load.worker_file_fd, False)
     connect_as_worker(load.connection)
     is_shared = load.concurrency > 1
     # Modules may create clients that bind to the current event loop when they are imported.
@@ -51,13 +52,13 @@ def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSa
     asyncio.set_event_loop(loop)
     process = Process(link, shared, Output(link, is_shared=is_shared), loop, is_shared)
     safeguards = create_safeguards(process, load.disabled_safeguards)
-    process.handlers = _import_handlers(load, link)
+    process.handlers, labels = _import_handlers(load, link)
     process.output.configure_logging(load.log_level)
     _run_start_hooks(process)
     for safeguard in safeguards:
         safeguard.process_started()
     process.output.flush()
-    link.send(_ready_message(process.handlers))
+    link.send(_ready_message(process.handlers, labels))
 
     executor = Executor(process, safeguards)
     request = executor.serve(load.concurrency, stops)
@@ -70,26 +71,33 @@ def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSa
         safeguard.process_stopped()
 
 
-def _ready_message(handlers: dict[str, Handler[Any, Any]]) -> messages.Ready:
+def _ready_message(handlers: dict[str, Handler[Any, Any]], labels: dict[str, str]) -> messages.Ready:
     # Names may be members of a string enum, and messages take only plain strings.
     queues = {
         str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
     }
     with_retry_for = frozenset(name for name in queues if handlers[name].retry_for is not None)
     async_handlers = {name for name in queues if handlers[name].has_async_layer}
-    return messages.Ready(queues, async_handlers, os.getpid(), observed_outcomes(), with_retry_for)
+    return messages.Ready(queues, async_handlers, os.getpid(), observed_outcomes(), with_retry_for, labels)
 
 
-def _import_handlers(load: messages.Load, link: Link) -> dict[str, Handler[Any, Any]]:
-    modules = load.modules
+def _import_handlers(load: messages.Load, link: Link) -> tuple[dict[str, Handler[Any, Any]], dict[str, str]]:
+    """Returns the handlers, and the labels that they need on their worker."""
+    modules = [load.celery.partition(":")[0]] if load.celery else load.modules
     try:
         try:
-            handlers = import_handlers(modules)
+            if load.celery:
+                from synod.celery._worker import Application
+
+                application = Application(load)
+                handlers, labels = application.handlers, application.labels
+            else:
+                handlers, labels = import_handlers(modules), {}
         finally:
             if load.reload:
                 link.send(messages.Sources(sources.source_roots()))
         _refuse_green_threads()
-        return handlers
+        return handlers, labels
     except Exception as error:
         message = errors.traceback_of(error)
         if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):

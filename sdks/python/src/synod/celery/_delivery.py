@@ -1,0 +1,90 @@
+"""Hands one message to Celery. This module plays the pool, so Celery's `Request` decides what each outcome means."""
+
+import os
+import sys
+import time
+from dataclasses import replace
+from types import SimpleNamespace
+from typing import Any
+
+from billiard.einfo import ExceptionInfo
+from celery import signals, states
+from celery.app import trace
+from celery.backends.base import DisabledBackend
+from celery.exceptions import TaskRevokedError, TimeLimitExceeded, WorkerLostError
+from celery.utils.imports import symbol_by_name
+from celery.worker.state import revoked
+from kombu.serialization import prepare_accept_content
+
+from synod.celery._limits import hard_limit_seconds, time_limits
+from synod.celery._messages import TaskMessage
+from synod.celery._transport import publisher
+
+
+class Delivery:
+    """`run` and the reports of a crash or a loss return the error that the job shows, or None for a success."""
+
+    def __init__(self, worker: Any, task: Any, message: TaskMessage) -> None:
+        self._worker = worker
+        self._task = task
+        self._message = message
+        received = message.to_kombu(prepare_accept_content(worker.app.conf.accept_content))
+        try:
+            self._request = symbol_by_name(task.Request)(
+                received, app=worker.app, task=task, hostname=worker.hostname, on_reject=self._rejected
+            )
+        except Exception as error:
+            task.backend.mark_as_failure(message.task_id, error)
+            raise
+
+    def run(self) -> BaseException | None:
+        request = self._request
+        if request.expires and request.maybe_expire():
+            self.report_revocation()
+            return TaskRevokedError("expired")
+        signals.task_received.send(sender=self._worker.consumer, request=request)
+        request.on_accepted(os.getpid(), time.monotonic())
+        args, kwargs, embedded = request.message.payload
+        fields = {**request.request_dict, **(embedded or {}), "is_eager": False}
+        with time_limits(request):
+            value, info, runtime, text = trace.trace_task(self._task, request.id, args, kwargs, fields)
+        request.on_success((True, value, runtime) if info else (False, text, runtime))
+        return None if info is None or info.state == states.IGNORED else info.retval
+
+    def report_crash(self, cause: str, ran_seconds: float) -> BaseException | None:
+        if (state := self._stored_state()) == states.SUCCESS:
+            return None
+        limit = hard_limit_seconds(self._request)
+        if 0 < limit <= ran_seconds:
+            self._request.on_timeout(False, limit)
+            return TimeLimitExceeded(limit)
+        try:
+            raise WorkerLostError(cause)
+        except WorkerLostError as error:
+            if state not in states.READY_STATES or self._task.acks_late:
+                self._request.on_failure(ExceptionInfo())
+            return error
+
+    def report_revocation(self, *, was_terminated: bool = False) -> None:
+        request = self._request
+        if self._stored_state() in states.READY_STATES:
+            # Reporting a task twice would count it twice in its chord.
+            pass
+        elif was_terminated:
+            request.time_start = time.time()
+            request.terminate(pool=SimpleNamespace(terminate_job=lambda *_: None))
+        else:
+            revoked.add(request.id)
+            request.revoked()
+        revoked.discard(request.id)
+
+    def _rejected(self, _logger: object, _connection_errors: object, requeue: bool) -> None:
+        if requeue:
+            publisher.get()(replace(self._message, is_redelivered=True))
+
+    def _stored_state(self) -> str | None:
+        # Celery renews Django's database connections only around a task, and the backend may use one of them.
+        if django_db := sys.modules.get("django.db"):
+            django_db.close_old_connections()
+        backend = self._task.backend
+        return None if isinstance(backend, DisabledBackend) else backend.get_state(self._request.id)

@@ -1,0 +1,80 @@
+"""Time limits and rate limits. As in Celery, the worker enforces them, because a sender may not know the task."""
+
+import faulthandler
+import random
+import signal
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from datetime import timedelta
+from typing import Any
+
+from celery.exceptions import SoftTimeLimitExceeded
+from celery.utils.time import rate
+
+import synod
+from synod.celery._worker_state import WorkerState
+
+NO_LIMITS_IN_THREADS = "time_limit and soft_time_limit need --processes: as in Celery, they don't apply to threads"
+
+# A task whose turn comes this soon waits in its process. Any other gives its process to other tasks.
+_LONGEST_SLEEP_SECONDS = 0.25
+# How far ahead turns are handed out. Those of a purged backlog must not delay new tasks for hours.
+_HORIZON_SECONDS = 300
+_STDERR_FD = 2
+
+
+def hard_limit_seconds(request: Any) -> float:
+    return float(request.time_limits[0] or request.task.time_limit or request.app.conf.task_time_limit or 0)
+
+
+@contextmanager
+def time_limits(request: Any) -> Iterator[None]:
+    hard = hard_limit_seconds(request)
+    soft = float(request.time_limits[1] or request.task.soft_time_limit or request.app.conf.task_soft_time_limit or 0)
+    if (hard or soft) and threading.current_thread() is not threading.main_thread():
+        synod.current_context().log(f"warning: {NO_LIMITS_IN_THREADS}")
+        hard = soft = 0
+
+    def raise_soft_limit(*_: object) -> None:
+        request.on_timeout(True, soft)
+        raise SoftTimeLimitExceeded
+
+    with ExitStack() as stack:
+        if hard:
+            # This timer ends the process even if the task holds the GIL, and logs where the task was.
+            faulthandler.dump_traceback_later(hard, file=_STDERR_FD, exit=True)
+            stack.callback(faulthandler.cancel_dump_traceback_later)
+        if soft:
+            stack.callback(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, raise_soft_limit))
+            timer = threading.Timer(soft, signal.pthread_kill, (threading.get_ident(), signal.SIGUSR1))
+            timer.start()
+            # These callbacks run from the last to the first, so a late signal is ignored until the timer is gone.
+            stack.callback(timer.join)
+            stack.callback(timer.cancel)
+            stack.callback(signal.signal, signal.SIGUSR1, signal.SIG_IGN)
+        yield
+
+
+def wait_for_rate_limit(task: Any, state: WorkerState) -> None:
+    """Returns when this worker may start the task, or snoozes the job until a later turn."""
+    per_second = rate(task.rate_limit)
+    if not per_second or task.app.conf.worker_disable_rate_limits:
+        return
+    with state.locked() as values:
+        now = time.monotonic()
+        times = values.setdefault(f"rate of {task.name}", {"next_start": now, "next_turn": now})
+        wait_seconds = max(times["next_start"] - now, 0)
+        may_start = wait_seconds <= _LONGEST_SLEEP_SECONDS
+        if may_start:
+            times["next_start"] = now + wait_seconds + 1 / per_second
+        elif times["next_turn"] - now < _HORIZON_SECONDS:
+            wait_seconds = max(wait_seconds, times["next_turn"] - now)
+            times["next_turn"] = now + wait_seconds + 1 / per_second
+        else:
+            wait_seconds += random.uniform(0, _HORIZON_SECONDS)
+    if not may_start:
+        synod.current_context().log(f"The task waits for its rate_limit of {task.rate_limit}.")
+        synod.current_context().snooze(timedelta(seconds=wait_seconds))
+    time.sleep(wait_seconds)

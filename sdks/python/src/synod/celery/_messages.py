@@ -1,0 +1,122 @@
+"""Converts between Celery's task messages and jobs."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+import kombu
+from celery.utils.time import maybe_iso8601, maybe_make_aware
+from kombu.utils import json
+
+import synod
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from synod.models import Job, JobSpec
+
+TASK_LABELS = {"celery": "task"}
+"""Tells the jobs of Celery's tasks from other jobs in their queues."""
+QUEUE_LABEL_PREFIX = "celery.queue/"
+
+
+@dataclass(frozen=True, kw_only=True)
+class TaskMessage:
+    """A job's payload. The body stays as Celery's serializer wrote it, so only a worker that accepts it decodes it."""
+
+    headers: dict[str, Any]
+    properties: dict[str, Any]
+    queue: str
+    job_priority: int = 0
+    content_type: str = "application/json"
+    content_encoding: str = "utf-8"
+    is_base64: bool = False
+    is_redelivered: bool = False
+    body: str
+
+    @classmethod
+    def of_published(cls, message: dict[str, Any], queue: str, job_priority: int) -> TaskMessage:
+        body = message["body"]
+        return cls(
+            headers=message["headers"],
+            properties=message["properties"],
+            queue=queue,
+            job_priority=job_priority,
+            content_type=message["content-type"],
+            content_encoding=message["content-encoding"],
+            is_base64=not isinstance(body, str),
+            body=body if isinstance(body, str) else base64.b64encode(body).decode(),
+        )
+
+    @classmethod
+    def of_job(cls, job: Job) -> TaskMessage:
+        handler = job.spec["handler"]
+        ref = handler.get("payload_ref")
+        chunks = synod.default_client().download_value(ref, job_id=job.job_id) if ref else [handler["payload"]]
+        return cls(**json.loads(b"".join(chunks)))
+
+    @property
+    def task_id(self) -> str:
+        return str(self.headers["id"])
+
+    @property
+    def eta(self) -> datetime | None:
+        eta = self.headers.get("eta")
+        return maybe_make_aware(maybe_iso8601(eta)) if eta else None
+
+    def to_kombu(self, accept: set[str]) -> Any:
+        """Reading the result's `payload` raises ContentDisallowed unless its content type is in `accept`."""
+        return kombu.Message(
+            base64.b64decode(self.body) if self.is_base64 else self.body,
+            content_type=self.content_type,
+            content_encoding=self.content_encoding,
+            # A task may change its request's headers, and its retry is compared with the original ones.
+            headers=json.loads(json.dumps(self.headers)),
+            properties=self.properties,
+            delivery_info={"exchange": "", "routing_key": self.queue, "redelivered": self.is_redelivered},
+            accept=accept,
+        )
+
+    def submit(self) -> str:
+        spec: JobSpec = {
+            "handler": {"handler": handler_name(self.headers["task"]), "payload": json.dumps(vars(self)).encode()},
+            "queue": queue_name(self.queue),
+            "labels": TASK_LABELS,
+            "worker_labels": queue_label(self.queue),
+            "priority": self.job_priority,
+            # The job has no lease and survives losses. Its journal decides whether the task may run again.
+            "mode": "atLeastOnce",
+            "max_lost_attempts": 1_000,
+        }
+        if eta := self.eta:
+            spec["run_at"] = eta
+        client = synod.default_client()
+        # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
+        job_id = client.submit({**spec, "unique_key": self.task_id})
+        return client.submit(spec) if job_id.duplicate else job_id
+
+
+def queue_label(queue: str) -> dict[str, str]:
+    """The label of the workers that consume a queue, whose name may be a member of a string enum."""
+    return {QUEUE_LABEL_PREFIX + queue_name(queue): str.__str__(queue)}
+
+
+def handler_name(task_name: str) -> str:
+    return _valid_name(task_name, "._:/-", 128)
+
+
+def queue_name(queue: str) -> str:
+    return _valid_name(queue, "._-", 64)
+
+
+def _valid_name(name: str, punctuation: str, max_characters: int) -> str:
+    """Celery allows any name. A name that the cluster would refuse is simplified, and gets a hash to stay distinct."""
+    simplified = re.sub(f"[^A-Za-z0-9{punctuation}]", "-", name).lstrip(punctuation)
+    if simplified == name and len(name) <= max_characters:
+        return str.__str__(name)
+    suffix = "-" + hashlib.sha256(name.encode()).hexdigest()[:8]
+    return (simplified[: max_characters - len(suffix)] + suffix).lstrip("-")

@@ -1,0 +1,46 @@
+"""Revokes tasks and purges queues."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+import synod
+from synod.celery._messages import TASK_LABELS, queue_name
+
+if TYPE_CHECKING:
+    from synod.models import JobState
+
+UNSTARTED: list[JobState] = ["waiting", "ready"]
+PURGED = "its queue was purged through Celery"
+
+REVOCATIONS_QUEUE = "celery.revoked"
+
+
+@synod.handler("celery.revocation", queue=REVOCATIONS_QUEUE, delay=timedelta(hours=3), on_duplicate="replace")
+def revocation() -> None:
+    """A task id is revoked while this job waits, which is as long as Celery's own workers remember a revocation."""
+
+
+def revoke(task_id: str, *, terminate: bool) -> None:
+    client = synod.default_client()
+    # The task may be sent only later, as the next task of a chain or as a retry.
+    client.submit(revocation.job(unique_key=task_id))
+    states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate else UNSTARTED
+    client.cancel_many(unique_key=task_id, labels=TASK_LABELS, states=states, reason="revoked", force=terminate)
+
+
+def is_revoked(task_id: str) -> bool:
+    return any(synod.default_client().list(queue=REVOCATIONS_QUEUE, unique_key=task_id, states=["waiting"]))
+
+
+def purge(queue: str) -> int:
+    """Cancels the queue's tasks that no worker has, and returns their number."""
+    purged, cursor = 0, None
+    while True:
+        result = synod.default_client().cancel_many(
+            queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED, reason=PURGED, cursor=cursor
+        )
+        purged += len(result.job_ids)
+        if not (cursor := result.next_cursor):
+            return purged

@@ -1,0 +1,88 @@
+"""Finds what an application asks of Celery's own worker and broker, and doesn't get here.
+
+tests/test_celery_settings.py accounts for every other setting, task option and signal that Celery has.
+"""
+
+from collections.abc import Iterator
+from typing import Any
+
+from celery import Task, signals
+from celery.app.defaults import DEFAULTS
+from celery.exceptions import ImproperlyConfigured
+
+from synod.celery._limits import NO_LIMITS_IN_THREADS
+from synod.celery._transport import Transport
+
+_NO_EVENTS = "Synod's console shows the tasks"
+_NO_CONSUMER = "Celery's consumer doesn't run"
+
+ADVICE_BY_SETTING = {
+    "broker_use_ssl": "set SYNOD_TLS_CA",
+    "broker_vhost": "give each application queues with names of their own",
+    "task_publish_retry": "a sender tries to reach the cluster until its client's deadline",
+    "task_publish_retry_policy": "a sender tries to reach the cluster until its client's deadline",
+    "task_send_sent_event": _NO_EVENTS,
+    "worker_agent": _NO_CONSUMER,
+    "worker_autoscaler": "use --processes",
+    "worker_cancel_long_running_tasks_on_connection_loss": "tasks run on while the cluster is unreachable",
+    "worker_concurrency": "use --processes",
+    "worker_consumer": _NO_CONSUMER,
+    "worker_enable_remote_control": "access tokens decide who may revoke tasks",
+    "worker_max_memory_per_child": "use --max-memory",
+    "worker_max_tasks_per_child": "use --max-jobs-per-process",
+    "worker_pool": "use --processes, and --concurrency for threads",
+    "worker_pool_restarts": "use --reload",
+    "worker_redirect_stdouts_level": "what a task prints goes to its job's log",
+    "worker_send_task_events": _NO_EVENTS,
+    "worker_soft_shutdown_timeout": "use --stop-timeout",
+}
+
+UNSENT_SIGNALS = (
+    "heartbeat_sent",
+    "task_rejected",
+    "task_unknown",
+    "worker_before_create_process",
+    "worker_shutdown",
+    "worker_shutting_down",
+)
+
+
+def check_settings(app: Any) -> None:
+    """Raises ImproperlyConfigured if tasks or their results would go astray."""
+    if not app.conf.broker_transport or not isinstance(app.connection_for_write().transport, Transport):
+        raise ImproperlyConfigured('Set broker_transport to "synod.celery:Transport", and broker_url to "synod://"')
+    if str(app.backend_cls or app.conf.result_backend).partition(":")[0] == "rpc":
+        raise ImproperlyConfigured("The result_backend rpc:// needs a message broker: use a database, Redis or none")
+    if app.conf.task_protocol != 2:
+        raise ImproperlyConfigured("Set task_protocol to 2, which is Celery's default")
+
+
+def differences_from_celery(app: Any, *, has_threads: bool) -> Iterator[str]:
+    conf = app.conf
+    for name, advice in ADVICE_BY_SETTING.items():
+        if conf.get(name) != DEFAULTS.get(name):
+            yield f"Celery's setting {name} has no effect: {advice}"
+    for name in sorted(conf.broker_transport_options.keys() - {"priority_order"}):
+        yield f"{name} in broker_transport_options has no effect"
+    for name in UNSENT_SIGNALS:
+        if getattr(signals, name).receivers:
+            yield f"Celery's signal {name} is never sent"
+    for step in (*app.steps["worker"], *app.steps["consumer"]):
+        yield f"the bootstep {step.name} is created, but never started"
+    for queue in app.amqp.queues.values():
+        if queue.exchange and queue.exchange.type == "fanout":
+            yield f"the broadcast queue {queue.alias or queue.name} in task_queues gets no tasks"
+        for name in sorted((queue.queue_arguments or {}).keys() - {"x-max-priority", "x-queue-type"}):
+            yield f"the argument {name} of the queue {queue.name} in task_queues has no effect"
+    has_max_priority = any("x-max-priority" in (queue.queue_arguments or {}) for queue in app.amqp.queues.values())
+    if has_max_priority and "priority_order" not in conf.broker_transport_options:
+        yield (
+            "priority 0 goes first, as on Redis, despite task_queue_max_priority or x-max-priority: "
+            'add "priority_order": "rabbitmq" to broker_transport_options'
+        )
+    for task in app.tasks.values():
+        if task.Strategy != Task.Strategy:
+            yield f"the Strategy of {task.name} has no effect: {_NO_CONSUMER}"
+    has_limits = any(task.time_limit or task.soft_time_limit for task in app.tasks.values())
+    if has_threads and (has_limits or conf.task_time_limit or conf.task_soft_time_limit):
+        yield NO_LIMITS_IN_THREADS

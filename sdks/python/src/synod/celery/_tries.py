@@ -1,0 +1,171 @@
+"""Runs the tries of a Celery task as the attempts of one job.
+
+The job's journal takes the place of the broker's acknowledgements. A try records its start before the task runs, and
+its end only if another try follows. So an attempt that finds a start without an end knows that the try was cut off,
+and lets Celery decide whether the task runs again. ADR 0094 gives the reasons.
+"""
+
+import uuid
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
+from functools import partial
+from typing import Any
+
+from celery.exceptions import Retry, TaskRevokedError
+from kombu.utils import json
+
+import synod
+from synod.celery._delivery import Delivery
+from synod.celery._limits import wait_for_rate_limit
+from synod.celery._messages import TaskMessage
+from synod.celery._revocations import is_revoked
+from synod.celery._transport import publisher
+from synod.celery._worker_state import WorkerState
+
+# These bounds keep the journal small. A retry beyond any of them becomes a new job.
+MAX_TRIES_PER_JOB = 50
+_MAX_CHANGE_CHARACTERS = 2_048
+_MAX_DELAY = timedelta(days=365)
+
+
+class _JobEnded(BaseException):
+    """Leaves a step without a journal write, because the attempt's own report records the end."""
+
+    def __init__(self, error: BaseException | None) -> None:
+        self.error = error
+
+
+class Tries:
+    """One attempt's way through the journal."""
+
+    def __init__(self, worker: Any, state: WorkerState, task: Any, payload: Any, context: synod.Context) -> None:
+        self._worker = worker
+        self._state = state
+        self._task = task
+        self._context = context
+        self._message = self._first_message(payload)
+        self._number = 1
+        self._is_revoked = False
+        self._next_message: TaskMessage | None = None
+        self._error: BaseException | None = None
+
+    def run(self) -> None:
+        try:
+            while self._error is None:
+                changes = json.loads(self._run_or_replay_try())
+                headers = self._message.headers | changes["headers"]
+                self._message = replace(self._message, headers=headers, is_redelivered=changes["is_redelivered"])
+                self._number += 1
+        except _JobEnded as ended:
+            error = ended.error
+        else:
+            self._context.retry(_delay_of(self._message), self._error)
+        if error is not None:
+            raise error
+
+    def _first_message(self, payload: Any) -> TaskMessage:
+        match payload:
+            case {"headers": _, "body": _}:
+                return TaskMessage(**payload)
+            case dict(call) if call.keys() <= {"args", "kwargs"}:
+                # The job comes from a schedule, or from another of Synod's own interfaces.
+                amqp, name = self._worker.app.amqp, self._task.name
+                task_id = self._context.step("task id", lambda: str(uuid.uuid4()))
+                sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **call)
+                route = amqp.router.route({"queue": getattr(self._task, "queue", None)}, name, **call)
+                body = json.dumps(sent.body)
+                return TaskMessage(
+                    headers=sent.headers, properties=sent.properties, queue=route["queue"].name, body=body
+                )
+        raise synod.InvalidPayload('the payload of a Celery task looks like {"args": [1], "kwargs": {"to": "ann"}}')
+
+    def _run_or_replay_try(self) -> str:
+        """Returns how the next try's message differs from this try's, or raises `_JobEnded`."""
+        context, name = self._context, f"try {self._number}"
+        is_new = context.step(f"start of {name}", self._start) == context.attempt
+        action = self._run_task if is_new else partial(self._recover, name, None)
+        try:
+            # With a retry policy, a crash fails the step instead of the job, and the next attempt gets StepFailed.
+            return context.step(name, lambda: self._settle(action), retry={"max_attempts": 1})
+        except synod.StepFailed as failure:
+            action = partial(self._recover, name, f"{failure.error_name}: {failure.message}")
+        return context.step(f"crash of {name}", lambda: self._settle(action))
+
+    def _start(self) -> int:
+        try:
+            self._is_revoked = is_revoked(self._message.task_id)
+        except synod.SynodError as error:
+            self._context.log(f"warning: the task waits, because this worker can't read Celery's revocations: {error}")
+            self._context.snooze(timedelta(seconds=10))
+        if not self._is_revoked:
+            wait_for_rate_limit(self._task, self._state)
+        return self._context.attempt
+
+    def _settle(self, action: Callable[[Delivery], BaseException | None]) -> str:
+        self._next_message = None
+        publisher.set(self._publish)
+        try:
+            delivery = Delivery(self._worker, self._task, self._message)
+        except Exception as undecodable:
+            raise _JobEnded(undecodable) from None
+        error = action(delivery)
+        was_retried = isinstance(error, Retry) and error.sig is not None
+        if self._next_message is None:
+            raise _JobEnded(None if was_retried else error)
+        if error is None and not self._next_message.is_redelivered:
+            # The task has returned after `retry(throw=False)`.
+            error = Retry()
+        self._error = (error.exc or error) if isinstance(error, Retry) else error
+        return self._changes_to(self._next_message)
+
+    def _run_task(self, delivery: Delivery) -> BaseException | None:
+        if not self._is_revoked:
+            return delivery.run()
+        delivery.report_revocation()
+        return TaskRevokedError("revoked")
+
+    def _recover(self, name: str, crash: str | None, delivery: Delivery) -> BaseException | None:
+        """Handles a try that has started earlier: it crashed, it lost its worker, or somebody has retried the job."""
+        job = synod.default_client().get(self._context.job_id)
+        assert job.journal is not None, "the try's start is recorded"
+        entries = {entry.name: entry for entry in job.journal.entries}
+        was_retried_by_hand = job.retried_at is not None and job.retried_at > entries[f"start of {name}"].started_at
+        if was_retried_by_hand or (crash is None and self._task.acks_late):
+            self._publish(replace(self._message, is_redelivered=True))
+            return None
+        if crash is None:
+            return delivery.report_crash("the task's worker was lost, and only a task with acks_late runs again", 0)
+        step = entries[name]
+        return delivery.report_crash(crash, ((step.finished_at or step.started_at) - step.started_at).total_seconds())
+
+    def _publish(self, message: TaskMessage) -> None:
+        if message.task_id != self._message.task_id:
+            message.submit()
+        elif self._can_be_next_try(message):
+            self._next_message = message
+        else:
+            self._context.log(f"The task continues as job {message.submit()}.")
+
+    def _can_be_next_try(self, message: TaskMessage) -> bool:
+        current, context = self._message, self._context
+        return (
+            self._next_message is None
+            and (message.is_redelivered or message.headers["retries"] > current.headers["retries"])
+            and message.headers["task"] == current.headers["task"]
+            and (message.body, message.queue, message.job_priority)
+            == (current.body, current.queue, current.job_priority)
+            and self._number < MAX_TRIES_PER_JOB
+            and len(self._changes_to(message)) <= _MAX_CHANGE_CHARACTERS
+            and _delay_of(message) <= _MAX_DELAY
+            # A task runs on after its job has given it up as lost, but it can't retry within that job any more.
+            and (context.cancelled or synod.default_client().check_fence(context.job_id, context.fencing_token).current)
+        )
+
+    def _changes_to(self, message: TaskMessage) -> str:
+        headers = {name: value for name, value in message.headers.items() if value != self._message.headers.get(name)}
+        return str(json.dumps({"headers": headers, "is_redelivered": message.is_redelivered}))
+
+
+def _delay_of(message: TaskMessage) -> timedelta:
+    return message.eta - datetime.now(timezone.utc) if message.eta else timedelta(0)

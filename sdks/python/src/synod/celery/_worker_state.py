@@ -1,0 +1,41 @@
+"""What the processes of one worker share."""
+
+import fcntl
+import json
+import os
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+# Each lock is on one byte of the file. The kernel releases a process's locks when the process dies.
+_CONTENT_LOCK = 0
+_WATCHER_LOCK = 1
+
+
+class WorkerState:
+    """A small dict in an anonymous file, which the supervisor keeps open."""
+
+    def __init__(self, fd: int) -> None:
+        self._fd = fd
+        self._thread_lock = threading.Lock()
+
+    @contextmanager
+    def locked(self) -> Iterator[dict[str, Any]]:
+        with self._thread_lock:
+            fcntl.lockf(self._fd, fcntl.LOCK_EX, 1, _CONTENT_LOCK)
+            try:
+                stored = os.pread(self._fd, os.fstat(self._fd).st_size, 0)
+                values = json.loads(stored or b"{}")
+                yield values
+                os.pwrite(self._fd, json.dumps(values).encode().ljust(len(stored)), 0)
+            finally:
+                fcntl.lockf(self._fd, fcntl.LOCK_UN, 1, _CONTENT_LOCK)
+
+    def try_to_become_watcher(self) -> bool:
+        """Succeeds in one process at a time, which keeps the role until it exits."""
+        try:
+            fcntl.lockf(self._fd, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, _WATCHER_LOCK)
+        except (BlockingIOError, PermissionError):
+            return False
+        return True

@@ -1,0 +1,115 @@
+"""Takes Celery's settings, task options and signals from Celery itself, so that a new version's additions show up."""
+
+import inspect
+from fnmatch import fnmatch
+from typing import Any
+
+import pytest
+from celery import Celery, Task, signals
+from celery.app.defaults import DEFAULTS
+from celery.exceptions import ImproperlyConfigured
+from kombu.common import Broadcast
+
+from synod.celery._settings import ADVICE_BY_SETTING, UNSENT_SIGNALS, check_settings, differences_from_celery
+
+#: Only Celery's own result backends, beat and serializers read these.
+SETTINGS_OF_OTHER_COMPONENTS = """
+    arangodb_* azureblockblob_* beat_* cache_* cassandra_* cosmosdbsql_* couchbase_* database_* elasticsearch_* gcs_*
+    mongodb_* redis_* result_* s3_* security_*
+"""
+WORKING_SETTINGS = """
+    accept_content enable_utc imports include timezone
+    broker_pool_* broker_transport broker_url broker_write_url
+    task_acks_* task_allow_error_cb_on_chord_header task_always_eager task_annotations task_compression
+    task_create_missing_queues task_create_missing_queue_exchange_type task_default_exchange task_default_exchange_type
+    task_default_priority task_default_queue task_default_rate_limit task_default_routing_key task_eager_propagates
+    task_ignore_result task_inherit_parent_priority task_reject_on_worker_lost task_remote_tracebacks
+    task_repr_maxlevels task_retry_on_worker_lost task_routes task_serializer task_soft_time_limit
+    task_store_eager_result task_store_errors_even_if_ignored task_time_limit task_track_started
+    worker_deduplicate_successful_tasks worker_direct worker_disable_rate_limits worker_hijack_root_logger
+    worker_log_* worker_task_log_*
+"""
+#: These tune a broker's connections and queues, or what Celery's worker holds in its memory.
+MEANINGLESS_SETTINGS = """
+    broker_channel_error_retry broker_connection_* broker_failover_strategy broker_heartbeat* broker_host
+    broker_login_method broker_native_delayed_delivery_queue_type broker_password broker_port broker_read_url
+    broker_user control_* event_* task_create_missing_queue_type task_default_delivery_mode task_default_queue_type
+    worker_detect_quorum_queues worker_disable_prefetch worker_enable_prefetch_count_reduction
+    worker_enable_soft_shutdown_on_idle worker_eta_task_limit worker_lost_wait worker_pool_putlocks
+    worker_pool_start_method worker_prefetch_multiplier worker_proc_alive_timeout worker_redirect_stdouts
+    worker_state_db worker_timer worker_timer_precision
+"""
+NAMED_VALUES = {
+    "broker_transport_options": {"visibility_timeout": 60},
+    "task_queue_max_priority": 10,
+    "task_queues": [Broadcast("everyone")],
+    **dict.fromkeys(ADVICE_BY_SETTING.keys() & DEFAULTS.keys(), "changed"),
+}
+REFUSED_VALUES = {
+    "broker_url": "synod://host",
+    "broker_transport": None,
+    "result_backend": "rpc://",
+    "task_protocol": 1,
+}
+
+WORKING_TASK_OPTIONS = """
+    Request acks_* default_retry_delay expires ignore_result max_retries name priority rate_limit
+    reject_on_worker_lost resultrepr_maxsize retry_on_worker_lost serializer soft_time_limit store_* throws time_limit
+    track_started trail typing
+"""
+MEANINGLESS_TASK_OPTIONS = "abstract from_config request_stack send_events"
+SENT_SIGNALS = """
+    after_setup_* after_task_publish beat_init before_task_publish celeryd_* import_modules setup_logging task_failure
+    task_internal_error task_postrun task_prerun task_received task_retry task_revoked task_sent task_success
+    worker_init worker_process_* worker_ready
+"""
+MEANINGLESS_SIGNALS = "beat_embedded_init eventlet_* user_preload_options"
+
+
+def unaccounted(names: list[str], *patterns: str) -> list[str]:
+    assert names
+    return [name for name in names if not any(fnmatch(name, pattern) for pattern in " ".join(patterns).split())]
+
+
+def app_with(**settings: object) -> Any:
+    app = Celery(set_as_current=False)
+    app.conf.update({"broker_url": "synod://", "broker_transport": "synod.celery:Transport", **settings})
+    return app
+
+
+def test_every_setting_works_has_no_meaning_or_is_named() -> None:
+    known = (SETTINGS_OF_OTHER_COMPONENTS, WORKING_SETTINGS, MEANINGLESS_SETTINGS, *NAMED_VALUES, *REFUSED_VALUES)
+    assert unaccounted(list(DEFAULTS), *known) == []
+
+
+def test_every_task_option_works_has_no_meaning_or_is_named() -> None:
+    values = {name: value for name, value in vars(Task).items() if not name.startswith("_")}
+    options = [name for name, value in values.items() if not inspect.isclass(value) and not hasattr(value, "__get__")]
+    assert unaccounted(options, WORKING_TASK_OPTIONS, MEANINGLESS_TASK_OPTIONS) == ["Strategy"]
+
+    app = app_with()
+
+    def batch() -> None:
+        pass
+
+    app.task(batch, name="batch", Strategy="batches:strategy", time_limit=5, shared=False)
+    strategy, limits = differences_from_celery(app, has_threads=True)
+    assert "Strategy of batch" in strategy
+    assert "time_limit" in limits
+
+
+def test_every_signal_is_sent_has_no_meaning_or_is_named() -> None:
+    names = [name for name, value in vars(signals).items() if isinstance(value, signals.Signal)]
+    assert unaccounted(names, SENT_SIGNALS, MEANINGLESS_SIGNALS, *UNSENT_SIGNALS) == []
+
+
+@pytest.mark.parametrize("name", sorted(NAMED_VALUES))
+def test_a_setting_without_its_effect_is_the_only_one_named(name: str) -> None:
+    (difference,) = differences_from_celery(app_with(**{name: NAMED_VALUES[name]}), has_threads=False)
+    assert name in difference
+
+
+@pytest.mark.parametrize("name", REFUSED_VALUES)
+def test_a_setting_that_would_send_tasks_or_results_astray_is_refused(name: str) -> None:
+    with pytest.raises(ImproperlyConfigured, match=name):
+        check_settings(app_with(**{name: REFUSED_VALUES[name]}))

@@ -1,0 +1,111 @@
+"""An ordinary Celery application. Its tasks note what happens to them in files that are named after their ids."""
+
+import os
+import re
+import signal
+import time
+from pathlib import Path
+from typing import Any
+
+from celery import Celery, signals
+from celery.exceptions import Reject, SoftTimeLimitExceeded
+from kombu import Exchange, Queue
+
+app = Celery("shop", broker="synod://", set_as_current=False)
+app.conf.update(
+    broker_transport="synod.celery:Transport",
+    result_backend=f"file://{os.getcwd()}",
+    result_chord_retry_interval=0.05,
+    accept_content=["json"],
+    task_queues=[Queue("celery"), Queue("feeds", Exchange("news", "topic"), "feed.#")],
+)
+
+
+def note(name: str, line: object) -> int:
+    """Returns how many lines the file has now."""
+    with open(name, "a") as file:
+        file.write(f"{line}\n")
+    return len(Path(name).read_text().splitlines())
+
+
+@signals.worker_ready.connect
+def note_ready(**_: object) -> None:
+    note("ready", "ready")
+
+
+@signals.task_revoked.connect
+def note_revoked(request: Any, terminated: bool, expired: bool, **_: object) -> None:
+    note(request.id, "terminated" if terminated else "expired" if expired else "revoked")
+
+
+@app.task(name="echo")
+def echo(value: object) -> object:
+    return value
+
+
+@app.task(name="Add them up!")
+def total(numbers: list[int]) -> int:
+    return sum(numbers)
+
+
+@app.task(name="fail_once", bind=True)
+def fail_once(self: Any) -> None:
+    print("about to fail")
+    if note(self.request.id, "ran") == 1:
+        raise ValueError("out of stock")
+
+
+@app.task(name="retry", bind=True, max_retries=None)
+def retry(self: Any, times: int, **options: object) -> int:
+    if self.request.retries < times:
+        raise self.retry(exc=OSError("busy"), countdown=0, **options)
+    return self.request.retries
+
+
+def _crash_once(self: Any) -> bool:
+    if note(self.request.id, "ran") == 1:
+        os.kill(os.getpid(), signal.SIGKILL)
+    return self.request.delivery_info["redelivered"]
+
+
+crash_once = app.task(name="crash_once", bind=True)(_crash_once)
+crash_once_late = app.task(name="crash_once_late", bind=True, acks_late=True, reject_on_worker_lost=True)(_crash_once)
+
+
+@app.task(name="reject_once", bind=True, acks_late=True)
+def reject_once(self: Any) -> bool:
+    if note(self.request.id, "ran") == 1:
+        raise Reject("not now", requeue=True)
+    return self.request.delivery_info["redelivered"]
+
+
+def _hold(self: Any, retries: int = 0) -> str:
+    note(self.request.id, "ran")
+    while not Path(f"release-{self.request.id}").exists():
+        time.sleep(0.02)
+    if self.request.retries < retries:
+        raise self.retry(countdown=0)
+    return "released"
+
+
+hold = app.task(name="hold", bind=True)(_hold)
+hold_late = app.task(name="hold_late", bind=True, acks_late=True)(_hold)
+
+
+@app.task(name="catch_soft_limit")
+def catch_soft_limit() -> str:
+    try:
+        time.sleep(600)
+    except SoftTimeLimitExceeded:
+        return "caught"
+    return "slept"
+
+
+@app.task(name="hold_gil", time_limit=0.5)
+def hold_gil() -> None:
+    re.match("(a+)+$", "a" * 64 + "b")
+
+
+@app.task(name="limited", rate_limit="1/h")
+def limited() -> None:
+    pass

@@ -1,0 +1,240 @@
+"""Runs a Celery application against a real cluster and real workers."""
+
+import shutil
+import signal
+import socket
+import subprocess
+from collections.abc import Iterator
+from contextlib import closing
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import pytest
+from celery import chord
+from celery.exceptions import ChordError, ImproperlyConfigured, TaskRevokedError, TimeLimitExceeded, WorkerLostError
+from kombu.exceptions import ContentDisallowed, OperationalError
+
+import synod
+from synod.celery._tries import MAX_TRIES_PER_JOB
+from synod.models import Job
+from synod.testing.cluster import LocalCluster
+
+from . import celery_tasks as tasks
+from .celery_tasks import app
+from .harness import HANG_LIMIT, Harness, until
+
+
+class Project(Harness):
+    def start_worker(self, *arguments: str) -> subprocess.Popen[bytes]:
+        return self.await_registration(self.spawn("--celery=celery_tasks:app", *arguments))
+
+    def jobs_of(self, result: Any) -> list[Job]:
+        return list(self.client.list(unique_key=result.id, labels={"celery": "task"}))
+
+    def finished_job(self, result: Any) -> Job:
+        (job,) = self.jobs_of(result)
+        return self.wait(job.job_id)
+
+    def notes(self, result: Any) -> list[str]:
+        path = self.directory / result.id
+        return path.read_text().split() if path.exists() else []
+
+    def release_task(self, result: Any) -> None:
+        (self.directory / f"release-{result.id}").touch()
+
+
+@pytest.fixture(scope="module", autouse=True)
+def project(worker_cluster: LocalCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Project]:
+    with closing(Project(worker_cluster, tmp_path_factory.mktemp("celery"))) as project:
+        shutil.copy(Path(tasks.__file__), project.directory)
+        app.conf.result_backend = f"file://{project.directory}"
+        app.set_current()
+        previous = synod.set_default_client(project.client)
+        project.start_worker("--processes=2")
+        yield project
+        synod.set_default_client(previous)
+
+
+def get(result: Any) -> Any:
+    return result.get(timeout=HANG_LIMIT.total_seconds(), interval=0.02)
+
+
+def test_health_checks_see_the_worker_which_is_ready_once(project: Project) -> None:
+    node = f"celery@{socket.gethostname()}"
+    assert app.control.inspect([node]).ping() == {node: {"ok": "pong"}}
+    assert app.control.ping(["celery@elsewhere"], timeout=0.01) == []
+    assert (project.directory / "ready").read_text() == "ready\n"
+    with pytest.raises(NotImplementedError, match="pool_restart"):
+        app.control.pool_restart()
+
+
+@pytest.mark.parametrize("compression", [None, "gzip"])
+def test_arguments_arrive_as_celerys_serializer_restores_them(compression: str | None) -> None:
+    value = [datetime(2026, 1, 2, tzinfo=timezone.utc), Decimal("1.10"), 2**70, float("inf"), "ü\ud800"]
+    assert get(tasks.echo.apply_async([value], compression=compression)) == value
+
+
+def test_a_format_outside_accept_content_is_never_decoded(project: Project) -> None:
+    result = tasks.echo.apply_async([1], serializer="pickle")
+    with pytest.raises(ContentDisallowed):
+        get(result)
+    assert project.finished_job(result).state == "failed"
+
+
+def test_a_failed_task_is_a_failed_job_that_can_be_retried_by_hand(project: Project) -> None:
+    result = tasks.fail_once.delay()
+    job = project.finished_job(result)
+    (attempt,) = job.attempts
+    assert (job.state, attempt.error_type, result.state) == ("failed", "ValueError", "FAILURE")
+    assert attempt.stdout_tail == b"about to fail\n"
+    assert b'raise ValueError("out of stock")' in attempt.stderr_tail
+
+    project.client.retry(job.job_id)
+    assert project.wait(job.job_id).state == "succeeded"
+    assert project.notes(result) == ["ran", "ran"]
+
+
+def test_a_retry_is_an_attempt_also_inside_a_chain_and_a_chord(project: Project) -> None:
+    first, second = tasks.retry.si(2), tasks.retry.si(2)
+    results = [first.freeze(), second.freeze()]
+    assert get(chord([first | tasks.echo.s(), second])(tasks.total.s())) == 4
+    for result in results:
+        assert [attempt.error_type for attempt in project.finished_job(result).attempts] == ["OSError", "OSError", ""]
+
+
+@pytest.mark.parametrize(("times", "options"), [(MAX_TRIES_PER_JOB, {}), (1, {"args": [0]}), (1, {"queue": "feeds"})])
+def test_a_retry_that_does_not_fit_its_job_continues_in_another(project: Project, times: int, options: Any) -> None:
+    result = tasks.retry.delay(times, **options)
+    assert get(result) == times
+    assert len(project.jobs_of(result)) == 2
+
+
+def test_an_id_that_is_sent_twice_makes_two_jobs_and_a_purge_removes_both() -> None:
+    for value in (1, 2):
+        tasks.echo.apply_async([value], task_id="twice", queue="unserved:queue")
+    with app.connection() as connection:
+        assert connection.default_channel.queue_declare("unserved:queue", passive=True).message_count == 2
+        assert connection.default_channel.queue_purge("unserved:queue") == 2
+
+
+def test_a_routing_key_reaches_its_bound_queue_or_is_refused(project: Project) -> None:
+    result = tasks.echo.apply_async([1], exchange="news", routing_key="feed.rss", priority=3)
+    spec = project.finished_job(result).spec
+    assert (spec["queue"], spec["priority"]) == ("feeds", -3)
+    with pytest.raises(ImproperlyConfigured, match="No queue is bound"):
+        tasks.echo.apply_async([1], exchange="news", routing_key="weather")
+
+
+def test_a_crash_reaches_the_backend_and_the_task_runs_again_only_by_hand(project: Project) -> None:
+    result = tasks.crash_once.delay()
+    with pytest.raises(WorkerLostError, match="SIGKILL"):
+        get(result)
+    job = project.finished_job(result)
+    assert (job.state, project.notes(result)) == ("failed", ["ran"])
+    project.client.retry(job.job_id)
+    assert project.wait(job.job_id).state == "succeeded"
+
+
+@pytest.mark.parametrize("name", ["crash_once_late", "reject_once"])
+def test_a_task_that_celery_requeues_is_redelivered_in_its_job(project: Project, name: str) -> None:
+    result = app.send_task(name)
+    assert get(result) is True
+    assert project.finished_job(result).state == "succeeded"
+
+
+def test_both_time_limits_raise_celerys_errors() -> None:
+    soft, hard = tasks.catch_soft_limit.apply_async(soft_time_limit=1), app.send_task("hold_gil", time_limit=None)
+    assert get(soft) == "caught"
+    with pytest.raises(TimeLimitExceeded):
+        get(hard)
+
+
+def test_an_expired_task_is_revoked_without_running(project: Project) -> None:
+    result = tasks.fail_once.apply_async(countdown=0.2, expires=0.01)
+    project.finished_job(result)
+    assert (result.state, project.notes(result)) == ("REVOKED", ["expired"])
+
+
+def test_a_rate_limit_spans_the_processes_and_holds_none_of_them(project: Project) -> None:
+    results = [tasks.limited.delay() for _ in range(3)]
+    until(lambda: sorted(project.jobs_of(it)[0].state for it in results) == ["succeeded", "waiting", "waiting"])
+    assert get(tasks.echo.delay(1)) == 1
+
+
+def test_revoking_spares_a_running_try_but_not_its_retry(project: Project) -> None:
+    result = tasks.hold.delay(retries=1)
+    until(lambda: project.notes(result))
+    result.revoke()
+    (active,) = app.control.inspect(limit=1).active().values()
+    assert (result.id, {"retries": 1}) in [(task["id"], task["kwargs"]) for task in active]
+    project.release_task(result)
+    project.finished_job(result)
+    assert (result.state, project.notes(result)) == ("REVOKED", ["ran", "revoked"])
+
+
+def test_revoking_with_terminate_stops_a_running_task(project: Project) -> None:
+    result = tasks.hold.delay()
+    until(lambda: project.notes(result))
+    result.revoke(terminate=True)
+    until(lambda: project.notes(result) == ["ran", "terminated"])
+    assert (result.state, project.finished_job(result).state) == ("REVOKED", "cancelled")
+
+
+def test_cancelling_a_job_ends_the_chord_that_waits_for_it(project: Project) -> None:
+    member = tasks.echo.s(1).set(countdown=3_600)
+    waiting = member.freeze()
+    result = chord([member, tasks.echo.s(2)])(tasks.total.s())
+    project.client.cancel(project.jobs_of(waiting)[0].job_id)
+    with pytest.raises(ChordError):
+        get(app.AsyncResult(result.id))
+
+
+def test_a_job_with_plain_arguments_runs_as_a_task_with_retries(project: Project) -> None:
+    job_id = project.client.submit({"handler": {"handler": "retry", "payload": b'{"args": [1]}'}})
+    assert project.outcomes(job_id) == ["failed", "succeeded"]
+    job_id = project.client.submit({"handler": {"handler": "retry", "payload": b'{"times": 1}'}})
+    assert project.wait(job_id).attempts[-1].error_type == "InvalidPayload"
+
+
+def test_an_unreachable_cluster_raises_kombus_error() -> None:
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        url = f"http://127.0.0.1:{unused.getsockname()[1]}"
+        previous = synod.set_default_client(synod.Client(url, connect_deadline=timedelta(milliseconds=1)))
+        try:
+            with pytest.raises(OperationalError):
+                tasks.echo.delay(1)
+        finally:
+            synod.set_default_client(previous)
+
+
+def test_a_lost_worker_repeats_only_what_celery_would_and_stops_nothing(project: Project) -> None:
+    project.client.queues.set("far", lost_after=timedelta(seconds=3))
+    cancelled = tasks.echo.apply_async([1], queue="far")
+    project.client.cancel(project.jobs_of(cancelled)[0].job_id)
+    worker = project.start_worker("--queues=far", "--concurrency=4")
+    with pytest.raises(TaskRevokedError):
+        get(cancelled)
+    early = tasks.hold.apply_async(queue="far")
+    retrying = tasks.hold.apply_async([1], queue="far")
+    late = tasks.hold_late.apply_async(queue="far")
+    until(lambda: all(map(project.notes, (early, retrying, late))))
+
+    worker.send_signal(signal.SIGSTOP)
+    unstarted = tasks.echo.apply_async([1], queue="far")
+    project.start_worker("--queues=far", "--concurrency=4")
+    assert get(unstarted) == 1
+    for result in (early, retrying):
+        assert project.finished_job(result).attempts[-1].error_type == "WorkerLostError"
+        assert result.state == "FAILURE"
+    until(lambda: project.notes(late) == ["ran", "ran"])
+
+    worker.send_signal(signal.SIGCONT)
+    worker_id = project.finished_job(early).attempts[0].worker_id
+    until(lambda: project.client.worker(worker_id).state == "online")
+    for result in (early, retrying, late):
+        project.release_task(result)
+    until(lambda: all(app.AsyncResult(result.id).successful() for result in (early, retrying, late)))
+    assert project.notes(early) == ["ran"]
