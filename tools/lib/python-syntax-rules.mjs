@@ -27,10 +27,10 @@ function cronPattern({ CRON_FIELDS, MACROS }) {
 function fieldPattern({ minimum, maximum, names, special }) {
   const numbers = Array.from({ length: maximum - minimum + 1 }, (_, index) => minimum + index);
   const value = anyOf([`0?${anyOf(numbers)}`, ...names]);
-  const range = String.raw`(\*|${value}-${value})(/0*[1-9]\d?)?`;
+  const range = String.raw`(\*|${value}(-${value})?)(/0*[1-9]\d?)?`;
   // Only the two fields for days have special forms, and they also accept a question mark.
   const specialForms = special ? [special.source.replaceAll(/^\^|\$$/g, ''), String.raw`\?`] : [];
-  const item = anyOf([range, value, ...specialForms]);
+  const item = anyOf([range, ...specialForms]);
   return `${item}(,${item})*`;
 }
 

@@ -57,6 +57,7 @@
 - name: unusual cron expressions and time zones are accepted
   actions:
     - { setSchedule: $own, with: { <<: *rare, cron: '@Yearly' } }
+    - { setSchedule: $own, with: { <<: *rare, cron: '0/30 1,5/2 29 feb/12 *' } }
     - { setSchedule: $own, with: { <<: *rare, cron: '0 05 1-9/2,23 ? FEB mon#2' } }
     - { setSchedule: $own, with: { <<: *rare, cron: ' 0  0 L,15W 2 fri-sun' } }
     - { setSchedule: $own-0, with: { timeZone: '+05:30', job: { script: [] } } }

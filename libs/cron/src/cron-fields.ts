@@ -30,7 +30,7 @@ interface FieldRules {
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
-const COMBINED = 'combined as lists (1,2), ranges (1-5), steps (*/15, 10-50/20) or *';
+const COMBINED = 'combined as lists (1,2), ranges (1-5), steps (*/15, 5/15, 10-50/20) or *';
 
 const SECOND = numeric('second', 0, 59);
 const MINUTE = numeric('minute', 0, 59);
@@ -125,6 +125,11 @@ export function refuseForeignWeekdays(expression: string): void {
   throw cronInvalid(DAY_OF_WEEK.name, dayOfWeek, allowed);
 }
 
+/** Whether a step follows a single value, as in `5/15`. Versions before 0.5 can't parse that form. */
+export function hasStepFromValue(expression: string): boolean {
+  return expression.split(/[\s,]/).some((item) => /^\w+\//.test(item));
+}
+
 /** Matches a weekday number, but not the 2 in `mon#2` or a step size. */
 const WEEKDAY_NUMBER = /(?<![#/\d])\d(?!\d)/g;
 
@@ -160,7 +165,8 @@ function checkedItem(rules: FieldRules, item: string): string {
   const from = valueOf(rules, item, first as string);
   if (last === undefined) {
     if (steps === '') return `${from}`;
-    throw cronInvalid(rules.name, item, `a step after * or a range: write ${from}-${lastValue(rules)}${steps}`);
+    if (from > lastValue(rules)) throw cronInvalid(rules.name, item, `steps from Sunday as 0: write 0${steps}`);
+    return `${from}-${lastValue(rules)}${steps}`;
   }
   // At the end of a range, `sun` means 7 rather than 0.
   const to = rules === DAY_OF_WEEK && last === 'sun' ? 7 : valueOf(rules, item, last);

@@ -41,6 +41,16 @@ describe('cron expressions', () => {
   });
 
   test.each([
+    ['0/20 5/25 * * * *', '0,20,40 5,30,55 * * * *'],
+    ['59/2 1,20/2 * * *', '59 1,20,22 * * *'],
+    ['0 0 1/10 FEB/5 ?', '0 0 1,11,21,31 2,7,12 *'],
+    ['0 0 * * mon/2', '0 0 * * 1,3,5'],
+    ['0 0 * * sun/3', '0 0 * * 0,3,6'],
+  ])('a step after a single value goes on to the end of its field: %s means %s', (expression, listed) => {
+    expect(next(expression, '2026-01-01T00:00Z', 20)).toEqual(next(listed, '2026-01-01T00:00Z', 20));
+  });
+
+  test.each([
     ['70 * * * *', 'minute', '0 to 59'],
     ['* 24 * * *', 'hour', '0 to 23'],
     ['* * 0 * *', 'day of month', '1 to 31'],
@@ -49,7 +59,8 @@ describe('cron expressions', () => {
     ['60 * * * * *', 'second', '0 to 59'],
     ['*/0 * * * *', 'minute', 'a step of 1 to 60'],
     ['*/61 * * * *', 'minute', 'a step of 1 to 60'],
-    ['5/15 * * * *', 'minute', '5-59/15'],
+    ['5/0 * * * *', 'minute', 'a step of 1 to 60'],
+    ['* * * * 7/2', 'day of week', 'write 0/2'],
     ['* 22-3 * * *', 'hour', '22-23,0-3'],
     ['* * * * fri-mon', 'day of week', '5-6,0-1'],
     ['L * * * *', 'minute', '0 to 59'],

@@ -1,6 +1,6 @@
-import { hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
-import { formatTiming } from '@synod/cron';
-import { SECRET_MASK } from '@synod/jobs';
+import { CommandRefusedError, hasMasks, newWebhookKey, setScheduleFromWire, withKeptSecrets } from '@synod/contracts';
+import { formatTiming, hasStepFromValue } from '@synod/cron';
+import { CRON_STEP_FROM_VALUE_LEVEL, SECRET_MASK } from '@synod/jobs';
 import type { JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
 import { checkTimeZone, timesOfRequest } from './schedule-timing.js';
@@ -41,7 +41,12 @@ async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promi
   if (request.spec?.job?.workflow) await checkStepsInSlices(request.spec.job);
   const query = setScheduleFromWire(request);
   if (query.when !== undefined) timesOfRequest(query.when);
-  const command = query.command(query.when && formatTiming(query.when.timing));
+  const timing = query.when?.timing;
+  const level = view.featureLevel;
+  // The state machine doesn't parse timings. An older coordinator would store this one, and never fire it as leader.
+  if (level < CRON_STEP_FROM_VALUE_LEVEL && timing?.kind === 'cron' && hasStepFromValue(timing.expression))
+    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: CRON_STEP_FROM_VALUE_LEVEL, level });
+  const command = query.command(timing && formatTiming(timing));
   if (command.spec.timeZone !== undefined) checkTimeZone(command.spec.timeZone);
   return readableBy(view, command);
 }

@@ -158,6 +158,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a job cleans up after a timeout or a loss too, after its called jobs, and with more room',
       'values age only while the cluster runs, and adopting a value store starts their retention',
       'a cluster leaves a folder of the value store that a copy of the cluster writes to',
+      'cron steps that start at a single value',
       'a restart keeps the submitted payload and the first start',
       'a signal that repeats one of an earlier round is refused',
       'a workflow keeps the stored copy of a result that exceeds its share, and says when values may expire early',
@@ -352,6 +353,9 @@ export const CANCELLED_REPAIRS_LEVEL = 15;
 
 /** The feature level from which a run records the days of a wait that failed or was skipped. */
 export const UNMET_WAITS_LEVEL = 15;
+
+/** The feature level from which every coordinator can parse a cron step after a single value, such as `5/15`. */
+export const CRON_STEP_FROM_VALUE_LEVEL = 15;
 
 /** The feature level from which a retry can mark steps as succeeded, and can correct a run that is not a workflow. */
 export const RETRY_REPAIRS_LEVEL = 14;
