@@ -1,6 +1,6 @@
 import { UsageError } from '@synod/config';
-import { FILE_NAME } from '@synod/job-file';
 import type { Command } from 'commander';
+import { isJobFileName } from '../job-file/data-file.js';
 import { FLAG_ALIASES, SHORT_FLAGS, LIST_ADVICE, RUN_ADVICE } from './alias-tables.js';
 import { commandOf, commandPath } from './command-path.js';
 import { positionalWords } from './positional-words.js';
@@ -33,7 +33,7 @@ function foreignFlags(root: Command, argv: readonly string[]): readonly string[]
   const command = commandOf(root, argv);
   if (!takesCommand(command) || argv.includes('--')) return [];
   const first = positionalWords(root, argv)[commandPath(root, argv).length + placeOfCommand(command)];
-  if (first === undefined || FILE_NAME.test(first.text)) return [];
+  if (first === undefined || isJobFileName(first.text)) return [];
   return argv.slice(first.at).filter((word) => word.startsWith('-'));
 }
 

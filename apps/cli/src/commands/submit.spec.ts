@@ -99,6 +99,14 @@ describe('submit', () => {
     expect(cluster.submitted[3]).toMatchObject({ exec: { command: 'true' } });
   });
 
+  it('the argument - reads jobs from standard input, and is not taken for a command', async () => {
+    io.input = [Buffer.from('exec: [ls]')];
+    await expect(run('submit', '-', '--wait')).resolves.toBe(0);
+    await expect(run('submit', '-', 'ls')).resolves.toBe(2);
+    await expect(run('run', '-')).resolves.toBe(2);
+    expect(cluster.submitted).toMatchObject([{ exec: { command: 'ls' } }]);
+  });
+
   it('-f takes requests and limits, too', async () => {
     const jobs = [
       '- {exec: {command: make, umask: "027", ulimits: {nofile: 64, core: "0:unlimited"}, memory: 512m, cpus: 0.5, pids: 9}}',

@@ -1,11 +1,11 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
-import { FILE_NAME, type ParameterFlags } from '@synod/job-file';
+import type { ParameterFlags } from '@synod/job-file';
 import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
-import { refuseDataFile } from '../job-file/data-file.js';
+import { isJobFileName, refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
 import { execSpec, refuseExecFlags, takesArguments } from '../job-options/exec-options.js';
 import { jobNotices } from '../job-options/flag-notices.js';
@@ -36,7 +36,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .summary('submit a job, or the jobs in a file, and print the ids')
     .description(
       'Submits a command (after --), an HTTP request (--http), a handler job (--handler), or the jobs in YAML or ' +
-        'JSON files. The queues and schedules in the files are applied first; then ' +
+        'JSON files (- reads standard input). The queues and schedules in the files are applied first; then ' +
         'either all of their jobs are submitted or none. Prints one job id per line; with --output json, prints ' +
         '{"jobId"}, or {"jobIds"} for files. Once its id is printed, a job is stored durably. With --wait, also ' +
         'waits for the jobs to finish, and exits as synod run does.',
@@ -91,12 +91,12 @@ export function filesOf(
   const { file, handler } = flags;
   if (file === undefined && takesArguments(flags)) return undefined;
   const [first = ''] = words;
-  if (file === undefined && handler === undefined && !FILE_NAME.test(first)) {
+  if (file === undefined && handler === undefined && !isJobFileName(first)) {
     refuseDataFile(words);
     refuseFolderAsCommand(session, words);
   }
-  if (file === undefined && (handler !== undefined || !FILE_NAME.test(first))) return undefined;
-  const stray = words.find((word) => !FILE_NAME.test(word));
+  if (file === undefined && (handler !== undefined || !isJobFileName(first))) return undefined;
+  const stray = words.find((word) => !isJobFileName(word));
   if (stray === undefined) return file === undefined ? words : [file, ...words];
   const what = `${file ?? first} is a file of jobs, and ${stray} is none`;
   throw new UsageError({ code: 'invalidCombination', option: stray }, `${what}: submit files and commands apart`);

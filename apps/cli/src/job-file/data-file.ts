@@ -1,12 +1,22 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { UsageError } from '@synod/config';
+import { FILE_NAME } from '@synod/job-file';
 import { shellWord } from '../text/shell-word.js';
+
+/** Whether an argument names a job file instead of a command. `-` is standard input. */
+export function isJobFileName(word: string): boolean {
+  return word === '-' || FILE_NAME.test(word);
+}
 
 /**
  * Throws if the command to submit is just the name of a local data file, such as `jobs.txt`. The user most likely meant
  * to submit the jobs listed in that file, not to run the file as a program.
  */
 export function refuseDataFile([word = '', ...others]: readonly string[]): void {
+  if (word === '-') {
+    const text = '- is not a command; to submit the jobs on standard input: synod submit -';
+    throw new UsageError({ code: 'invalidValue', option: word }, text);
+  }
   if (others.length > 0 || !/\.[a-z\d]+$/i.test(word) || !isDataFile(word)) return;
   const way = /cron/i.test(word) ? 'import crontab' : 'submit -f';
   const text = `${word} is a file that can't be executed; to submit the jobs in it: synod ${way} ${shellWord(word)}`;
