@@ -108,7 +108,7 @@ const RESULTS = {
       'cleanUp',
       'outdated',
     ],
-    types: { spec: 'JobSpec' },
+    types: { spec: 'JobSpec & { readonly queue: string }' },
   },
   JobCounts: { from: 'CountJobsResponse', optional: ['notKept'] },
   JobEvent: { from: 'Event', optional: ['parent', 'part'] },

@@ -214,7 +214,15 @@ export type { Submitter, SubmitterOptions } from './submitter.js';
 export { isFinal } from './types.js';
 export type { LoadResultOptions } from './stored-values/stored-results.js';
 export type { WaitOptions } from './wait.js';
-export type { Handler, HandlerContext, HandlerResult, NamedHandler, RetryMethods } from './worker/handlers/context.js';
+export type {
+  AbortReason,
+  Handler,
+  HandlerContext,
+  HandlerResult,
+  NamedHandler,
+  RetryMethods,
+  TryCounts,
+} from './worker/handlers/context.js';
 export { defineHandler } from './worker/handlers/define-handler.js';
 export type { HandlerDefinition, HandlerOptions } from './worker/handlers/define-handler.js';
 export type { WorkerHandlers } from './worker/handlers/handlers.js';

@@ -1,14 +1,21 @@
 import { types } from 'node:util';
+import type { JobOptions } from './generated/api-types.js';
 import { placeInHandler } from './values/field-warnings.js';
 import { isPlainObject, isUnset, withoutUnset, type Fields } from './values/plain.js';
 import { jsonText } from './values/write-json.js';
 
 /**
+ * Marks a job whose `onDuplicate` and `maxDelayMs` are only defaults. They are left out if the job is sent without a
+ * unique key. Until then they stay, because the caller or a middleware may still add a key.
+ */
+export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicatePolicy');
+
+/**
  * Returns a deep copy of `defaults`, in which `overrides` replace the options of the same name. An option that is
  * undefined or null counts as not given, so its default stays.
  */
-export function mergedOptions<Options extends object>(defaults: Options, overrides: Options | undefined): Options {
-  const merged: Record<string, unknown> = {};
+export function mergedOptions<Options extends JobOptions>(defaults: Options, overrides: Options | undefined): Options {
+  const merged: Record<string | symbol, unknown> = {};
   for (const [name, value] of Object.entries(defaults)) {
     if (!isUnset(value)) merged[name] = snapshotOf(value);
   }
@@ -18,6 +25,8 @@ export function mergedOptions<Options extends object>(defaults: Options, overrid
     const given: unknown = isGroup ? withDefaultFields(value, merged[name]) : value;
     if (!isUnset(given)) merged[name] = snapshotOf(given);
   }
+  if (defaults.onDuplicate && isUnset(merged['uniqueKey'] ?? overrides?.onDuplicate ?? overrides?.maxDelayMs))
+    merged[HAS_DEFAULT_DUPLICATE_POLICY] = true;
   return merged as Options;
 }
 

@@ -5,6 +5,8 @@ describe('a line of progress', () => {
     [0.4, '4 of 10 files', '[progress 40%] 4 of 10 files', 0.4],
     [0.12345, undefined, '[progress 12.3%]', 0.123],
     [7, 'two\nlines', '[progress 100%] two lines', 1],
+    [NaN, '0 of 0', '[progress 0%] 0 of 0', 0],
+    [Infinity, '', '[progress 100%]', 1],
     [-1, '', '[progress 0%]', 0],
   ])('%d, %j is written as %j', (fraction, text, line, read) => {
     expect(progressLine(fraction, text)).toBe(line);
@@ -19,10 +21,6 @@ describe('a line of progress', () => {
       expect(readProgressLine(line)).toBeUndefined();
     },
   );
-
-  it('NaN is rejected', () => {
-    expect(() => progressLine(NaN)).toThrow('not NaN');
-  });
 });
 
 it('a handler that reports a percentage or an object as its progress gets one warning', () => {

@@ -1,4 +1,3 @@
-import { clientError } from './errors.js';
 import { warnOnce } from './warnings.js';
 
 /** An attempt's progress. A command reports progress by printing a line such as `[progress 40%] 4 of 10 files`. */
@@ -10,13 +9,9 @@ export interface ProgressMark {
 
 const LINE = /^\[progress (\d{1,3}(?:\.\d+)?)%\](?: (.*))?$/;
 
-/**
- * Formats a progress line for an attempt's log.
- * @throws SynodClientError `invalidArgument` if `fraction` is NaN
- */
+/** Formats a progress line for an attempt's log. NaN, which `done / total` gives for an empty list, counts as 0. */
 export function progressLine(fraction: number, text = ''): string {
-  if (Number.isNaN(fraction)) throw clientError('invalidArgument', 'progress is a number from 0 to 1, not NaN');
-  const percent = Math.round(Math.min(1, Math.max(0, fraction)) * 1_000) / 10;
+  const percent = Math.round(Math.min(1, Math.max(0, Number(fraction) || 0)) * 1_000) / 10;
   const words = text.replace(/[\r\n]+/g, ' ');
   return `[progress ${percent}%]${words === '' ? '' : ` ${words}`}`;
 }

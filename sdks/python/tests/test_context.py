@@ -14,9 +14,8 @@ def test_progress_is_one_log_line_between_0_and_100_percent() -> None:
     context.progress(1 / 3, "a\r\nb")
     context.progress(-1)
     context.progress(7)
-    assert lines == ["[progress 33.3%] a b", "[progress 0%]", "[progress 100%]"]
-    with pytest.raises(ValueError, match="NaN"):
-        context.progress(float("nan"))
+    context.progress(float("nan"))
+    assert lines == ["[progress 33.3%] a b", "[progress 0%]", "[progress 100%]", "[progress 0%]"]
 
 
 def test_a_cancellation_wakes_a_waiting_thread() -> None:

@@ -1,6 +1,7 @@
 import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
-import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
+import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
+import { HAS_DEFAULT_DUPLICATE_POLICY } from '../job-options.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { placeInHandler } from '../values/field-warnings.js';
 import { jsonText } from '../values/write-json.js';
@@ -30,7 +31,11 @@ export function specsToWire(specs: readonly JobSpec[]): WireJobSpecInput[] {
  * @throws SynodClientError `invalidArgument`
  */
 export function givenSpec(spec: JobSpec): GivenJobSpec {
-  const given = checked('JobSpec', expandShorthands(required(spec, 'spec')));
+  const given: Writable<GivenJobSpec> = checked('JobSpec', expandShorthands(required(spec, 'spec')));
+  if (HAS_DEFAULT_DUPLICATE_POLICY in spec && given.uniqueKey === undefined) {
+    delete given.onDuplicate;
+    delete given.maxDelayMs;
+  }
   const tasks =
     Number(given.exec !== undefined) +
     Number(given.handler !== undefined) +
@@ -104,7 +109,7 @@ export function specFromWire(wire: WireJobSpec): JobSpec {
 }
 
 /** Returns the spec with exactly one task. A task of an unknown kind becomes an `exec` task with an empty command. */
-export function withTask({ exec, handler, http, workflow, wait, onFailure, ...rest }: ReadJobSpec): JobSpec {
+export function withTask({ exec, handler, http, workflow, wait, onFailure, ...rest }: ReadJobSpec): Job['spec'] {
   const options = onFailure === undefined ? rest : { ...rest, onFailure: withTask(onFailure) };
   if (workflow !== undefined) {
     const steps = workflow.steps.map((step) => ({ ...step, job: withTask(step.job ?? { queue: '' }) }) as StepSpec);

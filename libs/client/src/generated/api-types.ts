@@ -742,7 +742,7 @@ export interface Invitation {
 /** A submitted job, with its current state and its recent attempts. */
 export interface Job {
   readonly jobId: string;
-  readonly spec: JobSpec;
+  readonly spec: JobSpec & { readonly queue: string };
   readonly state: JobState;
   /** A number that increases with each change to the job. */
   readonly revision: number;

@@ -93,8 +93,8 @@ class Context:
     """The name of the handler or task."""
     attempt: int = 1
     """The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries."""
-    failures: int | None = 0
-    """How many earlier attempts failed or timed out. A manual retry resets it. None with a coordinator of 0.2."""
+    failures: int = 0
+    """How many earlier attempts failed or timed out. A manual retry resets it. Needs coordinators of 0.3."""
     is_last_try: bool | None = False
     """Whether a failure of this attempt fails the job, which has no retry left. None with a coordinator of 0.2."""
     fencing_token: int = 1
@@ -187,10 +187,8 @@ class Context:
         (held_log.write if held_log else self.write_log)(str(message))
 
     def progress(self, fraction: float, text: str = "") -> None:
-        """Reports how much of the work is done, from 0 to 1."""
-        if math.isnan(fraction):
-            raise ValueError("progress is a number from 0 to 1, not NaN")
-        percent = round(min(1, max(0, fraction)) * 100, 1)
+        """Reports how much of the work is done, from 0 to 1. NaN counts as 0."""
+        percent = 0 if math.isnan(fraction) else round(min(1, max(0, fraction)) * 100, 1)
         one_line = re.sub(r"[\r\n]+", " ", text)
         self.log(f"[progress {percent:g}%] {one_line}".rstrip())
 

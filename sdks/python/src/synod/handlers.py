@@ -25,7 +25,7 @@ from synod.serialization import (
     warn_of,
 )
 from synod.worker.handlers.layers import has_async_layer, is_async, layers_of
-from synod.worker.handlers.options import snapshot, with_defaults
+from synod.worker.handlers.options import DefaultDuplicatePolicy, snapshot, with_defaults
 from synod.worker.handlers.signature import HandlerSignature
 
 if TYPE_CHECKING:
@@ -104,7 +104,11 @@ class HandlerDefinition(Generic[Payload, Result]):
         call: dict[str, object] = {"handler": self.name, "payload": data}
         if secret_payload:
             call["secret_payload"] = True
-        return HandlerJob(cast("JobSpec", {**with_defaults(options, self.options), "handler": call}), self)
+        spec = {**with_defaults(options, self.options), "handler": call}
+        policy = spec.get("on_duplicate")
+        if type(policy) is str and all(options.get(it) is None for it in ("unique_key", "on_duplicate", "max_delay")):
+            spec["on_duplicate"] = DefaultDuplicatePolicy(policy)
+        return HandlerJob(cast("JobSpec", spec), self)
 
     def decode_payload(self, data: bytes, *, secret: bool = False) -> Payload:
         """Raises InvalidPayload. With `secret`, the error omits the details, which may quote the payload."""

@@ -187,3 +187,15 @@ def test_a_task_in_the_main_module_has_the_name_that_a_worker_gives_it(arguments
     (tmp_path / "shop/__init__.py").touch()
     (tmp_path / "shop/jobs.py").write_text("import synod\n@synod.task\ndef ping(): ...\nprint(ping.name)")
     assert subprocess.check_output([sys.executable, *arguments], cwd=tmp_path, text=True) == "shop.jobs.ping\n"
+
+
+def test_a_default_duplicate_policy_applies_only_to_jobs_with_a_key() -> None:
+    @synod.task(name="refresh", on_duplicate="replace", max_delay=timedelta(hours=1))
+    def refresh() -> None: ...
+
+    client = TestClient(refresh)
+    assert client.submit(refresh.job()) != client.submit(refresh.job())
+    keyed_later = client.submit({**refresh.job().spec, "unique_key": "a"})
+    assert client.get(keyed_later).spec["on_duplicate"] == "replace"
+    with pytest.raises(synod.InvalidArgumentError, match="needs a unique key"):
+        client.submit(refresh.with_options(on_duplicate="replace").job())

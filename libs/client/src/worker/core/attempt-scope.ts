@@ -50,9 +50,12 @@ export function currentStep(): RunningStep | undefined {
 }
 
 /** Aborts an attempt's signal, whose listeners then run as work of that attempt. */
-export function abortInAttempt(attempt: GuardedAttempt, controller: AbortController, message: string): void {
-  const reason = new Error(message);
-  reason.name = 'AbortError';
+export function abortInAttempt(
+  attempt: GuardedAttempt,
+  controller: AbortController,
+  { message, code }: { readonly message: string; readonly code: string },
+): void {
+  const reason = Object.assign(new Error(message), { name: 'AbortError', code });
   attemptsByAbortReason.set(reason, attempt);
   runInAttempt(attempt, () => controller.abort(reason));
 }

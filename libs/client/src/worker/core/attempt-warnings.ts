@@ -34,11 +34,11 @@ export class AttemptWarnings {
     this.warnOfLoss(ref, 'was probably lost: no heartbeat was acknowledged within its lease');
   }
 
-  overdue({ jobId, attempt, fencingToken, handlerName, killGraceMs, abortReason = '' }: HeldAttempt): void {
+  overdue({ jobId, attempt, fencingToken, handlerName, killGraceMs, abortReason }: HeldAttempt): void {
     warnOnce(
       'SYNOD_HANDLER_OVERDUE',
       `${this.workerId} ${fencingToken}`,
-      `The handler ${handlerName} is still running attempt ${attempt} of job ${jobId}, ${killGraceMs} ms after its signal aborted (${abortReason}). Until it returns, it keeps its slot, and the job doesn't start again on worker ${this.workerId}. Make the handler stop when context.signal aborts.`,
+      `The handler ${handlerName} is still running attempt ${attempt} of job ${jobId}, ${killGraceMs} ms after its signal aborted (${abortReason?.message ?? ''}). Until it returns, it keeps its slot, and the job doesn't start again on worker ${this.workerId}. Make the handler stop when context.signal aborts.`,
     );
   }
 

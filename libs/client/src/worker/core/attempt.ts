@@ -12,7 +12,7 @@ import { warnOnce } from '../../warnings.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
-import type { HandlerContext, RetryMethods } from '../handlers/context.js';
+import type { AbortReason, HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
 import { JobCancelled } from '../durable/errors.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
@@ -48,6 +48,17 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   evicted: 'the worker is being drained',
   stopped: 'the worker stopped',
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
+};
+
+const ABORT_CODES: Readonly<Record<EndCause, AbortReason['code']>> = {
+  cancelled: 'cancelled',
+  timedOut: 'timedOut',
+  leaseLapsed: 'leaseLapsed',
+  outdated: 'outdated',
+  notHeld: 'outdated',
+  evicted: 'stopped',
+  stopped: 'stopped',
+  uncaughtError: 'ended',
 };
 
 /** What an attempt needs from the runner that holds it. All attempts of a runner share one such object. */
@@ -88,8 +99,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   endCause: EndCause | undefined;
   /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
   endAskedAtMs: number | undefined;
-  /** Why the attempt's signal is aborted, in words. Undefined if it is not. */
-  abortReason: string | undefined;
+  /** Why the attempt's signal is aborted. Undefined if it is not. */
+  abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
   /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
   handlerState: 'waiting' | 'running' | 'overdue' | 'returned' = 'waiting';
   /** Whether the worker was in contact with the cluster when the handler started. An at-least-once job needs none. */
@@ -491,15 +502,15 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.endCause = cause;
     this.endAskedAtMs = nowMs;
     if (cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
-    this.abort(REASONS[cause]);
+    this.abort(REASONS[cause], ABORT_CODES[cause]);
     this.stopTransfers();
   }
 
   /** Aborts the attempt's signal. Only the first reason is kept. */
-  abort(reason: string): void {
+  abort(message: string, code: AbortReason['code'] = 'ended'): void {
     if (this.abortReason !== undefined) return;
-    this.abortReason = reason;
-    if (this.controller !== undefined) abortInAttempt(this, this.controller, reason);
+    this.abortReason = { message, code };
+    if (this.controller !== undefined) abortInAttempt(this, this.controller, this.abortReason);
     this.durableRun?.state.wake();
   }
 }

@@ -255,3 +255,15 @@ describe('attempts of a worker', () => {
     expect(bench.doubts).toBe(0);
   });
 });
+
+it.each<[string, string, (bench: Bench) => void]>([
+  ['a shutdown', 'stopped', ({ runner }) => runner.endAll('stopped')],
+  ['a drain', 'stopped', ({ runner }) => runner.evict(assignment(1))],
+  ['a newer attempt', 'outdated', ({ runner }) => runner.dropOutdated(assignment(1))],
+  ['a long silence', 'leaseLapsed', (bench) => bench.pass(3_000)],
+])("after %s, the signal's reason has the code %s", (_cause, code, stop) => {
+  const bench = new Bench();
+  bench.runner.assign(assignment(1));
+  stop(bench);
+  expect(bench.running.get('j1')?.context.signal.reason).toMatchObject({ name: 'AbortError', code });
+});

@@ -6,7 +6,7 @@ import type { StepContext } from './methods.js';
 export type StepFunction = (step: StepContext) => unknown;
 
 export function timeoutError(message: string): Error {
-  return Object.assign(new Error(message), { name: 'timedOut' });
+  return Object.assign(new Error(message), { name: 'timedOut', code: 'timedOut' });
 }
 
 /**

@@ -1,6 +1,7 @@
+import { once } from 'node:events';
 import { TestClient } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
-import type { HandlerContext } from './context.js';
+import type { AbortReason, HandlerContext } from './context.js';
 import { defineHandler } from './define-handler.js';
 
 const warnings = collectWarnings();
@@ -90,4 +91,29 @@ it('a test can call a handler with a context that it builds, without the fields 
     },
   };
   expect(work.handler(({ payload }) => Number(payload) * 2).run(context)).toEqual(Buffer.from('42'));
+});
+
+it("a handler's failures and a fetched job's queue need no check for undefined", async () => {
+  const client = new TestClient({ handlers: [work.handler(({ failures, log }) => log(failures.toFixed()))] });
+  expect(await logOf(client)).toBe('0\n');
+  expect((await client.get('j1')).spec.queue.toUpperCase()).toBe('DEFAULT');
+});
+
+it.each(['cancelled', 'timedOut', 'ended'])("an aborted signal's reason has the code %s", async (code) => {
+  let client!: TestClient;
+  const reason = await new Promise<AbortReason>((resolve) => {
+    const handler = work.handler(async ({ jobId, signal, step }) => {
+      const report = (watched: AbortSignal) =>
+        once(watched, 'abort').then(() => resolve(watched.reason as AbortReason));
+      const reported = report(signal);
+      if (code === 'ended') throw new Error('broken');
+      if (code === 'timedOut') await step('slow', (slow) => report(slow.signal), { timeoutMs: 1 });
+      if (code === 'cancelled') await client.cancel(jobId);
+      await reported;
+    });
+    client = new TestClient({ handlers: [handler] });
+    void client.submit(work.job(7));
+  });
+  client.close();
+  expect(reason.code).toBe(code);
 });

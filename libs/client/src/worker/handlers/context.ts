@@ -16,7 +16,8 @@ export interface NamedHandler {
 
 /**
  * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
- * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods}.
+ * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods} and
+ * {@link TryCounts}.
  */
 export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods>, Partial<LoopMethods> {
   readonly jobId: string;
@@ -75,6 +76,7 @@ export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMe
    * Aborts when the handler should stop: the job was cancelled, timed out or may be running elsewhere, or the worker is
    * stopping. After a cancellation, a handler that returns normally still counts as successful. In the other cases its
    * result is ignored. The signal also aborts when the handler has thrown, so that work which it left running stops.
+   * Its `reason` is an {@link AbortReason}.
    */
   readonly signal: AbortSignal;
   /**
@@ -91,6 +93,25 @@ export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMe
    * `atMostOnce` fails instead.
    */
   readonly snooze: (delayMs: number) => never;
+}
+
+/** The `reason` of an attempt's or a step's aborted signal. */
+export interface AbortReason extends Error {
+  /**
+   * - `cancelled`: the job was cancelled.
+   * - `timedOut`: the attempt or the step has run out of time.
+   * - `stopped`: the worker is shutting down, or is being drained.
+   * - `leaseLapsed`: no coordinator responds, so the job may run elsewhere.
+   * - `outdated`: the cluster has given up on this attempt.
+   * - `ended`: the handler has thrown, snoozed, restarted or begun a durable wait, or its work has crashed.
+   */
+  readonly code: 'cancelled' | 'timedOut' | 'stopped' | 'leaseLapsed' | 'outdated' | 'ended';
+}
+
+/** The fields of {@link HandlerContext} that count tries. With coordinators of 0.3 or later, workers always set them. */
+export interface TryCounts {
+  readonly failures: number;
+  readonly isLastTry: boolean;
 }
 
 /**
@@ -117,6 +138,7 @@ const TRY_FIELDS = ['failures', 'isLastTry'] as const;
 const SOURCE = Symbol('source');
 
 type Context<Payload> = Omit<HandlerContext, 'payload'> &
+  TryCounts &
   RetryMethods &
   DurableMethods &
   LoopMethods & { readonly payload: Payload };
@@ -144,8 +166,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
   const context: Omit<Context<Payload>, (typeof LAZY_FIELDS)[number]> & { readonly [SOURCE]: unknown } = {
     jobId: source.jobId,
     attempt: source.attempt,
-    failures: source.failures,
-    isLastTry: source.isLastTry,
+    failures: source.failures as number,
+    isLastTry: source.isLastTry as boolean,
     fencingToken: source.fencingToken,
     payload,
     resultTexts: source.resultTexts,

@@ -1,5 +1,7 @@
 import { VirtualClock } from '@synod/testkit';
 import { z } from 'zod';
+import { specToWire } from '../../convert/spec.js';
+import { workflow } from '../../workflow.js';
 import { defineHandler } from './define-handler.js';
 import { HeldAttempt } from '../core/attempt.js';
 import type { NamedHandler } from './context.js';
@@ -75,4 +77,19 @@ describe('a defined handler', () => {
     const wrong = at.handler(() => ({ year: 'long ago' }));
     await expect(run(wrong, { when: 0 })).rejects.toMatchObject({ name: 'InvalidResult' });
   });
+});
+
+it('a default duplicate policy is sent only with a unique key, even if the key is added later', () => {
+  const defaults = { onDuplicate: 'replace', maxDelayMs: 5_000 } as const;
+  const refresh = defineHandler('refresh', defaults);
+  const plain = defineHandler('refresh');
+  expect(specToWire(refresh.job(1))).toEqual(specToWire(plain.job(1)));
+  expect(specToWire(workflow(defaults).step('a', refresh.job(1)).job())).toEqual(
+    specToWire(workflow().step('a', plain.job(1)).job()),
+  );
+  const keyed = specToWire(plain.job(1, { ...defaults, uniqueKey: 'k' }));
+  expect(specToWire(refresh.job(1, { uniqueKey: 'k' }))).toEqual(keyed);
+  expect(specToWire({ ...refresh.job(1), uniqueKey: 'k' })).toEqual(keyed);
+  // A policy that is given for one job is sent, so that the cluster reports the missing key.
+  expect(specToWire(refresh.job(1, { onDuplicate: 'drop' })).onDuplicate).toBe('DUPLICATE_POLICY_DROP');
 });

@@ -5,7 +5,7 @@ import type { HandlerJob } from '../../types.js';
 import { placeInHandler, type Place } from '../../values/field-warnings.js';
 import { warnOfDroppedFields, warnOfLastingChanges } from '../../values/schema-losses.js';
 import { jsonText, warnOfChanges, writeJson } from '../../values/write-json.js';
-import type { Handler, NamedHandler, RetryMethods } from './context.js';
+import type { Handler, NamedHandler, RetryMethods, TryCounts } from './context.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { isPromiseLike, whenResolved } from '../../promises.js';
 import { issuesText, type PayloadSchema } from './schema.js';
@@ -36,7 +36,7 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
   handler(
     run: (
-      context: Omit<TypedContext<Payload>, 'restart'> & RetryMethods & DurableMethods & LoopMethods<Input>,
+      context: Omit<TypedContext<Payload>, 'restart'> & TryCounts & RetryMethods & DurableMethods & LoopMethods<Input>,
     ) => Result | PromiseLike<Result>,
   ): NamedHandler;
 }

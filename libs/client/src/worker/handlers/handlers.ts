@@ -1,10 +1,15 @@
 import { invalidOption } from '../../errors.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
-import type { Handler, HandlerContext, HandlerResult, NamedHandler, RetryMethods } from './context.js';
+import type { Handler, HandlerContext, HandlerResult, NamedHandler, RetryMethods, TryCounts } from './context.js';
 
 /** A worker's handlers: an object that maps names to functions, or a list of handlers from {@link defineHandler}. */
 export type WorkerHandlers =
-  | Readonly<Record<string, (context: HandlerContext & RetryMethods & DurableMethods & LoopMethods) => HandlerResult>>
+  | Readonly<
+      Record<
+        string,
+        (context: HandlerContext & TryCounts & RetryMethods & DurableMethods & LoopMethods) => HandlerResult
+      >
+    >
   | readonly NamedHandler[];
 
 /** @throws SynodClientError `invalidArgument` if two handlers have the same name */

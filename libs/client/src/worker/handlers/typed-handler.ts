@@ -1,7 +1,14 @@
 import { placeInHandler } from '../../values/field-warnings.js';
 import { roundedNumbersIn, warnOfRoundedNumbers } from '../../values/rounded-numbers.js';
 import { missingFields, warnOfDroppedFields, type Validated } from '../../values/schema-losses.js';
-import { contextOf, type Handler, type HandlerContext, type HandlerResult, type RetryMethods } from './context.js';
+import {
+  contextOf,
+  type Handler,
+  type HandlerContext,
+  type HandlerResult,
+  type RetryMethods,
+  type TryCounts,
+} from './context.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { whenResolved } from '../../promises.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
@@ -37,7 +44,7 @@ export function createsOwnContext(handler: Handler): boolean {
  */
 export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
-  run: (context: TypedContext<Payload> & RetryMethods & DurableMethods & LoopMethods) => HandlerResult,
+  run: (context: TypedContext<Payload> & TryCounts & RetryMethods & DurableMethods & LoopMethods) => HandlerResult,
 ): Handler {
   const checkedFields = new Set<string>();
   const handler: Handler = (context) => {

@@ -13,6 +13,7 @@ from synod.client._schema import ENUMS, FIELDS
 from synod.errors import InvalidArgumentError
 from synod.models import EPOCH
 from synod.serialization import Difference, JsonCodec, warn_of
+from synod.worker.handlers.options import DefaultDuplicatePolicy
 
 _MILLISECOND = timedelta(milliseconds=1)
 _MAPPINGS = (dict, Mapping)
@@ -50,6 +51,10 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
             encoded[fields[name].json_name] = _encode_field(fields[name], item, item_path)
     if model == "JobSpec" and encoded.get("placementKey"):
         encoded.setdefault("placement", "consistentHash")
+    lacks_key = "onDuplicate" in encoded and "uniqueKey" not in encoded
+    if lacks_key and isinstance(value["on_duplicate"], DefaultDuplicatePolicy):
+        del encoded["onDuplicate"]
+        encoded.pop("maxDelayMs", None)
     # The cluster can't tell an empty list from a missing one, and would take it for Monday to Friday.
     if model == "WorkdaysSpec" and encoded.get("weekdays") == []:
         raise _invalid(f"{path}.weekdays", "is empty: name at least one day")

@@ -9,6 +9,13 @@ Value = TypeVar("Value")
 _COMMON_SCALARS = (str, int, timedelta)
 
 
+class DefaultDuplicatePolicy(str):
+    """An `on_duplicate` from a handler's defaults. It is left out, with `max_delay`, if the job is sent without a key.
+
+    Until then it stays, because the caller or a hook may still add a key.
+    """
+
+
 def with_defaults(options: Mapping[str, Any], defaults: Mapping[str, Any]) -> dict[str, Any]:
     """Returns a snapshot of the defaults, with each given option in place of its default.
 
