@@ -1,5 +1,6 @@
 """An ordinary Celery application. Its tasks note what happens to them in files that are named after their ids."""
 
+import asyncio
 import os
 import re
 import signal
@@ -7,6 +8,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+from billiard.process import current_process
 from celery import Celery, signals
 from celery.exceptions import Reject, SoftTimeLimitExceeded
 from kombu import Exchange, Queue
@@ -31,6 +33,11 @@ def note(name: str, line: object) -> int:
 @signals.worker_ready.connect
 def note_ready(**_: object) -> None:
     note("ready", "ready")
+
+
+@signals.worker_process_init.connect
+def note_index(**_: object) -> None:
+    note("indexes", current_process().index)
 
 
 @signals.task_revoked.connect
@@ -60,6 +67,11 @@ def retry(self: Any, times: int, **options: object) -> int:
     if self.request.retries < times:
         raise self.retry(exc=OSError("busy"), countdown=0, **options)
     return self.request.retries
+
+
+@app.task(name="abort")
+def abort(name: str) -> None:
+    raise {"CancelledError": asyncio.CancelledError, "SystemExit": SystemExit}[name]
 
 
 def _crash_once(self: Any) -> bool:

@@ -70,6 +70,17 @@ def test_health_checks_see_the_worker_which_is_ready_once(project: Project) -> N
         app.control.pool_restart()
 
 
+def test_each_process_has_its_own_index_when_it_starts(project: Project) -> None:
+    until(lambda: sorted((project.directory / "indexes").read_text().split()[:2]) == ["0", "1"])
+
+
+@pytest.mark.parametrize("name", ["CancelledError", "SystemExit"])
+def test_an_error_that_escapes_the_tracer_reaches_the_backend(project: Project, name: str) -> None:
+    result = tasks.abort.delay(name)
+    assert (project.finished_job(result).state, result.state) == ("failed", "FAILURE")
+    assert name in str(result.result)
+
+
 @pytest.mark.parametrize("compression", [None, "gzip"])
 def test_arguments_arrive_as_celerys_serializer_restores_them(compression: str | None) -> None:
     value = [datetime(2026, 1, 2, tzinfo=timezone.utc), Decimal("1.10"), 2**70, float("inf"), "ü\ud800"]

@@ -16,6 +16,7 @@ from celery.utils.imports import symbol_by_name
 from celery.worker.state import revoked
 from kombu.serialization import prepare_accept_content
 
+import synod
 from synod.celery._limits import hard_limit_seconds, time_limits
 from synod.celery._messages import TaskMessage
 from synod.celery._transport import publisher
@@ -46,8 +47,14 @@ class Delivery:
         request.on_accepted(os.getpid(), time.monotonic())
         args, kwargs, embedded = request.message.payload
         fields = {**request.request_dict, **(embedded or {}), "is_eager": False}
-        with time_limits(request):
-            value, info, runtime, text = trace.trace_task(self._task, request.id, args, kwargs, fields)
+        try:
+            with time_limits(request):
+                value, info, runtime, text = trace.trace_task(self._task, request.id, args, kwargs, fields)
+        except (Exception, synod.Cancelled):
+            raise
+        except BaseException as error:
+            # The tracer stores no result for errors such as asyncio's CancelledError, and leaves them to the pool.
+            return self.report_crash(f"the task raised {error!r}", 0)
         request.on_success((True, value, runtime) if info else (False, text, runtime))
         return None if info is None or info.state == states.IGNORED else info.retval
 

@@ -7,6 +7,7 @@ import threading
 from datetime import timedelta
 from typing import Any
 
+from billiard.process import current_process
 from celery import signals
 from celery.app import trace
 from celery.app.utils import find_app
@@ -65,6 +66,8 @@ class Application:
 
     def _start_process(self) -> None:
         app, hostname = self._app, self._worker.hostname
+        # Applications choose a GPU or a port by this number, which Celery's pool sets.
+        current_process().index = self._state.claim_process_index()
         app.loader.init_worker_process()
         signals.worker_process_init.send(sender=hostname)
         for name, task in app.tasks.items():

@@ -1,6 +1,7 @@
 """What the processes of one worker share."""
 
 import fcntl
+import itertools
 import json
 import os
 import threading
@@ -11,6 +12,7 @@ from typing import Any
 # Each lock is on one byte of the file. The kernel releases a process's locks when the process dies.
 _CONTENT_LOCK = 0
 _WATCHER_LOCK = 1
+_FIRST_INDEX_LOCK = 2
 
 
 class WorkerState:
@@ -34,8 +36,15 @@ class WorkerState:
 
     def try_to_become_watcher(self) -> bool:
         """Succeeds in one process at a time, which keeps the role until it exits."""
+        return self._try_to_lock(_WATCHER_LOCK)
+
+    def claim_process_index(self) -> int:
+        """Returns the lowest number that no other live process has."""
+        return next(index for index in itertools.count() if self._try_to_lock(_FIRST_INDEX_LOCK + index))
+
+    def _try_to_lock(self, byte: int) -> bool:
         try:
-            fcntl.lockf(self._fd, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, _WATCHER_LOCK)
+            fcntl.lockf(self._fd, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, byte)
         except (BlockingIOError, PermissionError):
             return False
         return True
