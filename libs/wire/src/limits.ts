@@ -256,6 +256,9 @@ export const LINES_MAX = 10_000;
  */
 export const LOG_END_BYTES = 128 * 1024;
 
+/** How long a prefetched attempt may wait to start. Its worker then gives it back, so that it can run elsewhere. */
+export const MAX_PREFETCH_WAIT_MS = 500;
+
 /** An attempt that runs for this long counts as long. Coordinators copy its output from then on. */
 export const LONG_ATTEMPT_MS = 5_000;
 /** How long a coordinator keeps the session of a stopping worker open, to finish the copies of its output. */

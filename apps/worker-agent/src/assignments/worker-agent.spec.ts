@@ -1,10 +1,11 @@
 import type { JobSpec } from '@synod/jobs';
+import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type { AgentMessage } from '../guard/guard-protocol.js';
 import { Bench, ENDED, processOf, ref, spec } from './agent-bench.spec-support.js';
 import { endReport, NO_TAILS } from './attempt-report.js';
 import { NO_RULES } from './start-order.js';
 import { MAX_REPORT_DELAY_MS } from './report-batcher.js';
-import { MAX_PREFETCH_WAIT_MS, WorkerAgent } from './worker-agent.js';
+import { WorkerAgent } from './worker-agent.js';
 
 describe('the worker agent', () => {
   test('holds back an attempt whose lease would lapse at once, and starts one without a lease before any heartbeat', () => {

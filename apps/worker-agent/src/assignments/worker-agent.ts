@@ -3,6 +3,7 @@ import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
 import { namesSecretFiles } from '@synod/jobs';
 import { ReportOutbox, WorkerLease } from '@synod/rpc';
+import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type {
   AgentMessage,
   AttemptEnding,
@@ -106,9 +107,6 @@ export interface Assignment {
  * expires, so with less time it would be killed right after starting.
  */
 const MIN_LEASE_LEFT_MS = 500;
-
-/** How long a prefetched attempt may wait to start. The agent then gives it back, so that it can run elsewhere. */
-export const MAX_PREFETCH_WAIT_MS = 500;
 
 const GIVEN_BACK = 'given back before it started, because the worker stayed full';
 const OLD_GUARD = 'its guard is of an older release';

@@ -109,6 +109,7 @@ async function start(
   coordinators = 1,
   behaviour: FakeBehaviour = {},
   capacity = 10,
+  options: Partial<SynodWorkerOptions> = {},
 ): Promise<SynodWorker> {
   const started = await Promise.all(
     Array.from({ length: coordinators }, (_, i) =>
@@ -123,6 +124,7 @@ async function start(
     // The standby thread runs on real time. On a busy machine, it could open sessions that these tests don't expect.
     maxBlockedMs: 0,
     handlers: { echo: handler },
+    ...options,
   });
   workers.push(worker);
   await worker.start();
@@ -542,5 +544,62 @@ describe("a worker's hooks, events and log", () => {
     await runOne((context) => context.log(payload.toString()), { log }, spec);
     const message = '{"user":"ada","login":["[synod:secret]",[synod:secret],[synod:secret]]}';
     expect(log.mock.calls).toMatchObject([[{ jobId: 'j1', message }]]);
+  });
+});
+
+describe('prefetching', () => {
+  const prefetched = (token: number) => ({ ...assignment(token), prefetched: true });
+  const GIVEN_BACK = { outcome: 'ATTEMPT_STATE_LOST', errorType: 'notStarted' };
+
+  /** Starts a worker whose only slot is busy with `j1` until `release` resolves, and which has prefetched `j2`. */
+  async function startFull() {
+    const bench = new Bench();
+    const running = new Signal();
+    const release = new Signal();
+    const started: string[] = [];
+    const handler: Handler = ({ jobId }) => {
+      started.push(jobId);
+      running.resolve();
+      return release.happened;
+    };
+    const worker = await start(bench, handler, 1, {}, 1, { prefetch: true, workerId: 'prefetching' });
+    const session = await bench.session(1);
+    bench.assign(session, assignment(1), prefetched(2));
+    await running.happened;
+    const endOf = async (jobId: string) => {
+      const find = () => bench.reports.find((report) => report.jobId === jobId && report.end)?.end;
+      await bench.until(() => find() !== undefined);
+      return find();
+    };
+    return { bench, worker, session, release, started, endOf };
+  }
+
+  it('a worker does not offer to prefetch by default', async () => {
+    const bench = new Bench();
+    await start(bench, () => 1);
+    expect((await bench.session(1)).hello.features).not.toContain('prefetch');
+  });
+
+  it('a count as the option prefetch is refused', () => {
+    const options = { handlers: { echo: () => 1 }, prefetch: 5 as never };
+    expect(() => new SynodWorker(options)).toThrow('prefetch is true or false');
+  });
+
+  it('a worker that stays full gives a prefetched attempt back without draining or warning', async () => {
+    const { bench, session, release, endOf } = await startFull();
+    expect(session.hello.features).toContain('prefetch');
+    expect(await endOf('j2')).toMatchObject(GIVEN_BACK);
+    expect(bench.events).not.toContain('draining');
+    expect(JSON.stringify(emitWarning.mock.calls)).not.toContain('SYNOD_ATTEMPT_LOST');
+    release.resolve();
+  });
+
+  it('a stopping worker starts no prefetched attempt, even in a free slot', async () => {
+    const { worker, release, started, endOf } = await startFull();
+    const stopped = worker.stop();
+    release.resolve();
+    await stopped;
+    expect(await endOf('j2')).toMatchObject(GIVEN_BACK);
+    expect(started).toEqual(['j1']);
   });
 });

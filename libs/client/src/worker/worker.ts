@@ -35,6 +35,11 @@ export interface SynodWorkerOptions {
   readonly workerId?: string;
   /** How many attempts the worker runs concurrently, from 1 to 10,000. Defaults to 10. */
   readonly capacity?: number;
+  /**
+   * Lets the cluster assign short jobs in advance, so that a free slot needn't wait for its next job. Such a job may
+   * start after its queue was paused, or before a more urgent job. The capacity still holds. Defaults to false.
+   */
+  readonly prefetch?: boolean | undefined;
   readonly labels?: Readonly<Record<string, string>>;
   /** The resources that jobs can reserve on this worker. Defaults to none. */
   readonly resources?: Resources;
@@ -92,6 +97,7 @@ export class SynodWorker {
       addresses: addressesOr(options.addresses),
       security: { insecure: false, ...options.security, token: tokenOr(options.token) },
       capacity: options.capacity ?? DEFAULT_CAPACITY,
+      prefetch: options.prefetch ?? false,
       labels: options.labels ?? {},
       resources: options.resources,
       handlers: withMiddleware(handlersByName(options.handlers), options.middleware),
@@ -177,13 +183,15 @@ export class SynodWorker {
   }
 }
 
-function checkOptions({ addresses, capacity, handlers }: SessionOptions, maxBlockedMs: number): void {
+function checkOptions({ addresses, capacity, prefetch, handlers }: SessionOptions, maxBlockedMs: number): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
   if (!Number.isInteger(capacity) || capacity < 1 || capacity > CAPACITY_MAX)
     throw invalidOption(
       'capacity',
       `a worker's capacity is a whole number from 1 to ${CAPACITY_MAX}, not ${refusedValue(capacity)}`,
     );
+  if (typeof prefetch !== 'boolean')
+    throw invalidOption('prefetch', `prefetch is true or false, not ${refusedValue(prefetch)}`);
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
   if (typeof maxBlockedMs !== 'number' || !(maxBlockedMs >= 0))
     throw invalidOption(

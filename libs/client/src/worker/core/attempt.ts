@@ -83,6 +83,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly handlerName: string;
+  /** Whether the attempt was assigned beyond the worker's capacity (ADR 0026). */
+  readonly isPrefetched: boolean;
   /** Empty until {@link loadInputs} has run, if the payload is in the value store. */
   payload: Uint8Array;
   /**
@@ -152,6 +154,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.attempt = attempt;
     this.fencingToken = fencingToken;
     this.handlerName = spec?.handler?.handler ?? '';
+    this.isPrefetched = assignment.prefetched;
     this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
     const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
     this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);

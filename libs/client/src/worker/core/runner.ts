@@ -285,7 +285,7 @@ export class AttemptRunner {
     attempt.ended = true;
     attempt.stopTransfers();
     attempt.durableRun?.state.wake();
-    if (end.outcome === 'ATTEMPT_STATE_LOST') this.modules.warnings?.lost(attempt, end.message ?? '');
+    if (end.outcome === 'ATTEMPT_STATE_LOST') this.warnOfLoss(attempt, end.message ?? '');
     else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
     else attempt.writtenLog?.close();
@@ -293,6 +293,16 @@ export class AttemptRunner {
     this.modules.events?.emit(attempt, end);
     if (attempt.endCause === 'outdated') this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
+  }
+
+  private warnOfLoss(attempt: HeldAttempt, cause: string): void {
+    if (!this.isFreeToGiveBack(attempt.fencingToken)) this.modules.warnings?.lost(attempt, cause);
+  }
+
+  /** Whether the attempt was prefetched and has not started. Giving it back is routine, and costs its job nothing. */
+  isFreeToGiveBack(fencingToken: string): boolean {
+    const attempt = this.held.get(fencingToken);
+    return attempt?.handlerState === 'waiting' && attempt.isPrefetched;
   }
 
   /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return, and stops their transfers. */
@@ -318,7 +328,7 @@ export class AttemptRunner {
     if (attempt === undefined || attempt.ended || attempt.endCause !== undefined) return;
     attempt.askToEnd(cause, this.modules.clock.monotonicMs());
     // Warn now, because the handler may never return.
-    if (isLoss(cause)) this.modules.warnings?.lost(attempt, REASONS[cause]);
+    if (isLoss(cause)) this.warnOfLoss(attempt, REASONS[cause]);
     if (attempt.handlerState !== 'waiting') return;
     const end = endOfCause(cause);
     if (isLoss(cause)) this.giveBack(attempt, end.message ?? '');

@@ -48,6 +48,7 @@ export interface SessionOptions {
   readonly addresses: readonly string[];
   readonly security: RpcSecurity;
   readonly capacity: number;
+  readonly prefetch: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly resources: Resources | undefined;
   readonly handlers: ReadonlyMap<string, Handler>;
@@ -201,7 +202,7 @@ export class Session {
     if (this.phase === 'running') {
       this.phase = 'draining';
       // Reconnect without advertising any handlers, so that the cluster assigns no more jobs to this worker.
-      // Assignments that are already on their way are still run.
+      // Assignments that are already on their way are still run, unless they are prefetched.
       this.stream.renew();
       for (const safeguard of this.safeguards) safeguard.workerStopping?.();
     }
@@ -233,12 +234,14 @@ export class Session {
   private sweep(): void {
     this.warnings.sweep();
     this.runner.sweep();
+    if (this.phase === 'draining') this.queue.giveBackPrefetched('the worker is stopping');
     this.queue.sweep();
     this.availability.update();
     this.endWhenDrained();
   }
 
   private mayStart(attempt: HeldAttempt): boolean {
+    if (attempt.isPrefetched && !this.takesJobs) return false;
     if (!this.runner.mayStart(attempt)) return false;
     if (this.outbox.isEmpty) this.hasDelayedReports = false;
     return !this.hasDelayedReports;
@@ -246,8 +249,8 @@ export class Session {
 
   private report(fencingToken: string, report: WireAttemptReportInput): void {
     // An attempt that this worker didn't start, or stopped while draining, must not count as a loss of its job.
-    const isLost = report.end?.outcome === 'ATTEMPT_STATE_LOST';
-    if (isLost && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
+    const wouldCount = report.end?.outcome === 'ATTEMPT_STATE_LOST' && !this.runner.isFreeToGiveBack(fencingToken);
+    if (wouldCount && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
       this.availability.givingBack(fencingToken);
     }
     this.outbox.add(fencingToken, report);
@@ -301,6 +304,7 @@ export class Session {
         'values',
         'resultCopies',
         'storedMessages',
+        ...(this.options.prefetch ? ['prefetch'] : []),
         ...(extraSlots ? ['moreHandlers'] : []),
       ],
       resources: this.options.resources && withoutUnset(this.options.resources),

@@ -57,11 +57,22 @@ class Bench {
     return this.reports.filter(({ end }) => end);
   }
 
-  assign(jobId: string, handler: string, spec: Partial<WireAssignment['spec']> = {}): void {
+  assign(jobId: string, handler: string, spec: Partial<WireAssignment['spec']> = {}, prefetched = false): void {
     const fullSpec = { handler: { handler, payload: Buffer.alloc(0) }, lostAfterMs: 600_000, ...spec };
     const fencingToken = String(this.nextToken++);
     const journal: WireAssignment['journal'] = [];
-    this.runner.assign({ jobId, attempt: 1, fencingToken, spec: fullSpec, journal } as WireAssignment);
+    this.runner.assign({ jobId, attempt: 1, fencingToken, spec: fullSpec, journal, prefetched } as WireAssignment);
+  }
+
+  prefetch(jobId: string, handler: string, spec: Partial<WireAssignment['spec']> = {}): void {
+    this.assign(jobId, handler, spec, true);
+  }
+
+  /** Lets the oldest hanging handler return, and runs the steps that follow, without a sweep. */
+  async finishOne(): Promise<void> {
+    this.finishers.shift()?.();
+    await nextTurn();
+    await nextTurn();
   }
 
   /** Lets time pass, sweeps, and runs the steps that are then due. */
@@ -191,5 +202,77 @@ describe('the start queue', () => {
       expect(bench.ends[1]).toMatchObject({ jobId: 'j1', startedAtMs: undefined, end: { errorType: 'notStarted' } });
     }
     expect(bench.started).toEqual(['1', '3', '5', '7']);
+  });
+});
+
+describe('prefetched attempts', () => {
+  const GIVEN_BACK = { outcome: 'ATTEMPT_STATE_LOST', errorType: 'notStarted' };
+
+  /** Returns a bench whose only slot is busy with `j1`, while `j2` waits. */
+  async function fullBench(spec: Partial<WireAssignment['spec']> = {}): Promise<Bench> {
+    const bench = new Bench(1);
+    bench.assign('j1', 'hang');
+    bench.prefetch('j2', 'hang', spec);
+    await bench.pass(0);
+    return bench;
+  }
+
+  it('each freed slot starts one prefetched attempt, in order, and its timeout counts from then', async () => {
+    const bench = await fullBench({ startToCloseTimeoutMs: 200 });
+    bench.prefetch('j3', 'hang');
+    await bench.pass(300);
+    expect(bench.started).toEqual(['1']);
+    await bench.finishOne();
+    await bench.pass(199);
+    expect(bench.started).toEqual(['1', '2']);
+    await bench.finishOne();
+    expect(bench.started).toEqual(['1', '2', '3']);
+    expect(bench.ends[1]).toMatchObject({ jobId: 'j2', end: { outcome: 'ATTEMPT_STATE_SUCCEEDED' } });
+  });
+
+  it('all prefetched attempts are given back when the oldest has waited 500 ms', async () => {
+    const bench = await fullBench();
+    await bench.pass(499);
+    bench.prefetch('j3', 'hang');
+    bench.assign('j4', 'hang');
+    expect(bench.ends).toEqual([]);
+    await bench.pass(1);
+    expect(bench.ends).toMatchObject(['j2', 'j3'].map((jobId) => ({ jobId, end: GIVEN_BACK })));
+    await bench.finishOne();
+    expect(bench.started).toEqual(['1', '4']);
+  });
+
+  it('a prefetched attempt does not start after a long block of the event loop', async () => {
+    const bench = await fullBench();
+    bench.clock.advance(1_500);
+    await bench.finishOne();
+    expect(bench.started).toEqual(['1']);
+    expect(bench.ends[1]).toMatchObject({ jobId: 'j2', end: GIVEN_BACK });
+  });
+
+  it.each([
+    ['cancel', { outcome: 'ATTEMPT_STATE_CANCELLED' }],
+    ['evict', GIVEN_BACK],
+  ] as const)(
+    'a request to %s a prefetched attempt ends it at once, and leaves later ones alone',
+    async (verb, end) => {
+      const bench = await fullBench();
+      await bench.pass(400);
+      bench.prefetch('j3', 'hang');
+      bench.runner[verb]({ fencingToken: '2' });
+      expect(bench.ends).toMatchObject([{ jobId: 'j2', end }]);
+      await bench.pass(100);
+      await bench.finishOne();
+      expect(bench.started).toEqual(['1', '3']);
+    },
+  );
+
+  it('a prefetched attempt whose lease is nearly over is given back instead of started', async () => {
+    const bench = new Bench(1);
+    await bench.pass(8_000);
+    bench.prefetch('j1', 'quick', { lostAfterMs: 10_000 });
+    for (const ms of [0, 500]) await bench.pass(ms);
+    expect(bench.started).toEqual([]);
+    expect(bench.ends).toMatchObject([{ end: GIVEN_BACK }]);
   });
 });

@@ -1,4 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
+import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import type { HeldAttempt } from './attempt.js';
 
 export interface StartQueueModules {
@@ -12,6 +13,8 @@ export interface StartQueueModules {
 interface Turn {
   readonly attempt: HeldAttempt;
   readonly start: () => void;
+  /** When a prefetched attempt has waited too long to start. Infinity for any other attempt. */
+  readonly expiresAtMs: number;
 }
 
 /** How long handlers may occupy the event loop in a row before the queue pauses. */
@@ -27,6 +30,8 @@ const MAX_STARTS_PER_TURN = 1_000;
  */
 const FIRST_WAIT_MS = 1_000;
 const MAX_WAIT_MS = 30_000;
+
+const STAYED_FULL = 'the worker stayed busy with other jobs';
 
 /**
  * Decides when assigned attempts start. No more handlers run than the capacity allows, and never two for one job, even
@@ -99,8 +104,9 @@ export class StartQueue {
    * or is given back first.
    */
   turnOf(attempt: HeldAttempt): Promise<void> {
+    const expiresAtMs = attempt.isPrefetched ? this.modules.time.monotonicMs() + MAX_PREFETCH_WAIT_MS : Infinity;
     return new Promise((start) => {
-      this.waiting.push({ attempt, start });
+      this.waiting.push({ attempt, start, expiresAtMs });
       this.wake();
     });
   }
@@ -120,6 +126,7 @@ export class StartQueue {
   /** Gives back the attempts that have waited too long for another handler. Call this periodically. */
   sweep(): void {
     const nowMs = this.modules.time.monotonicMs();
+    if (this.openTurns().some(({ expiresAtMs }) => nowMs >= expiresAtMs)) this.giveBackPrefetched(STAYED_FULL);
     for (const [turn, giveBackAtMs] of this.parked) {
       if (turn.attempt.ended) this.parked.delete(turn);
       else if (nowMs >= giveBackAtMs && !this.hasRoomFor(turn.attempt)) this.giveBack(turn);
@@ -127,12 +134,22 @@ export class StartQueue {
     this.wake();
   }
 
+  /** Gives back all prefetched attempts that wait. Keeping the later ones would let them overtake the earlier ones. */
+  giveBackPrefetched(reason: string): void {
+    for (const { attempt } of this.openTurns()) if (attempt.isPrefetched) this.modules.giveBack(attempt, reason);
+  }
+
+  private openTurns(): Turn[] {
+    return [...this.parked.keys(), ...this.waiting].filter(({ attempt }) => !attempt.ended);
+  }
+
   /**
-   * Schedules a step for each attempt, and one more that measures the last start. Node runs all pending promise
-   * callbacks between two steps, so a step also sees a handler that blocks after an `await` of a ready value.
+   * Schedules a step for each attempt that could start, and one more that measures the last start. Node runs all pending
+   * promise callbacks between two steps, so a step also sees a handler that blocks after an `await` of a ready value.
    */
   wake(): void {
-    const attempts = Math.min(this.waiting.length + this.parked.size, MAX_STARTS_PER_TURN);
+    const freeSlots = Math.max(0, this.capacity - this.running.size);
+    const attempts = Math.min(this.waiting.length + Math.min(this.parked.size, freeSlots), MAX_STARTS_PER_TURN);
     if (!this.isPaused && attempts > 0) this.scheduleSteps(attempts + 1);
   }
 
@@ -151,6 +168,8 @@ export class StartQueue {
     if (this.isSliceOver(nowMs)) return this.pause();
     const turn = this.next(nowMs);
     if (turn === undefined || !this.modules.mayStart(turn.attempt)) return;
+    // After a block of the event loop, this step may come before the sweep.
+    if (nowMs >= turn.expiresAtMs) return this.sweep();
     const { attempt } = turn;
     // Let the previous handler's report go out before a handler that may block.
     if (previous !== undefined && !this.quickHandlers.has(attempt.handlerName)) return this.pause();
@@ -198,10 +217,12 @@ export class StartQueue {
     this.parked.delete(turn);
     const givenBack = this.overdue.get(attempt.jobId);
     if (givenBack !== undefined) this.overdue.set(attempt.jobId, givenBack + 1);
-    const reason = this.running.has(attempt.jobId)
-      ? "the handler of the job's previous attempt is still running on this worker"
-      : 'handlers that ignore their signals have filled this worker';
-    this.modules.giveBack(attempt, reason);
+    this.modules.giveBack(attempt, this.whyNoRoomFor(attempt));
+  }
+
+  private whyNoRoomFor({ jobId }: HeldAttempt): string {
+    if (this.running.has(jobId)) return "the handler of the job's previous attempt is still running on this worker";
+    return this.overdue.size > 0 ? 'handlers that ignore their signals have filled this worker' : STAYED_FULL;
   }
 
   private pause(): void {
