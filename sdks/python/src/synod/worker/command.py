@@ -1,9 +1,11 @@
 """Runs the command `python -m synod worker`."""
 
 import asyncio
+import json
 import logging
 import os
 import signal
+import sys
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
@@ -17,10 +19,22 @@ from synod.worker.options import parse_options
 
 _logger = logging.getLogger("synod.worker")
 
+_OPTIONS_VARIABLE = "SYNOD_PARSED_WORKER_OPTIONS"
+
 
 def main(arguments: Sequence[str]) -> int:
     """Returns the exit status: 0 after a drain, and 1 after an error. Invalid options exit with 2."""
-    return run(parse_options(arguments, os.environ))
+    parsed = os.environ.pop(_OPTIONS_VARIABLE, None)
+    return run(WorkerOptions(**json.loads(parsed)) if parsed else parse_options(arguments, os.environ))
+
+
+def replace_process(options: WorkerOptions) -> None:
+    """Runs the worker in a new interpreter with this process's id, which frees the application that it has loaded."""
+    signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+    sys.stdout.flush()
+    os.environ[_OPTIONS_VARIABLE] = json.dumps(vars(options))
+    # The arguments only keep the process recognizable, for example for a health check with pgrep.
+    os.execv(sys.executable, [sys.executable, "-m", "synod", *sys.argv])
 
 
 def run(options: WorkerOptions) -> int:

@@ -5,6 +5,7 @@ import site
 import sys
 import sysconfig
 from argparse import ArgumentParser
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +15,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import connections
 
 from synod.django import _settings
-from synod.worker.command import run
+from synod.worker.command import replace_process, run
 from synod.worker.options import add_flags, options_of
 
 
@@ -23,6 +24,13 @@ class Command(BaseCommand):
         "Runs the project's tasks for a Synod cluster. At SIGTERM or Ctrl-C, the worker lets running attempts finish. "
         "A second signal asks them to stop, and a third kills them."
     )
+
+    _owns_process = False
+    """False under `call_command`, whose caller expects the command to return."""
+
+    def run_from_argv(self, argv: Sequence[str]) -> None:
+        self._owns_process = True
+        super().run_from_argv(argv)
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         self._parser = parser
@@ -38,6 +46,8 @@ class Command(BaseCommand):
         os.environ[_settings.WORKER_ID_VARIABLE] = options.worker_id
         # The system checks may have connected, and this process makes no more queries.
         connections.close_all()
+        if self._owns_process:
+            replace_process(options)
         if status := run(options):
             sys.exit(status)
 
