@@ -101,11 +101,14 @@ def test_the_worker_and_the_backend(project: Path, tmp_path: Path) -> None:
         (tmp_path / "conf").mkdir()
         (tmp_path / "conf/live.py").write_text(f"from settings import *\nSYNOD = {{'ADDRESS': {cluster.addresses}}}\n")
         settings = ["--settings=live", f"--pythonpath={tmp_path / 'conf'}"]
-        flags = ["--processes=1", "--id=django", "--queues=default,mail"]
+        flags = ["--processes=1", "--id=django", "--preload", "--queues=default,mail"]
         command = [sys.executable, "project/manage.py", "synod_worker", *settings, *flags]
         with subprocess.Popen(command, cwd=tmp_path, env=ENVIRONMENT) as worker:
             try:
                 assert "Ran 0 tests" not in manage(project, "test", "notes.test_with_worker", *settings)
+                assert "_sqlite3" not in Path(f"/proc/{worker.pid}/maps").read_text(), (
+                    "the supervisor holds the project"
+                )
                 worker.terminate()
                 assert worker.wait() == 0
             finally:

@@ -20,7 +20,9 @@ from synod.celery._revocations import revocation
 from synod.celery._settings import check_settings, differences_from_celery
 from synod.celery._tries import Tries
 from synod.celery._worker_state import WorkerState
+from synod.client import Client
 from synod.handlers import find_handlers
+from synod.worker.core.child import journal_wire  # noqa: F401 (forked children then share protobuf)
 from synod.worker.core.messages import Load
 
 # A task that sends another task, such as the next one of its chain, waits out an outage of the cluster.
@@ -36,7 +38,7 @@ class _TaskHandler(synod.Handler[Any, None]):
 class Application:
     def __init__(self, load: Load) -> None:
         synod.set_default_client(
-            lambda: synod.Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
+            lambda: Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
         )
         self._app = app = find_app(load.celery)
         self._has_threads = load.concurrency > 1

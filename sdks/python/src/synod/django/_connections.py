@@ -75,6 +75,7 @@ def _prepare_process() -> None:
             from synod.django import _pools
 
             _pools.reopen(connection)
+    caches.close_all()  # type: ignore[attr-defined]
     connection_created.connect(_check_in_other_threads)
 
 

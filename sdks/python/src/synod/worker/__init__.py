@@ -7,6 +7,8 @@ A worker is a tree of processes:
         child               imports the user's modules and runs handlers      child.py, core/child/
           other processes   whatever the handlers start
 
+With `--preload`, a fork server (core/fork_server.py) imports the modules, and forks each watchdog with its child.
+
 A handler can block every thread of its process by holding the GIL, so the supervisor sends the heartbeats. The
 supervisor can be suspended or killed, so a third process enforces the lease.
 

@@ -56,7 +56,11 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     values: dict[str, Any] = {option.name: parsed.get(option.name) for option in fields(WorkerOptions)}
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
+    if values["preload"] is None:
+        values["preload"] = bool(values["celery"]) and not values["reload"]
     options = WorkerOptions(**values)
+    if options.preload and options.reload:
+        parser.error("--preload keeps the code that it has imported, so it doesn't work with --reload")
     if options.capacity > _MAX_CAPACITY:
         parser.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
     if options.max_memory_bytes is not None and not host.resident_bytes(os.getpid()):
@@ -85,6 +89,11 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         help="replace a process that has more resident memory than this after an attempt, such as 500Mi",
     )
     add("--reload", action="store_true", help="for development: replace the processes when a Python file changes")
+    add(
+        "--preload",
+        action=argparse.BooleanOptionalAction,
+        help="import the application once and fork the processes, which then share its memory (default with --celery)",
+    )
     add(
         "--disable-safeguards",
         dest="disabled_safeguards",

@@ -13,11 +13,11 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
-from pathlib import Path
 
 from synod.worker.core import messages, outcome, shared_state
 from synod.worker.core.attempt import Attempt, StopCause
 from synod.worker.core.events import Events, Recipient
+from synod.worker.core.fork_server import ForkServer
 from synod.worker.core.outcome import ProcessExit
 from synod.worker.core.output.output_relay import OutputRelay
 from synod.worker.core.pipe import Pipe
@@ -33,7 +33,6 @@ from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
 
-_WATCHDOG = str(Path(__file__).with_name("watchdog.py"))
 # How long past its grace an attempt's leftover work may run, so that the other attempts in its process can finish.
 _NEIGHBOUR_WAIT_SECONDS = 30
 # How long a retired child may stay for the background work of successful attempts.
@@ -59,6 +58,7 @@ class ChildProcess:
         self,
         load: messages.Load,
         environment: Mapping[str, str],
+        fork_server: ForkServer | None,
         lease: Lease,
         limits: ProcessLimits,
         relay: OutputRelay,
@@ -106,10 +106,12 @@ class ChildProcess:
         self._transfers = transfers
         self._chunks: dict[int, list[bytes]] = defaultdict(list)
         """The large values that the child is handing over, by their numbers."""
+        self._fork_server = fork_server
         self._spawn(environment, load.worker_file_fd)
         self._events = events
         self._recipient = Recipient(self._stops.enqueue, lambda: not self._is_ending)
-        self._work.write(messages.encode(load))
+        if fork_server is None:
+            self._work.write(messages.encode(load))
 
     @property
     def has_room(self) -> bool:
@@ -220,8 +222,13 @@ class ChildProcess:
         self._is_killed = True
         with suppress(OSError):
             self._control.shutdown(socket.SHUT_WR)
-        # A handler may have suspended its whole process group, and the watchdog with it.
-        os.kill(self._watchdog.pid, signal.SIGCONT)
+        if watchdog_pid := self._shared.watchdog_pid:
+            # A handler may have suspended its whole process group, and the watchdog with it.
+            with suppress(ProcessLookupError):
+                os.kill(watchdog_pid, signal.SIGCONT)
+        elif self._fork_server:
+            # The request for this child would otherwise wait until the imports are done.
+            self._fork_server.kill()
 
     def close(self) -> None:
         """Lets an idle child exit normally, and kills any other."""
@@ -241,11 +248,16 @@ class ChildProcess:
         was_asked = self._is_killed
         self._is_ending = self._is_killed = True
         # This matters if the watchdog itself was killed. Its process id can't be reused before it is reaped.
-        with suppress(ProcessLookupError, PermissionError):
-            os.killpg(self._watchdog.pid, signal.SIGKILL)
+        if watchdog_pid := self._shared.watchdog_pid:
+            with suppress(ProcessLookupError, PermissionError):
+                os.killpg(watchdog_pid, signal.SIGKILL)
         self._work.read_available()
         self._read_output()
-        process_exit = ProcessExit(self._watchdog.wait())
+        process_exit = ProcessExit(-signal.SIGKILL if self._fork_server else self._watchdog.wait())
+        if self._fork_server and not watchdog_pid:
+            # The server has closed its socket without forking this child, so it is about to exit.
+            process_exit = ProcessExit(self._fork_server.kill(after_seconds=2))
+            self.load_error = self._fork_server.load_error
         if report:
             code, was_killed = report.split()
             process_exit = ProcessExit(int(code), killed_by_watchdog=was_killed == b"1")
@@ -268,23 +280,22 @@ class ChildProcess:
         stdout, their_stdout = os.pipe()
         stderr, their_stderr = os.pipe()
         inherited = (shared_fd, their_control, their_work, their_stops)
-        watchdog = [sys.executable, "-I", "-S", _WATCHDOG, str(their_control), str(shared_fd)]
-        child = [sys.executable, "-m", "synod.worker.child", str(their_work), str(their_stops), str(shared_fd)]
-        # The new processes inherit the mask, and unblock the signals when they are ready to survive them.
-        mask = signal.pthread_sigmask(signal.SIG_BLOCK, process_tree.STOP_SIGNALS)
-        try:
-            # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
-            self._watchdog = subprocess.Popen(
-                watchdog + child,
-                stdin=subprocess.DEVNULL,
-                stdout=their_stdout,
-                stderr=their_stderr,
-                pass_fds=(*inherited, worker_file_fd),
-                env=environment,
-                start_new_session=True,
-            )
-        finally:
-            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+        if self._fork_server:
+            self._fork_server.fork([*inherited, their_stdout, their_stderr])
+        else:
+            child = [sys.executable, "-m", "synod.worker.child", str(their_work), str(their_stops), str(shared_fd)]
+            with process_tree.stop_signals_blocked():
+                # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
+                self._watchdog = subprocess.Popen(
+                    [*process_tree.WATCHDOG_COMMAND, str(their_control), str(shared_fd), *child],
+                    stdin=subprocess.DEVNULL,
+                    stdout=their_stdout,
+                    stderr=their_stderr,
+                    pass_fds=(*inherited, worker_file_fd),
+                    env=environment,
+                    start_new_session=True,
+                )
+            self._shared.watchdog_pid = self._watchdog.pid
         for fd in (*inherited, their_stdout, their_stderr):
             os.close(fd)
         self._control = socket.socket(fileno=control)

@@ -20,6 +20,7 @@ class Load(NamedTuple):
     connection: dict[str, Any]
     """The arguments of the default client."""
     reload: bool
+    preload: bool
     disabled_safeguards: list[str]
     celery: str | None
     queues: list[str]

@@ -14,6 +14,7 @@ class WorkerOptions:
     max_jobs_per_process: int | None
     max_memory_bytes: int | None
     reload: bool
+    preload: bool
     disabled_safeguards: list[str]
     worker_id: str
     queues: list[str]

@@ -3,18 +3,31 @@
 import mmap
 import time
 
-SIZE_BYTES = 64
+SIZE_BYTES = 72
 
 
 class SharedState:
     """Aligned words and flags, which need no lock. Using them costs no system call and wakes no process."""
 
     def __init__(self, fd: int) -> None:
+        self.attach(fd)
+
+    def attach(self, fd: int) -> None:
         memory = memoryview(mmap.mmap(fd, SIZE_BYTES))
         self._times = memory[:32].cast("d")
         self._started_key = memory[32:40].cast("Q")
         self._flags = memory[40:48]
-        self._stop_counts = memory[48:].cast("Q")
+        self._stop_counts = memory[48:64].cast("Q")
+        self._watchdog_pid = memory[64:].cast("Q")
+
+    @property
+    def watchdog_pid(self) -> int:
+        """Written by whoever starts the watchdog. It is 0 until then."""
+        return self._watchdog_pid[0]
+
+    @watchdog_pid.setter
+    def watchdog_pid(self, value: int) -> None:
+        self._watchdog_pid[0] = value
 
     @property
     def deadline(self) -> float:

@@ -16,6 +16,7 @@ from synod.worker.core.attempt import Attempt
 from synod.worker.core.child_process import ChildProcess
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.events import Events
+from synod.worker.core.fork_server import ForkServer
 from synod.worker.core.options import WorkerOptions
 from synod.worker.core.output.output_relay import OutputRelay
 from synod.worker.core.output.own_output import OwnOutput
@@ -83,6 +84,7 @@ class Supervisor:
         """With `--reload`, whether the worker has no usable code and waits for the next change."""
         self._shown_load_error: str | None = None
         self._pool = Pool(self._load_failed if options.reload else None)
+        self._fork_server: ForkServer | None = None
         self._events = Events()
         connector = Connector(options)
         self._transfers = Transfers(ValueService(connector, options.worker_id))
@@ -134,6 +136,8 @@ class Supervisor:
             await self._deliver_last_events()
             self._is_closing = True
             await self._pool.close()
+            if self._fork_server:
+                self._fork_server.close()
             await self._transfers.close()
             self._events.log_missed()
             # One more Ctrl-C during the exit would only print a traceback.
@@ -253,14 +257,21 @@ class Supervisor:
             options.log_level,
             options.client_arguments,
             options.reload,
+            options.preload,
             options.disabled_safeguards,
             options.celery,
             options.queues,
             self._worker_file_fd,
         )
+        if self._fork_server and self._fork_server.process.poll() is not None:
+            self._fork_server.close()
+            self._fork_server = None
+        if options.preload and self._fork_server is None:
+            self._fork_server = ForkServer(load, self._child_environment)
         return ChildProcess(
             load,
             self._child_environment,
+            self._fork_server,
             self._lease,
             self._limits,
             OutputRelay(self._output),

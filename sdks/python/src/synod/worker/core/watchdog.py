@@ -1,4 +1,4 @@
-"""The parent of one child process: `watchdog.py CONTROL_FD SHARED_FD COMMAND...`.
+"""The parent of one child process: `watchdog.py CONTROL_FD SHARED_FD COMMAND...`, or a forked child's id for COMMAND.
 
 It kills the child when the deadline in shared memory passes, or when the control socket closes because the supervisor
 wants that or has died. However the child ends, the watchdog kills everything that the child started. Only then does it
@@ -33,7 +33,7 @@ def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
     shared = shared_state.SharedState(shared_fd)
     signal_fd = _redirect_signals(shared)
     # The supervisor has blocked these signals. The child inherits that, so they can't kill it while it starts.
-    child = os.posix_spawn(command[0], command, os.environ)
+    child = int(command[0]) if command[0].isdecimal() else os.posix_spawn(command[0], command, os.environ)
     signal.pthread_sigmask(signal.SIG_UNBLOCK, process_tree.STOP_SIGNALS)
 
     status = _watch(child, shared, control_fd, signal_fd)

@@ -20,6 +20,11 @@ class Link:
         self._lock = threading.RLock()
         self._poll = poller(fd)
 
+    def reconnect(self, fd: int) -> None:
+        """Gives a child of the fork server its own socket."""
+        os.dup2(fd, self.fileno(), inheritable=False)
+        self._pid = os.getpid()
+
     @property
     def is_inherited(self) -> bool:
         """Whether this process is a fork of the child, which must not use the socket."""

@@ -14,6 +14,7 @@ from synod.tasks import import_handlers
 from synod.worker.core import messages
 from synod.worker.core.child import errors, sources
 from synod.worker.core.child.executor import Executor
+from synod.worker.core.child.forking import serve_forks
 from synod.worker.core.child.lifecycle import run_start_hooks, run_stop_hooks
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.output import Output
@@ -54,6 +55,8 @@ def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSa
     safeguards = create_safeguards(process, load.disabled_safeguards)
     process.handlers, labels = _import_handlers(load, link)
     process.output.configure_logging(load.log_level)
+    if load.preload:
+        serve_forks(process, stops)
     _run_start_hooks(process)
     for safeguard in safeguards:
         safeguard.process_started()

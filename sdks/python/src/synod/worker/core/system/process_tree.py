@@ -1,12 +1,25 @@
-"""Finds and kills the processes that handlers start."""
+"""Helps to start the worker's processes, and finds and kills the processes that handlers start."""
 
 import os
 import signal
-from contextlib import suppress
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 
 from . import host
 
 STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+WATCHDOG_COMMAND = (sys.executable, "-I", "-S", os.path.abspath(f"{__file__}/../../watchdog.py"))
+
+
+@contextmanager
+def stop_signals_blocked() -> Iterator[None]:
+    """New processes inherit the mask, and unblock the signals when they are ready to survive them."""
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+    try:
+        yield
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
 def descendants(ancestor: int) -> list[int]:

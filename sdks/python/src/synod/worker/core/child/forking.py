@@ -1,0 +1,73 @@
+"""With `--preload`, one process imports the modules, and then serves as the fork server of all children."""
+
+import asyncio
+import gc  # noqa: TID251 (only for gc.freeze)
+import multiprocessing.util
+import os
+import signal
+import socket
+import sys
+import weakref
+from contextlib import suppress
+
+from synod.worker.core import messages
+from synod.worker.core.child.link import Link
+from synod.worker.core.child.process import Process
+from synod.worker.core.system import host, process_tree
+
+
+def serve_forks(process: Process, stops: Link) -> None:
+    """Returns only in a new child, whose links, output and shared state are then its own. The server exits."""
+    # A collection would write to every object, and so give each child its own copy of the application.
+    gc.freeze()
+    # A fork restores the default handlers, because that is what a handler's own forks need.
+    handlers = {number: signal.getsignal(number) for number in process_tree.STOP_SIGNALS}
+    with process_tree.stop_signals_blocked():
+        shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd = _fork_on_request(process, stops)
+        os.setsid()
+        process.shared.attach(shared_fd)
+        process.shared.watchdog_pid = os.getpid()
+        os.dup2(stdout_fd, 1)
+        os.dup2(stderr_fd, 2)
+        host.adopt_orphans()
+        if child := os.fork():
+            os.execv(sys.executable, [*process_tree.WATCHDOG_COMMAND, *map(str, (control_fd, shared_fd, child))])
+        host.die_with_parent()
+        process.link.reconnect(work_fd)
+        stops.reconnect(stop_fd)
+        for fd in (shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd):
+            os.close(fd)
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+    _release_inherited_state(process.loop)
+
+
+def _fork_on_request(process: Process, stops: Link) -> list[int]:
+    """Returns the request's descriptors in the fork."""
+    with socket.socket(fileno=os.dup(stops.fileno())) as requests:
+        # The application may have set a default timeout.
+        requests.setblocking(True)
+        while fds := socket.recv_fds(requests, bufsize=1, maxfds=6)[1]:
+            process.output.flush()
+            with suppress(ChildProcessError):
+                while os.waitpid(-1, os.WNOHANG)[0]:
+                    pass
+            try:
+                if os.fork() == 0:
+                    return fds
+            except OSError as error:
+                process.link.send(messages.LoadFailed(f"Can't start a process: {error}. Try fewer --processes."))
+            for fd in fds:
+                os.close(fd)
+    sys.exit(0)
+
+
+def _release_inherited_state(loop: asyncio.AbstractEventLoop) -> None:
+    # Modules and safeguards may hold the loop, so the same object gets a selector of its own.
+    type(loop).__init__(loop)
+    asyncio.set_event_loop(loop)
+    # Libraries such as Celery close their inherited connections in these hooks.
+    multiprocessing.util._run_after_forkers()  # type: ignore[attr-defined]
+    # A child that exits must not remove what all children use, such as an import's TemporaryDirectory.
+    for finalizer in list(weakref.finalize._registry):  # type: ignore[attr-defined]
+        finalizer.atexit = False

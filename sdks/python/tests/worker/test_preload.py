@@ -1,0 +1,56 @@
+import os
+import shutil
+import signal
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import synod
+
+from .harness import Harness, exit_status, until
+
+describe: synod.HandlerDefinition[None, Any] = synod.remote_handler("describe")(lambda _: None)
+outlive: synod.HandlerDefinition[None, Any] = synod.remote_handler("outlive")(lambda _: None)
+
+
+def test_children_come_from_one_import_and_outlive_their_fork_server(harness: Harness) -> None:
+    shutil.copy(Path(__file__).with_name("preloaded.py"), harness.directory)
+    worker = harness.start("preloaded", "--preload", "--max-jobs-per-process=1")
+    importers, children, folders = zip(*(harness.run(describe.job()) for _ in range(4)), strict=True)
+    assert len(set(importers)) == 1
+    assert len({*importers, *children, worker.pid}) == 6
+    assert harness.wait(harness.submit(describe.job())).attempts[-1].stdout_tail == b"described\n"
+
+    running = harness.submit_and_await_start(outlive.job())
+    os.kill(importers[0], signal.SIGKILL)
+    shutil.rmtree(folders[0])
+    harness.release()
+    assert harness.outcomes(running) == ["succeeded"]
+    importer, _, folder = harness.run(describe.job())
+    assert importer != importers[0]
+
+    worker.terminate()
+    assert exit_status(worker) == 0
+    assert not Path(f"/proc/{importer}").exists()
+    shutil.rmtree(folder, ignore_errors=True)
+
+
+@pytest.mark.parametrize(
+    ("source", "cause"),
+    [("raise KeyError('DATABASE')", "KeyError: 'DATABASE'"), ("raise SystemExit(3)", "exited with status 3")],
+)
+def test_a_failed_import_stops_the_worker_with_its_cause(
+    harness: Harness, capfd: pytest.CaptureFixture[str], source: str, cause: str
+) -> None:
+    (harness.directory / "broken.py").write_text(source)
+    assert exit_status(harness.spawn("broken", "--preload", "--processes=2")) == 1
+    assert cause in capfd.readouterr().err
+
+
+def test_a_worker_stops_while_its_import_hangs(harness: Harness) -> None:
+    (harness.directory / "hanging.py").write_text("import time\nopen('started', 'w')\ntime.sleep(600)")
+    worker = harness.spawn("hanging", "--preload")
+    until((harness.directory / "started").exists)
+    worker.terminate()
+    assert exit_status(worker) == 0
