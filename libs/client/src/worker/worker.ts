@@ -59,7 +59,7 @@ export interface SynodWorkerOptions {
   readonly log?: LogOutput | boolean | undefined;
   /**
    * How long the worker keeps its jobs while its event loop is blocked without a break. Defaults to five minutes. With
-   * 0, the worker starts no thread for heartbeats, and a block that outlasts a job's `lostAfterMs` loses that job.
+   * 0, the worker uses no thread for heartbeats, and a block that outlasts a job's `lostAfterMs` loses that job.
    */
   readonly maxBlockedMs?: number | undefined;
   /** The safeguards to turn off, or `'all'`. The manual's page on safeguards has the rule of each. */

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { PlainSettings } from '@synod/rpc';
 import type { WireAttemptRef, WireBallot } from '@synod/wire';
 
-/** What the standby thread gets when it starts. */
+/** What the standby thread gets for each worker. It watches the worker until `port` closes. */
 export interface ThreadData {
   readonly workerId: string;
   readonly incarnation: number;
@@ -38,6 +38,8 @@ export type ThreadEvent =
     }
   /** The thread is opening a session, which will replace the main thread's session. */
   | { readonly type: 'tookOver' }
+  /** The thread no longer watches this worker, because of an unexpected error. */
+  | { readonly type: 'failed'; readonly error: string }
   | { readonly type: 'cancelled' | 'gaveBack'; readonly ref: WireAttemptRef };
 
 /** The reason that `synod workers` shows while a blocked worker takes no jobs. */

@@ -1,13 +1,12 @@
-import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { plainSettingsOf, type PlainSettings, type RpcSecurity } from '@synod/rpc';
 import { services, type WireBallot } from '@synod/wire';
-import { STANDBY_SOURCE } from '../../../generated/standby-source.js';
 import { systemTime } from '../../../system-time.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import type { OpenedSession, Session } from '../../core/session.js';
-import { warnAs } from '../warning.js';
-import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadData, type ThreadEvent } from './messages.js';
+import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadEvent } from './messages.js';
 import { SharedState } from './shared-state.js';
+import { joinSharedThread, warnOfFailure } from './shared-thread.js';
 
 export interface StandbyOptions {
   readonly workerId: string;
@@ -20,7 +19,7 @@ export interface StandbyOptions {
 }
 
 /**
- * The main thread's handle on the standby thread, which speaks for the worker while the event loop is blocked (ADR
+ * One worker's handle on the standby thread, which speaks for the worker while the event loop is blocked (ADR
  * 0052). Without a thread, all methods still work, and a long block loses the worker's leases.
  */
 export class StandbyThread implements Safeguard {
@@ -28,7 +27,7 @@ export class StandbyThread implements Safeguard {
   /** The row of shared memory for each running handler, by fencing token. */
   private readonly slots = new Map<string, number>();
   private readonly freeSlots: number[] = [];
-  private thread: Worker | undefined;
+  private leaveThread: (() => void) | undefined;
   private port: MessagePort | undefined;
   /** What the thread was last told, and when. */
   private briefed: { opened: OpenedSession; leader: WireBallot | undefined; atMs: number } | undefined;
@@ -41,7 +40,7 @@ export class StandbyThread implements Safeguard {
     this.shared = SharedState.forCapacity(options.capacity);
   }
 
-  /** Starts the thread, which doesn't keep the process alive. Warns if the thread can't run. */
+  /** Joins the thread that all workers of the process share. Warns if the thread can't run. */
   workerStarted(): void {
     const { workerId, incarnation, maxBlockedMs } = this.options;
     try {
@@ -52,24 +51,14 @@ export class StandbyThread implements Safeguard {
         this.handleEventsFrom(event);
       });
       port1.unref();
-      const workerData: ThreadData = {
+      this.leaveThread = joinSharedThread({
         workerId,
         incarnation,
         maxBlockedMs,
         clockOffsetMs: clockOffsetMs(),
         sharedBuffer: this.shared.buffer,
         port: port2,
-      };
-      // Without the program's flags and NODE_OPTIONS, the thread loads none of the program's preloaded modules.
-      this.thread = new Worker(STANDBY_SOURCE, {
-        eval: true,
-        workerData,
-        transferList: [port2],
-        execArgv: [],
-        env: {},
       });
-      this.thread.on('error', warnOfFailure);
-      this.thread.unref();
     } catch (error) {
       warnOfFailure(error);
       this.workerStopped();
@@ -77,9 +66,11 @@ export class StandbyThread implements Safeguard {
   }
 
   workerStopped(): void {
+    // The port closes only in a later turn of the event loop, which the program may block first.
+    this.shared.holdsAttempts = false;
     this.port?.close();
     this.port = undefined;
-    void this.thread?.terminate();
+    this.leaveThread?.();
   }
 
   /** Shows the thread that the event loop runs, and sends it the latest TLS files once for each heartbeat. */
@@ -165,6 +156,7 @@ export class StandbyThread implements Safeguard {
       if (event.type === 'tookOver') this.session.resumeAfterBlock(BLOCKED_REASON);
       else if (event.type === 'cancelled') this.session.runner.cancel(event.ref);
       else if (event.type === 'gaveBack') this.session.warnings.lost(event.ref, BLOCKED_BEFORE_START);
+      else if (event.type === 'failed') warnOfFailure(event.error);
     }
   }
 }
@@ -173,13 +165,4 @@ export class StandbyThread implements Safeguard {
 function clockOffsetMs(): number {
   const monotonicMs = systemTime.monotonicMs();
   return process.uptime() * 1_000 - monotonicMs;
-}
-
-function warnOfFailure(error: unknown): void {
-  warnAs(
-    'standby-thread',
-    'SYNOD_NO_STANDBY_THREAD',
-    '',
-    `The worker's standby thread can't run (${String(error)}), so a handler that blocks the event loop for longer than its job's lostAfterMs loses the job. Allow worker threads, or turn this safeguard off.`,
-  );
 }

@@ -37,9 +37,10 @@ class Bench {
   assigned = [1];
   silentAddress: string | undefined;
   leaderRound = 2;
+  readonly standby: Standby;
 
   constructor(handler: Partial<RunningHandler> = {}) {
-    const standby = new Standby(
+    this.standby = new Standby(
       { workerId: 'w1', incarnation: 1_800_000_000_000, maxBlockedMs: MAX_BLOCKED_MS },
       {
         clock: this.clock,
@@ -50,8 +51,8 @@ class Bench {
         warn: (message) => this.warnings.push(message),
       },
     );
-    standby.brief(BRIEFING);
-    standby.start();
+    this.standby.brief(BRIEFING);
+    this.standby.start();
     this.shared.claimToStart(1n);
     this.shared.occupy(0, 1n, {
       startedAtMs: 77,
@@ -118,6 +119,17 @@ class Bench {
 }
 
 describe('the standby thread', () => {
+  it('closes the session of a worker that has left, and sends no more heartbeats for it', () => {
+    const bench = new Bench();
+    bench.block(3_000);
+    expect(bench.session).toBeDefined();
+    bench.standby.stop();
+    // A heartbeat that was already sent takes a millisecond to arrive.
+    bench.block(1);
+    expect(bench.keepsLeases()).toBe(false);
+    expect(bench.session).toBeUndefined();
+  });
+
   it('stays silent while the event loop runs, and while a blocked worker has no attempts', () => {
     const bench = new Bench();
     bench.runFreely(10_000);

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import type { Timers } from '@synod/base';
+import type { CancelTimer, Timers } from '@synod/base';
 import { CoordinatorAddresses, Heartbeats } from '@synod/rpc';
 import type { WireHeartbeatRequestInput } from '@synod/wire';
 import type { Briefing, ThreadData } from '../messages.js';
@@ -35,6 +35,7 @@ export class Standby {
   private readonly heartbeats: Heartbeats;
   private briefing: Briefing | undefined;
   private session: StandbySession | undefined;
+  private stopChecks: CancelTimer | undefined;
   private pulses = 0n;
   private checkedAtMs: number;
   private blockedMs = 0;
@@ -66,7 +67,13 @@ export class Standby {
   }
 
   start(): void {
-    this.modules.timers.every(CHECK_INTERVAL_MS, () => this.check());
+    this.stopChecks = this.modules.timers.every(CHECK_INTERVAL_MS, () => this.check());
+  }
+
+  stop(): void {
+    this.stopChecks?.();
+    this.stopHeartbeats();
+    this.session?.close();
   }
 
   brief(briefing: Briefing): void {
