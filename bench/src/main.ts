@@ -84,6 +84,13 @@ const OPTIONS = defineOptions({
       max: 256,
       unit: 'processes',
     }),
+    minutes: option.integer({
+      summary: 'soak: how long the work runs; with less than 40, some stores still fill in the second half',
+      default: 60,
+      min: 1,
+      max: 10_080,
+      unit: 'minutes',
+    }),
     kills: option.integer({
       summary: 'notifications: kills of the leader',
       default: 50,

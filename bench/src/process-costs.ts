@@ -35,14 +35,7 @@ export function cpuSecondsWithReaped(pid: number): number {
 /** The CPU time of these processes and of all their descendants, whether running or exited. */
 export function treeCpuSeconds(pids: readonly number[]): number {
   if (pids.length === 0) return 0;
-  const stats = allPids().flatMap((pid) => {
-    try {
-      return [statOf(pid)];
-    } catch {
-      // The process has exited.
-      return [];
-    }
-  });
+  const stats = allStats();
   const sumOf = (roots: readonly ProcessStat[]): number =>
     roots.reduce((sum, { pid, ownSeconds, reapedSeconds }) => {
       const children = stats.filter(({ parentPid }) => parentPid === pid);
@@ -64,6 +57,23 @@ export async function untilQuiet(usedSeconds: () => number): Promise<void> {
     const load = (usedSeconds() - used) / ((performance.now() - since) / 1000);
     if (load <= QUIET_LOAD) return;
   }
+}
+
+export function childPids(parent: number): number[] {
+  return allStats()
+    .filter(({ parentPid }) => parentPid === parent)
+    .map(({ pid }) => pid);
+}
+
+function allStats(): ProcessStat[] {
+  return allPids().flatMap((pid) => {
+    try {
+      return [statOf(pid)];
+    } catch {
+      // The process has exited.
+      return [];
+    }
+  });
 }
 
 function statOf(pid: number, file = 'stat'): ProcessStat {

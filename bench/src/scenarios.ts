@@ -22,6 +22,7 @@ import { measurePlacement } from './placement/placement-rows.js';
 import { measurePython } from './python/python.js';
 import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
+import { measureSoak } from './soak/soak.js';
 import { measureStalls } from './stalls/stalls.js';
 import type { StallCaseName } from './stalls/stalls.js';
 import { measureStores } from './stores.js';
@@ -37,6 +38,7 @@ export interface BenchOptions {
   readonly coordinators: number | undefined;
   readonly commands: number;
   readonly processes: number;
+  readonly minutes: number;
   readonly kills: number;
   readonly faultSeconds: number;
   readonly backlogJobs: number;
@@ -134,6 +136,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
       'a bulk deletion, a change of priority, lost workers, a flood of due jobs: the longest time without an answer',
     byDefault: false,
     measure: measureStalls,
+  },
+  soak: {
+    summary: 'mixed work at a steady rate, while workers and clients come and go: whether anything keeps growing',
+    byDefault: false,
+    measure: measureSoak,
   },
   failover: {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',

@@ -17,9 +17,13 @@ export function withProbes(id: string, directory: string): string[] {
 
 /** The size of a coordinator's JavaScript heap after a full garbage collection. */
 export function heapMib(cluster: LocalCluster, id: string): Promise<number> {
-  const file = join(cluster.directory, `${id}.heap`);
+  return probedHeapMib(cluster.process(id).pid, join(cluster.directory, `${id}.heap`));
+}
+
+/** The same size for any process that has preloaded the heap probe, which writes to `file`. */
+export function probedHeapMib(pid: number, file: string): Promise<number> {
   writeFileSync(file, '');
-  process.kill(cluster.process(id).pid, 'SIGUSR2');
+  process.kill(pid, 'SIGUSR2');
   const read = () => Promise.resolve(Number(readFileSync(file, 'utf8')) / 2 ** 20 || undefined);
   return untilWithin('a garbage collection', read, COLLECTION_LIMIT_MS);
 }

@@ -1,0 +1,42 @@
+import { median } from '../report.js';
+import type { Row } from '../report.js';
+
+/** What is sampled. A rise is noise up to the larger of `noise`, in the unit, and `noiseShare` of the earlier value. */
+export const METRICS = {
+  heap: { unit: 'MiB', noise: 1, noiseShare: 0.03 },
+  memory: { unit: 'MiB', noise: 4, noiseShare: 0.1 },
+  handles: { unit: 'open', noise: 4, noiseShare: 0 },
+  threads: { unit: 'alive', noise: 2, noiseShare: 0 },
+  disk: { unit: 'MiB', noise: 4, noiseShare: 0 },
+  CPU: { unit: '%', noise: 1, noiseShare: 0.5 },
+  latency: { unit: 'ms', noise: 5, noiseShare: 1 },
+};
+
+export type Metric = keyof typeof METRICS;
+
+export interface Sample {
+  readonly atMs: number;
+  readonly process: string;
+  readonly metric: Metric;
+  readonly value: number;
+}
+
+/** Returns a row for each process and metric: the last quarter's median, bounded by the third's plus the noise. */
+export function growthRows(samples: readonly Sample[], durationMs: number): Row[] {
+  const series = new Map(samples.map((sample) => [`${sample.process}, ${sample.metric}`, sample]));
+  return [...series].map(([name, { process, metric }]) => {
+    const medianOfQuarter = (quarter: number): number => {
+      const values = samples
+        .filter((it) => it.process === process && it.metric === metric)
+        .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter)
+        .map(({ value }) => value);
+      // A quarter without samples must fail the comparison.
+      return values.length === 0 ? NaN : median(values);
+    };
+    const { unit, noise, noiseShare } = METRICS[metric];
+    const third = medianOfQuarter(3);
+    const atMost = Number((third + Math.max(noise, third * noiseShare)).toFixed(1));
+    const note = `third quarter ${third.toFixed(1)}, noise up to ${atMost}`;
+    return { scenario: 'soak', metric: name, value: medianOfQuarter(4), unit, atMost, note };
+  });
+}

@@ -1,0 +1,140 @@
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { guardPidOf, LocalCluster, ROOT } from '@synod/e2e';
+import { DEFAULT_JOBS_OPTIONS } from '@synod/jobs';
+import { Api } from '../holds/api.js';
+import { BareWorker } from '../holds/bare-worker.js';
+import { withResources } from '../peers/resources.js';
+import type { Keep } from '../peers/resources.js';
+import { WorkloadProcess } from '../peers/workload-process.js';
+import { childPids } from '../process-costs.js';
+import { installSynod } from '../python/environment.js';
+import { PythonProcess } from '../python/python-process.js';
+import { quantile } from '../report.js';
+import type { Row } from '../report.js';
+import type { Application } from './application.js';
+import { growthRows, METRICS } from './growth.js';
+import type { Sample } from './growth.js';
+import { RETENTION_MS, setQueuesAndSchedules } from './mixed-work.js';
+import { repeat } from './repeat.js';
+import { WatchedProcess } from './watched-process.js';
+
+/** A prime, so that the samples don't always meet the periodic work in the same phase. */
+const SAMPLES = 53;
+const HEAP_PROBE = `--require "${join(__dirname, 'heap-probe.cjs')}"`;
+/** A coordinator keeps events in proportion to its heap. With this heap, it has all it keeps after about 15 minutes. */
+const SMALL_HEAP = '--max-old-space-size=256 --max-semi-space-size=8';
+const KILL_INTERVAL_MS = 60_000;
+const KILLED_WORKER_LIFE_MS = 15_000;
+const WORKERS_AT_ONCE = 100;
+
+/** Runs mixed work at a steady rate, and checks that nothing grows between the third and the last quarter. */
+export function measureSoak({ minutes }: { readonly minutes: number }): Promise<Row[]> {
+  const python = installSynod(ROOT);
+  const durationMs = minutes * 60_000;
+  return withResources(async (keep) => {
+    const cluster = keep(await startCluster());
+    await fillOfflineWorkers(cluster);
+    const watched = await startWork(cluster, python, keep);
+    const end = new AbortController();
+    setTimeout(() => end.abort(), durationMs).unref();
+    const startedAtMs = performance.now();
+    const samples: Sample[] = [];
+    const sample = async () => samples.push(...(await sampleAll(watched, performance.now() - startedAtMs)));
+    try {
+      await Promise.all([
+        repeat(durationMs / SAMPLES, sample, end.signal),
+        repeat(KILL_INTERVAL_MS, () => startAndKillWorker(cluster, python), end.signal),
+      ]);
+    } catch (error) {
+      end.abort();
+      cluster.keepDirectory();
+      throw error;
+    }
+    return growthRows(samples, durationMs);
+  });
+}
+
+function startCluster(): Promise<LocalCluster> {
+  return LocalCluster.start({
+    coordinators: 3,
+    agents: 1,
+    coordinatorArgs: [`--history-for=${RETENTION_MS}ms`, `--keep-logs-for=${RETENTION_MS}ms`, '--log-kept-slots=2000'],
+    argsOf: (id) => (id === 'w1' ? ['--keep-attempts=50'] : []),
+    coordinatorWrapper: (id, directory) => [
+      'env',
+      `NODE_OPTIONS=${SMALL_HEAP} ${HEAP_PROBE}`,
+      `SYNOD_BENCH_HEAP_FILE=${heapFileOf(id, directory)}`,
+    ],
+  });
+}
+
+/** Lets as many workers come and go as the cluster remembers, which no setting lowers. */
+async function fillOfflineWorkers(cluster: LocalCluster): Promise<void> {
+  const api = new Api(cluster.addressOf(await cluster.leader()));
+  const visit = async (number: number) => (await BareWorker.connect(api, `earlier-${number}`)).stop();
+  try {
+    for (let first = 0; first < DEFAULT_JOBS_OPTIONS.maxOfflineWorkers; first += WORKERS_AT_ONCE) {
+      await Promise.all(Array.from({ length: WORKERS_AT_ONCE }, (_, index) => visit(first + index)));
+    }
+  } finally {
+    await api.stop();
+  }
+}
+
+/** Starts the workers and the clients, and returns all processes that stay. */
+async function startWork(cluster: LocalCluster, python: string, keep: Keep): Promise<WatchedProcess[]> {
+  const { addresses, directory } = cluster;
+  const startApplication = async (name: string, method: keyof Application) => {
+    const heapFile = heapFileOf(name, directory);
+    const env = { NODE_OPTIONS: HEAP_PROBE, SYNOD_BENCH_HEAP_FILE: heapFile };
+    const child = keep(new WorkloadProcess<Application>('soak-application', name, { addresses, packages: ROOT }, env));
+    await child.call(method);
+    // Other load on the machine moves the fastest tenth far less than the median.
+    const latencyMs = async () => quantile(await child.call('takeLatenciesMs'), 0.1) || Infinity;
+    return new WatchedProcess(name, child.pid, { heapFile, ...(method === 'startClient' && { latencyMs }) });
+  };
+  const supervisor = keep(startPythonWorker(cluster, python));
+  await Promise.race([cluster.workersOnline(2), supervisor.failure]);
+  await setQueuesAndSchedules(cluster.client);
+  return [
+    ...cluster.coordinatorIds().map((id) => {
+      const sources = { heapFile: heapFileOf(id, directory), dataDirectory: cluster.dataOf(id) };
+      return new WatchedProcess(id, cluster.process(id).pid, sources);
+    }),
+    new WatchedProcess('agent', cluster.process('w1').pid, { dataDirectory: cluster.dataOf('w1') }),
+    new WatchedProcess('guard', guardPidOf(cluster, 'w1')),
+    new WatchedProcess('Python supervisor', supervisor.pid),
+    ...childPids(supervisor.pid).map((pid, index) => new WatchedProcess(`Python child ${index + 1}`, pid)),
+    await startApplication('worker', 'startWorker'),
+    await startApplication('client', 'startClient'),
+    await startApplication('visitors', 'startVisitors'),
+  ];
+}
+
+function startPythonWorker({ addresses }: LocalCluster, python: string): PythonProcess {
+  const args = ['-m', 'synod', 'worker', 'soak_handlers', '--processes=1', '--concurrency=4'];
+  return new PythonProcess(python, args, { SYNOD_ADDRESS: addresses.join(',') });
+}
+
+async function startAndKillWorker(cluster: LocalCluster, python: string): Promise<void> {
+  const worker = startPythonWorker(cluster, python);
+  await Promise.race([pause(KILLED_WORKER_LIFE_MS), worker.failure]);
+  await worker.stop();
+}
+
+/** Samples each process, and prints a line for it. */
+async function sampleAll(processes: readonly WatchedProcess[], atMs: number): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  for (const watched of processes) {
+    const values = [...(await watched.sample())];
+    samples.push(...values.map(([metric, value]) => ({ atMs, process: watched.name, metric, value })));
+    const texts = values.map(([metric, value]) => `${metric} ${Number(value.toFixed(1))} ${METRICS[metric].unit}`);
+    process.stderr.write(`soak, minute ${(atMs / 60_000).toFixed(1)}, ${watched.name}: ${texts.join(', ')}\n`);
+  }
+  return samples;
+}
+
+function heapFileOf(name: string, directory: string): string {
+  return join(directory, `${name}.heap`);
+}
