@@ -18,7 +18,7 @@ export { keyWarning, keyWarnings } from './key-warnings.js';
 
 export interface BacklogOptions {
   readonly propose: ProposeFor;
-  readonly transport: Pick<Transport, 'clusterClient'>;
+  readonly transport: Pick<Transport, 'clusterClient' | 'streamFrom'>;
 }
 
 /** How long another coordinator may take to report its memory. */
@@ -38,7 +38,8 @@ export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOp
     const peers = kernel.replicaStatus()?.peers ?? [];
     return peers.filter((peer) => isReachable(peer, clock.monotonicMs())).map(({ nodeId }) => nodeId);
   };
-  const reports = new MemoryReports({ limits, reachablePeers, ask, clock, timers });
+  const streamFrom = (id: NodeId) => transport.streamFrom(id);
+  const reports = new MemoryReports({ limits, reachablePeers, streamFrom, ask, clock, timers });
   limits.learn(identity.nodeId, own);
   return {
     rpcs: backlogRpcs(propose),

@@ -6,6 +6,8 @@ import type { VoterLimits } from '../../kernel/memory/voter-limits.js';
 export interface MemoryReportsModules {
   readonly limits: Pick<VoterLimits, 'learn'>;
   readonly reachablePeers: () => readonly NodeId[];
+  /** Identifies a member's stream to this coordinator, which a restart of that member replaces. */
+  readonly streamFrom: (id: NodeId) => object | undefined;
   /** Asks a member for its memory. A member of an older version reports only some of it, or nothing. */
   readonly ask: (id: NodeId) => Promise<Partial<ProcessMemory>>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -13,12 +15,15 @@ export interface MemoryReportsModules {
 }
 
 const CHECK_INTERVAL_MS = 200;
-/** How often each member is asked again, because it may have restarted with another limit. */
+/** How often a member is asked that hasn't answered since it connected. It may have restarted with another limit. */
 const ASK_INTERVAL_MS = 2_000;
+/** How often the other members are asked, in case their answer was dropped by a change of members. */
+const REFRESH_INTERVAL_MS = 60_000;
 
 /** Keeps asking the other members how much memory they have. */
 export class MemoryReports {
   private askedAtMs = new Map<NodeId, number>();
+  private readonly answeredStreams = new WeakSet<object>();
   private cancel: CancelTimer | undefined;
 
   constructor(private readonly modules: MemoryReportsModules) {}
@@ -38,16 +43,19 @@ export class MemoryReports {
     this.askedAtMs = new Map();
     for (const id of this.modules.reachablePeers()) {
       const lastMs = before.get(id) ?? -Infinity;
-      const isDue = nowMs - lastMs >= ASK_INTERVAL_MS;
+      const stream = this.modules.streamFrom(id);
+      const hasAnswered = stream !== undefined && this.answeredStreams.has(stream);
+      const isDue = nowMs - lastMs >= (hasAnswered ? REFRESH_INTERVAL_MS : ASK_INTERVAL_MS);
       this.askedAtMs.set(id, isDue ? nowMs : lastMs);
-      if (isDue) void this.ask(id);
+      if (isDue) void this.ask(id, stream);
     }
   }
 
-  private async ask(id: NodeId): Promise<void> {
+  private async ask(id: NodeId, stream: object | undefined): Promise<void> {
     // A member that doesn't answer keeps its last known limit.
     const { memoryBytes, heapLimitBytes } = await this.modules.ask(id).catch((): Partial<ProcessMemory> => ({}));
     if (!memoryBytes) return;
+    if (stream !== undefined) this.answeredStreams.add(stream);
     // An older member reports no heap limit. A guess that is too low would refuse jobs during an upgrade.
     this.modules.limits.learn(id, { memoryBytes, heapLimitBytes: heapLimitBytes || memoryBytes });
   }

@@ -35,6 +35,8 @@ export interface Transport {
    * function that unregisters the stream.
    */
   registerStream(from: NodeId, answer: SendReply): () => void;
+  /** An object that identifies the newest open stream from a node. A node that restarts opens a new stream. */
+  streamFrom(id: NodeId): object | undefined;
   /**
    * Opens a stream for forwarding requests to the leader. Returns undefined if the leader is not a known member, which
    * happens while it removes itself from the cluster.
@@ -135,6 +137,7 @@ export function buildTransport(
         if (replyStreams.get(from) === answer) replyStreams.delete(from);
       };
     },
+    streamFrom: (id) => replyStreams.get(id),
     openForward: (leader) => roster.get(leader) && forward.get(addressOf(leader)).forward(),
     jobClient: (id) => (roster.get(id) !== undefined ? jobs.get(addressOf(id)) : undefined),
     jobLogs: (from, request, metadata) =>
