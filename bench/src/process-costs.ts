@@ -59,10 +59,10 @@ export async function untilQuiet(usedSeconds: () => number): Promise<void> {
   }
 }
 
-export function childPids(parent: number): number[] {
+export function descendantPids(parent: number): number[] {
   return allStats()
     .filter(({ parentPid }) => parentPid === parent)
-    .map(({ pid }) => pid);
+    .flatMap(({ pid }) => [pid, ...descendantPids(pid)]);
 }
 
 function allStats(): ProcessStat[] {

@@ -7,7 +7,7 @@ const MIXED_WORK_INTERVAL_MS = 2_000;
 const LONE_JOB_INTERVAL_MS = 450;
 const VISIT_INTERVAL_MS = 10_000;
 
-/** What the TypeScript processes of the soak do. A failure of their work ends the process, and thereby the run. */
+/** What the TypeScript processes of the soak do. Work that keeps failing ends the process, and thereby the run. */
 export class Application {
   private readonly latenciesMs: number[] = [];
 
@@ -33,10 +33,13 @@ export class Application {
     void repeat(VISIT_INTERVAL_MS, async () => {
       const client = new SynodClient({ addresses: this.addresses });
       const worker = createWorker(this.addresses);
-      await worker.start();
-      await runMixedWork(client);
-      await worker.stop();
-      client.close();
+      try {
+        await worker.start();
+        await runMixedWork(client);
+      } finally {
+        client.close();
+        await worker.stop();
+      }
     });
     return Promise.resolve();
   }

@@ -1,4 +1,4 @@
-import { median } from '../report.js';
+import { quantile } from '../report.js';
 import type { Row } from '../report.js';
 
 /** What is sampled. A rise is noise up to the larger of `noise`, in the unit, and `noiseShare` of the earlier value. */
@@ -21,22 +21,25 @@ export interface Sample {
   readonly value: number;
 }
 
-/** Returns a row for each process and metric: the last quarter's median, bounded by the third's plus the noise. */
+/**
+ * Returns a row for each process and metric: the last quarter's level, bounded by the third's plus the noise. A level is
+ * the lower quartile of the samples, because a leak raises all of them and a busy moment only some.
+ */
 export function growthRows(samples: readonly Sample[], durationMs: number): Row[] {
   const series = new Map(samples.map((sample) => [`${sample.process}, ${sample.metric}`, sample]));
   return [...series].map(([name, { process, metric }]) => {
-    const medianOfQuarter = (quarter: number): number => {
+    const levelOfQuarter = (quarter: number): number => {
       const values = samples
         .filter((it) => it.process === process && it.metric === metric)
         .filter(({ atMs }) => Math.ceil((4 * atMs) / durationMs) === quarter)
         .map(({ value }) => value);
       // A quarter without samples must fail the comparison.
-      return values.length === 0 ? NaN : median(values);
+      return values.length === 0 ? NaN : quantile(values, 0.25);
     };
     const { unit, noise, noiseShare } = METRICS[metric];
-    const third = medianOfQuarter(3);
+    const third = levelOfQuarter(3);
     const atMost = Number((third + Math.max(noise, third * noiseShare)).toFixed(1));
     const note = `third quarter ${third.toFixed(1)}, noise up to ${atMost}`;
-    return { scenario: 'soak', metric: name, value: medianOfQuarter(4), unit, atMost, note };
+    return { scenario: 'soak', metric: name, value: levelOfQuarter(4), unit, atMost, note };
   });
 }

@@ -62,7 +62,7 @@ export async function runMixedWork(client: SynodClient): Promise<void> {
   };
   await Promise.all([
     run(failTimes.job(1)),
-    run(failTimes.job(2), 'failed'),
+    run(failTimes.job(1_000), 'failed'),
     run(durable.job(key)),
     run(workflow(key)),
     cancelUniqueJob(),

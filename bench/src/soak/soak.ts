@@ -7,7 +7,7 @@ import { BareWorker } from '../holds/bare-worker.js';
 import { withResources } from '../peers/resources.js';
 import type { Keep } from '../peers/resources.js';
 import { WorkloadProcess } from '../peers/workload-process.js';
-import { childPids } from '../process-costs.js';
+import { descendantPids } from '../process-costs.js';
 import { installSynod } from '../python/environment.js';
 import { PythonProcess } from '../python/python-process.js';
 import { quantile } from '../report.js';
@@ -33,7 +33,8 @@ export function measureSoak({ minutes }: { readonly minutes: number }): Promise<
   const python = installSynod(ROOT);
   const durationMs = minutes * 60_000;
   return withResources(async (keep) => {
-    const cluster = keep(await startCluster());
+    const cluster = keep(await createCluster());
+    await cluster.startAll();
     await fillOfflineWorkers(cluster);
     const watched = await startWork(cluster, python, keep);
     const end = new AbortController();
@@ -55,18 +56,21 @@ export function measureSoak({ minutes }: { readonly minutes: number }): Promise<
   });
 }
 
-function startCluster(): Promise<LocalCluster> {
-  return LocalCluster.start({
+async function createCluster(): Promise<LocalCluster> {
+  const withProbe = (id: string, nodeOptions = ''): string[] => [
+    'env',
+    `NODE_OPTIONS=${HEAP_PROBE} ${nodeOptions}`,
+    `SYNOD_BENCH_HEAP_FILE=${heapFileOf(id, cluster.directory)}`,
+  ];
+  const cluster = await LocalCluster.create({
     coordinators: 3,
     agents: 1,
     coordinatorArgs: [`--history-for=${RETENTION_MS}ms`, `--keep-logs-for=${RETENTION_MS}ms`, '--log-kept-slots=2000'],
     argsOf: (id) => (id === 'w1' ? ['--keep-attempts=50'] : []),
-    coordinatorWrapper: (id, directory) => [
-      'env',
-      `NODE_OPTIONS=${SMALL_HEAP} ${HEAP_PROBE}`,
-      `SYNOD_BENCH_HEAP_FILE=${heapFileOf(id, directory)}`,
-    ],
+    coordinatorWrapper: (id) => withProbe(id, SMALL_HEAP),
+    agentWrapperOf: withProbe,
   });
+  return cluster;
 }
 
 /** Lets as many workers come and go as the cluster remembers, which no setting lowers. */
@@ -92,20 +96,19 @@ async function startWork(cluster: LocalCluster, python: string, keep: Keep): Pro
     await child.call(method);
     // Other load on the machine moves the fastest tenth far less than the median.
     const latencyMs = async () => quantile(await child.call('takeLatenciesMs'), 0.1) || Infinity;
-    return new WatchedProcess(name, child.pid, { heapFile, ...(method === 'startClient' && { latencyMs }) });
+    return new WatchedProcess(name, () => child.pid, { heapFile, ...(method === 'startClient' && { latencyMs }) });
   };
   const supervisor = keep(startPythonWorker(cluster, python));
   await Promise.race([cluster.workersOnline(2), supervisor.failure]);
   await setQueuesAndSchedules(cluster.client);
   return [
-    ...cluster.coordinatorIds().map((id) => {
+    ...[...cluster.pids().keys()].map((id) => {
       const sources = { heapFile: heapFileOf(id, directory), dataDirectory: cluster.dataOf(id) };
-      return new WatchedProcess(id, cluster.process(id).pid, sources);
+      return new WatchedProcess(id, () => cluster.process(id).pid, sources);
     }),
-    new WatchedProcess('agent', cluster.process('w1').pid, { dataDirectory: cluster.dataOf('w1') }),
-    new WatchedProcess('guard', guardPidOf(cluster, 'w1')),
-    new WatchedProcess('Python supervisor', supervisor.pid),
-    ...childPids(supervisor.pid).map((pid, index) => new WatchedProcess(`Python child ${index + 1}`, pid)),
+    new WatchedProcess('guard', () => guardPidOf(cluster, 'w1')),
+    new WatchedProcess('Python supervisor', () => supervisor.pid),
+    new WatchedProcess('Python child', () => descendantPids(supervisor.pid).at(-1) ?? NaN),
     await startApplication('worker', 'startWorker'),
     await startApplication('client', 'startClient'),
     await startApplication('visitors', 'startVisitors'),
