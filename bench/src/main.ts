@@ -4,6 +4,7 @@ import { InformationRequested, UsageError, defineOptions, nearestName, option, s
 import { cleanUpOnSignals } from '@synod/e2e';
 import { GROUPINGS } from './counts/summary.js';
 import { formatMarkdown } from './markdown.js';
+import { LANGUAGES, QUEUE_KINDS } from './ordinary/contender.js';
 import { brokenBounds, formatRows } from './report.js';
 import { measure, SCENARIOS } from './scenarios.js';
 import { STALL_CASE_NAMES } from './stalls/stalls.js';
@@ -39,8 +40,31 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, peers, single, timeline, counts, python, durable, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, ordinary, peers, single, timeline, counts, python, durable, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
+    }),
+    backlogMs: option.integer({
+      summary: 'ordinary: about how long each backlog lasts',
+      default: 1_000,
+      min: 100,
+      max: 60_000,
+      unit: 'ms',
+    }),
+    language: option.choice({ summary: 'ordinary: the only language to measure', choices: LANGUAGES }),
+    queueKind: option.choice({ summary: 'ordinary: the only kind of queue to measure', choices: QUEUE_KINDS }),
+    jobMs: option.integer({
+      summary: 'ordinary: how long each job waits',
+      defaultText: '5 and 50',
+      min: 1,
+      max: 1_000,
+      unit: 'ms',
+    }),
+    roundTripMs: option.integer({
+      summary: 'ordinary: the delay that is added to each round trip between two processes',
+      defaultText: '0 and 1',
+      min: 0,
+      max: 50,
+      unit: 'ms',
     }),
     plainSeconds: option.integer({
       summary: 'peers: how long each system gets plain submissions in a round',
@@ -64,7 +88,7 @@ const OPTIONS = defineOptions({
       unit: 'calls',
     }),
     coordinators: option.integer({
-      summary: 'single, timeline, counts, durable, stalls: the size of the cluster',
+      summary: 'ordinary, single, timeline, counts, durable, stalls: the size of the cluster',
       defaultText: '1 and 3; stalls 1',
       min: 1,
       max: 5,

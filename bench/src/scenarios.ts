@@ -16,6 +16,8 @@ import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureNotifications } from './notifications.js';
 import { measureOneAtATime } from './one-at-a-time/one-at-a-time.js';
 import { measureTimeline } from './one-at-a-time/timeline.js';
+import { measureOrdinary } from './ordinary/ordinary.js';
+import type { OrdinaryOptions } from './ordinary/ordinary.js';
 import { measureOutput } from './output.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
@@ -27,7 +29,7 @@ import { measureStalls } from './stalls/stalls.js';
 import type { StallCaseName } from './stalls/stalls.js';
 import { measureStores } from './stores.js';
 
-export interface BenchOptions {
+export interface BenchOptions extends OrdinaryOptions {
   readonly rounds: number;
   readonly jobs: number | undefined;
   readonly warmUp: number;
@@ -80,6 +82,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'an array of a million beside jobs in batches of 100; another whose leader is killed',
     byDefault: false,
     measure: measureArray,
+  },
+  ordinary: {
+    summary: 'workers with 1, 10 and 50 slots on a backlog of short jobs, beside BullMQ and Celery',
+    byDefault: false,
+    measure: measureOrdinary,
   },
   peers: {
     summary: 'Synod beside BullMQ, graphile-worker and pg-boss, with one copy and with three; commands beside xargs',

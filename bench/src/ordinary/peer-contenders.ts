@@ -1,0 +1,69 @@
+import { ROOT } from '@synod/e2e';
+import { loadPackage } from '../peers/load-package.js';
+import { connectToRedis } from '../peers/redis-client.js';
+import { redisServer } from '../peers/replica-sets.js';
+import { installPeers } from '../peers/servers.js';
+import { Program } from '../programs.js';
+import { installPeerPackages, installSynod } from '../python/environment.js';
+import { PythonProcess } from '../python/python-process.js';
+import { CAPACITIES } from './contender.js';
+import type { Contender, Testbed, WorkerSettings } from './contender.js';
+
+interface BullMq {
+  readonly Queue: new (name: string, options: object) => Queue;
+}
+
+interface Queue {
+  addBulk(jobs: readonly object[]): Promise<unknown>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  close(): Promise<void>;
+}
+
+const CELERY_WORKER = ['-m', 'celery', '--app=ordinary_celery', 'worker', '--without-gossip', '--without-mingle'];
+
+export async function startBullMq({ endsFile, route, keep }: Testbed): Promise<Contender> {
+  const { servers, packages } = installPeers('redis');
+  const { address } = keep(await redisServer(servers.redis, []));
+  const settings: WorkerSettings = { kind: 'bullmq', address: await route(address), packages, endsFile };
+  keep(await Program.start('ordinary-workers', [JSON.stringify(settings)]));
+  const { Queue } = loadPackage<BullMq>('bullmq', packages);
+  const connection = connectToRedis(address, packages);
+  keep({ stop: () => connection.quit().then(() => undefined) });
+  return {
+    name: 'BullMQ, 1 Redis that flushes always',
+    async releaseBacklog(capacity, payloads) {
+      const queue = new Queue(`bullmq-${capacity}`, { connection });
+      await queue.pause();
+      await queue.addBulk(payloads.map((data) => ({ name: 'wait', data, opts: { attempts: 3 } })));
+      await queue.resume();
+      await queue.close();
+    },
+  };
+}
+
+export async function startCelery({ endsFile, route, keep }: Testbed): Promise<Contender[]> {
+  const python = installSynod(ROOT);
+  const env = { PYTHONPATH: installPeerPackages(python), ENDS_FILE: endsFile };
+  const start = (args: readonly string[], address: string) =>
+    keep(new PythonProcess(python, args, { ...env, SERVER_URL: `redis://${address}` }));
+  const redis = keep(await redisServer(installPeers('redis').servers.redis, []));
+  const routed = await route(redis.address);
+  const failures = CAPACITIES.map((capacity) => {
+    const name = `celery-${capacity}`;
+    return start([...CELERY_WORKER, `--concurrency=${capacity}`, `--queues=${name}`, `--hostname=${name}`], routed)
+      .failure;
+  });
+  const producer = start(['ordinary_celery.py'], redis.address);
+  const contender = (name: string, appendfsync: string): Contender => ({
+    name,
+    // Neither Python nor Redis compiles code as it runs.
+    warmUpJobs: 200,
+    releaseBacklog: (capacity, payloads) =>
+      Promise.race([producer.ask(JSON.stringify([`celery-${capacity}`, payloads, appendfsync])), ...failures]),
+  });
+  return [
+    contender('Celery, 1 Redis that flushes always', 'always'),
+    contender('Celery, 1 Redis that never flushes', 'no'),
+  ];
+}

@@ -1,0 +1,12 @@
+"""The job of the benchmark `ordinary`: it waits, and appends the time of its end to a file."""
+
+import os
+import time
+from typing import Any
+
+ENDS = os.open(os.environ["ENDS_FILE"], os.O_WRONLY | os.O_APPEND)
+
+
+def wait(payload: dict[str, Any]) -> None:
+    time.sleep(payload["waitMs"] / 1000)
+    os.write(ENDS, f"{time.monotonic() * 1000}\n".encode())
