@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { guardPidOf, LocalCluster, ROOT } from '@synod/e2e';
@@ -27,6 +28,7 @@ const SMALL_HEAP = '--max-old-space-size=256 --max-semi-space-size=8';
 const KILL_INTERVAL_MS = 60_000;
 const KILLED_WORKER_LIFE_MS = 15_000;
 const WORKERS_AT_ONCE = 100;
+const BATCH_LIMIT_MS = 30_000;
 
 /** Runs mixed work at a steady rate, and checks that nothing grows between the third and the last quarter. */
 export function measureSoak({ minutes }: { readonly minutes: number }): Promise<Row[]> {
@@ -75,15 +77,24 @@ async function createCluster(): Promise<LocalCluster> {
 
 /** Lets as many workers come and go as the cluster remembers, which no setting lowers. */
 async function fillOfflineWorkers(cluster: LocalCluster): Promise<void> {
-  const api = new Api(cluster.addressOf(await cluster.leader()));
-  const visit = async (number: number) => (await BareWorker.connect(api, `earlier-${number}`)).stop();
-  try {
-    for (let first = 0; first < DEFAULT_JOBS_OPTIONS.maxOfflineWorkers; first += WORKERS_AT_ONCE) {
-      await Promise.all(Array.from({ length: WORKERS_AT_ONCE }, (_, index) => visit(first + index)));
-    }
-  } finally {
-    await api.stop();
-  }
+  let visits = 0;
+  const full = new AbortController();
+  const visitInBatch = async () => {
+    // Each worker cancels a stream, and an HTTP/2 server drops a connection on which thousands are cancelled.
+    const api = new Api(cluster.addressOf(await cluster.leader()));
+    const visit = async () => {
+      await (await BareWorker.connect(api, `earlier-${randomUUID()}`)).stop();
+      visits += 1;
+    };
+    const timeout = pause(BATCH_LIMIT_MS, undefined, { ref: false }).then(() => {
+      throw new Error('the workers of the warm-up got no answer');
+    });
+    await Promise.race([Promise.all(Array.from({ length: WORKERS_AT_ONCE }, visit)), timeout]).finally(() =>
+      api.stop(),
+    );
+    if (visits >= DEFAULT_JOBS_OPTIONS.maxOfflineWorkers) full.abort();
+  };
+  await repeat(0, visitInBatch, full.signal);
 }
 
 /** Starts the workers and the clients, and returns all processes that stay. */
