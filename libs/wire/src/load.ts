@@ -1,8 +1,8 @@
-import { loadPackageDefinition } from '@grpc/grpc-js';
-import { fromJSON } from '@grpc/proto-loader';
-import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
+import type { Deserialize, Serialize } from '@grpc/proto-loader';
+import protobuf from 'protobufjs/light.js';
+import { definitionsIn } from './definitions.js';
 import { descriptorSubset } from './descriptor-subset.js';
-import { descriptor, loaderOptions } from './generated/descriptor.js';
+import { descriptor } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
 import type { ProtoGrpcType as BundleTypes } from './generated/bundle_service.js';
@@ -20,6 +20,7 @@ import type { ProtoGrpcType as SecretTypes } from './generated/secret_service.js
 import type { ProtoGrpcType as StatusTypes } from './generated/status.js';
 import type { ProtoGrpcType as ValueTypes } from './generated/value_service.js';
 import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js';
+import { serviceNames } from './schema.js';
 
 type SynodTypes = JobTypes['synod']['v1'] &
   AccessTypes['synod']['v1'] &
@@ -63,7 +64,6 @@ export type MessageCodecs = MessagesOf<SynodTypes> & MessagesOf<RpcTypes>;
 export interface Wire {
   readonly services: Services;
   readonly messages: MessageCodecs;
-  readonly definition: PackageDefinition;
 }
 
 let whole: Wire | undefined;
@@ -72,7 +72,7 @@ const loadedServices: Partial<Services> = {};
 
 /**
  * Loads all gRPC services and messages from the generated descriptor, and caches them. No .proto file is read at run
- * time. Loading takes about 100 ms. A program that uses most services should call this first. Otherwise each service is
+ * time. A program that uses most services should call this first. Otherwise each service is
  * loaded separately, and rebuilds the messages that it shares with others.
  */
 export function loadWire(): Wire {
@@ -90,60 +90,18 @@ function loadService<Name extends keyof Services>(name: Name): Services[Name] {
 }
 
 function build(schema: typeof descriptor): Wire {
-  const definition = fromJSON(schema, loaderOptions);
-  const root = loadPackageDefinition(definition) as unknown as {
-    readonly synod?: { readonly v1: SynodTypes };
-    readonly google: { readonly rpc: RpcTypes };
-  };
-  const own = root.synod?.v1 as SynodTypes;
-  return { services: own, messages: { ...root.google.rpc, ...own }, definition };
+  const root = protobuf.Root.fromJSON(schema).resolveAll();
+  const own = definitionsIn(root.define('synod.v1')) as SynodTypes;
+  const statuses = definitionsIn(root.define('google.rpc')) as RpcTypes;
+  return { services: own, messages: { ...statuses, ...own } };
+}
+
+function lazyServices(): Services {
+  const getters = serviceNames().map(
+    (name) => [name, { enumerable: true, get: () => loadService(name as keyof Services) }] as const,
+  );
+  return Object.defineProperties({} as Services, Object.fromEntries(getters));
 }
 
 /** The gRPC services, such as `services.JobService`. Each service is loaded on first access. */
-export const services: Services = {
-  get AccessService() {
-    return loadService('AccessService');
-  },
-  get AgentService() {
-    return loadService('AgentService');
-  },
-  get BundleService() {
-    return loadService('BundleService');
-  },
-  get ClusterService() {
-    return loadService('ClusterService');
-  },
-  get DefinitionService() {
-    return loadService('DefinitionService');
-  },
-  get JobService() {
-    return loadService('JobService');
-  },
-  get NotificationService() {
-    return loadService('NotificationService');
-  },
-  get PaxosService() {
-    return loadService('PaxosService');
-  },
-  get PlacementService() {
-    return loadService('PlacementService');
-  },
-  get RegistryService() {
-    return loadService('RegistryService');
-  },
-  get QueueService() {
-    return loadService('QueueService');
-  },
-  get ScheduleService() {
-    return loadService('ScheduleService');
-  },
-  get SecretService() {
-    return loadService('SecretService');
-  },
-  get ValueService() {
-    return loadService('ValueService');
-  },
-  get WorkerService() {
-    return loadService('WorkerService');
-  },
-};
+export const services: Services = lazyServices();

@@ -98,6 +98,10 @@ function shapeOf(name: string): MessageShape {
   };
 }
 
+export function serviceNames(): string[] {
+  return Object.keys(items).filter((name) => itemOf(name).methods !== undefined);
+}
+
 /** Returns the names of a method's request and response messages. */
 export function methodShape(service: string, method: string): { readonly request: string; readonly response: string } {
   const found = itemOf(service).methods?.[method];
