@@ -374,6 +374,7 @@ function singleAnswer({ jobIds, replayed, duplicates, handlerConflict }: SubmitA
   return {
     jobId: jobIds[0] ?? '',
     replayed,
-    ...(duplicates && { duplicate: true, handlerConflict: handlerConflict ?? null }),
+    ...(duplicates && { duplicate: true }),
+    ...(handlerConflict && { handlerConflict }),
   };
 }

@@ -1,5 +1,6 @@
-import { IDEMPOTENCY_KEY_MAX_CHARACTERS, methodShape, SUBMIT_MAX_JOBS } from '@synod/wire';
-import { bytesFromJsonInSlices, jsonFromWire, wireFromJsonInSlices } from '../../api/http/message-json.js';
+import { IDEMPOTENCY_KEY_MAX_CHARACTERS, SUBMIT_MAX_JOBS } from '@synod/wire';
+import type { WireSubmitJobResponse, WireSubmitJobsResponse } from '@synod/wire';
+import { bytesFromJsonInSlices, wireFromJsonInSlices } from '../../api/http/message-json.js';
 import type { JsonSchema } from '../../api/http/message-schemas.js';
 import { JOBS_BODY_MAX_BYTES } from '../../api/http/route.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
@@ -104,6 +105,7 @@ function textOf(description: unknown): { readonly description?: string } {
   return typeof description === 'string' ? { description } : {};
 }
 
+/** The responses of both RPCs hold only texts, flags and small numbers, so they are JSON as they are. */
 async function submit(call: RouteTools['call'], input: RouteInput): Promise<RouteAnswer> {
   const { headers, body } = input;
   const key = {
@@ -112,18 +114,13 @@ async function submit(call: RouteTools['call'], input: RouteInput): Promise<Rout
     submitter: headers['Synod-Submitter'],
     file: headers['Synod-File'],
   };
-  const isOne = !isSeveral(body);
-  const rpc = isOne ? 'submitJob' : 'submitJobs';
-  const { request, response } = methodShape('JobService', isOne ? 'SubmitJob' : 'SubmitJobs');
-  const wire = isOne
-    ? await wireFromJsonInSlices(request, { spec: body, ...key })
-    : await bytesFromJsonInSlices(request, { specs: body['jobs'], ...key });
-  const { duplicates, ...json } = jsonFromWire(response, await call(rpc, wire, input));
-  const hasDuplicates = Array.isArray(duplicates) && duplicates.length > 0;
-  const location = isOne ? { location: `/v1/jobs/${encodeURIComponent(String(json['jobId']))}` } : undefined;
-  return {
-    status: json['replayed'] === true || json['duplicate'] === true ? 200 : 201,
-    json: hasDuplicates ? { ...json, duplicates } : json,
-    ...(location === undefined ? {} : { headers: location }),
-  };
+  if (isSeveral(body)) {
+    const request = await bytesFromJsonInSlices('SubmitJobsRequest', { specs: body['jobs'], ...key });
+    const json = (await call('submitJobs', request, input)) as WireSubmitJobsResponse;
+    return { status: json.replayed ? 200 : 201, json };
+  }
+  const request = await wireFromJsonInSlices('SubmitJobRequest', { spec: body, ...key });
+  const json = (await call('submitJob', request, input)) as WireSubmitJobResponse;
+  const location = `/v1/jobs/${encodeURIComponent(json.jobId)}`;
+  return { status: json.replayed || json.duplicate ? 200 : 201, json, headers: { location } };
 }
