@@ -6,7 +6,8 @@ import { onProcessExit, ROOT } from '@synod/e2e';
 
 /**
  * Bundles a checkout's client library with the settings of its npm package, which takes a minute to build. Returns a
- * temporary folder in which `@synod/client` is that bundle.
+ * temporary folder in which `@synod/client` is that bundle. It doesn't use `--keep-names`, which would name every closure
+ * as it is created. The package names only its classes.
  */
 export function bundleClient(checkout: string): string {
   const packages = mkdtempSync(join(tmpdir(), 'synod-bench-'));
@@ -18,7 +19,6 @@ export function bundleClient(checkout: string): string {
     '--platform=node',
     '--format=cjs',
     '--target=node20',
-    '--keep-names',
     '--log-level=error',
   ];
   execFileSync(join(ROOT, 'node_modules/.bin/esbuild'), args, {
