@@ -152,6 +152,7 @@ export {
   encodeCommands,
   isJoined,
   MAX_JOINED_COMMANDS,
+  mayBeReports,
   mayBeSubmission,
   stampCommand,
 } from './log-codec.js';

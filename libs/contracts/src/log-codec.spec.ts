@@ -19,6 +19,7 @@ import { GOLDEN_SECRET_COMMANDS } from './golden-secrets.spec-support.js';
 import { GOLDEN_ROUND_COMMANDS, GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
+import { GOLDEN_REFILL_COMMANDS } from './golden-refills.spec-support.js';
 import { GOLDEN_REFUSED_DELIVERY_COMMANDS, GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
 import { GOLDEN_CLUSTER_TIME_COMMANDS } from './golden-cluster-time.spec-support.js';
@@ -30,6 +31,7 @@ import {
   decodeCommands,
   encodeCommand,
   encodeCommands,
+  mayBeReports,
   mayBeSubmission,
   stampCommand,
 } from './index.js';
@@ -63,6 +65,7 @@ const GOLDEN = [
   ...GOLDEN_VALUE_REF_COMMANDS,
   ...GOLDEN_REPAIR_COMMANDS,
   ...GOLDEN_ROUND_COMMANDS,
+  ...GOLDEN_REFILL_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental
@@ -171,6 +174,7 @@ describe('a command in the log', () => {
     fc.assert(
       fc.property(anyEnvelope, (envelope) => {
         expect(mayBeSubmission(encodeCommand(envelope))).toBe(envelope.body.type === 'submitJobs');
+        expect(mayBeReports(encodeCommand(envelope))).toBe(envelope.body.type === 'reportAttempts');
       }),
     );
   });

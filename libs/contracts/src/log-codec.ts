@@ -31,6 +31,7 @@ const HEAD_BYTES = 1 + STAMP_DIGITS;
 const ZERO_CODE = '0'.charCodeAt(0);
 /** The start of a submission's body in the JSON. It can't occur within a string, where quotes are escaped. */
 const SUBMISSION_TAG = Buffer.from('["submitJobs",');
+const REPORTS_TAG = Buffer.from('["reportAttempts",');
 
 /** Throws `commandTooLarge` if the encoded command doesn't fit in a log entry. */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
@@ -87,6 +88,11 @@ export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
  */
 export function mayBeSubmission(command: Uint8Array): boolean {
   return Buffer.from(command.buffer, command.byteOffset, command.length).includes(SUBMISSION_TAG);
+}
+
+/** Like {@link mayBeSubmission}, for a worker's reports. */
+export function mayBeReports(command: Uint8Array): boolean {
+  return Buffer.from(command.buffer, command.byteOffset, command.length).includes(REPORTS_TAG);
 }
 
 function stampText(stampMs: number): string {

@@ -1,4 +1,5 @@
 export {
+  assignmentsOf,
   COMMAND_TYPES,
   COMMAND_VERSION,
   isCommandType,
@@ -30,6 +31,7 @@ export type {
   PauseSchedule,
   ProposedAssignment,
   RedriveQueue,
+  Refill,
   RegisterNode,
   ReportAttempts,
   ResetQueue,

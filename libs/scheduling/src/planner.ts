@@ -108,6 +108,11 @@ export class Planner {
     return this.reservations.size;
   }
 
+  /** The jobs of those assignments. */
+  outstandingJobIds(): string[] {
+    return this.reservations.jobIds();
+  }
+
   /**
    * Proposes at most `limit` assignments of jobs to workers, in job order and within each queue's limits. A worker is
    * chosen only if it is online, meets the job's requirements, has free capacity, and passes `eligible` (with which the

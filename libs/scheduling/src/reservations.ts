@@ -23,6 +23,10 @@ export class Reservations {
     return this.byJob.size;
   }
 
+  jobIds(): JobId[] {
+    return [...this.byJob.keys()];
+  }
+
   has(jobId: JobId): boolean {
     return this.byJob.has(jobId);
   }

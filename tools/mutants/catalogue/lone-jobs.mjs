@@ -1,4 +1,4 @@
-// Deliberate bugs in assigning a job on its submission, and in reports that wait for the next entry (pitfall P29).
+// Deliberate bugs in assigning a job on its submission or in a refill, and in reports that wait (pitfall P29).
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -20,6 +20,10 @@ const IN_PLANNER = {
 const IN_PLACER = {
   dies: [tests('apps/coordinator', 'submission-placer.spec')],
   quiet: [testsNamed('apps/coordinator', 'assigns a forwarded job', 'submission-placer.spec')],
+};
+const IN_REFILLS = {
+  dies: [tests('apps/coordinator', 'slot-refiller.spec')],
+  quiet: [testsNamed('apps/coordinator', 'costs one entry for each job', 'slot-refiller.spec')],
 };
 const IN_REPORTS = {
   dies: [tests('apps/coordinator', 'report-urgency.spec')],
@@ -105,6 +109,22 @@ export const LONE_JOB_MUTANTS = [
     ...IN_PLACER,
   }),
   mutant({
+    id: 'p29-refill-ignores-rivals',
+    title: 'a refill passes a job that became ready after the leader planned it',
+    quietBecause: 'no job arrives during the backlog',
+    edits: [
+      edit('libs/jobs/src/features/jobs/refill.ts', ' || hashRivals(state, assignments, jobIds) !== rivalsHash', ''),
+    ],
+    ...IN_REFILLS,
+  }),
+  mutant({
+    id: 'p29-refill-ignores-new-key',
+    title: 'a refill takes the turn of a key that has just joined a fair queue',
+    quietBecause: 'no key joins during the backlog',
+    edits: [edit('libs/jobs/src/features/placement/hash-rivals.ts', '.integer(turns?.hashFirstJobs(own))', '')],
+    ...IN_REFILLS,
+  }),
+  mutant({
     id: 'p29-awaited-end-waits',
     title: 'the end of a job waits although a caller is waiting for it',
     quietBecause: 'nobody waits for a result',
@@ -115,7 +135,7 @@ export const LONE_JOB_MUTANTS = [
     id: 'p29-ready-job-waits-for-end',
     title: 'an end keeps waiting when a job becomes ready',
     quietBecause: 'every job starts at once',
-    edits: [edit(URGENCY, 'if (this.hasReadyJobs()) this.modules.sendWaiting();', '')],
+    edits: [edit(URGENCY, 'this.modules.sendWaiting();', '')],
     ...IN_REPORTS,
   }),
   mutant({

@@ -83,7 +83,7 @@ export interface Kernel {
   readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;
   /** Sends the commands that were proposed with `mayWait` and are still waiting. It is cheap if there are none. */
   sendWaitingCommands(): void;
-  /** Lets one feature amend the commands that this coordinator puts into the log as the leader, whoever sent them. */
+  /** Lets a feature amend the commands that this coordinator puts into the log as the leader, whoever sent them. */
   amendProposals(amend: BatchAmender): void;
 
   /**

@@ -19,7 +19,7 @@ export interface Step {
   readonly coordinator?: string;
   /** The access token of the caller. Without the field, the caller is trusted. */
   readonly tokenId?: string;
-  /** The worker that the leader proposes for the submission of a single job. */
+  /** The worker that the leader proposes for the submission of a single job, and for the slots that reports free. */
   readonly proposedWorker?: string;
   readonly actions: readonly Action[];
 }

@@ -1,6 +1,7 @@
 import type { Ballot } from '@synod/consensus';
 import { compareBallots } from '@synod/consensus';
 import { fencingTokenToString } from '@synod/contracts';
+import { assignmentsOf } from '@synod/jobs';
 import type {
   AppliedEntry,
   AttemptReport,
@@ -310,7 +311,12 @@ export class SchedulerChecker {
       if (body.type === 'openAgentSession' && isNew[index] === true && reply?.type === 'agentSessionOpened') {
         this.workerCoordinator.set(body.worker.workerId, envelopes[index]?.origin.nodeId ?? '');
       }
-      if (body.type === 'assignJobs' && body.assignments.some(({ prefetch }) => prefetch)) {
+      if (body.type === 'reportAttempts' && body.refill !== undefined) {
+        const jobId = body.refill.assignments[0]?.jobId;
+        const isRefilled = events.some((event) => event.type === 'attemptAssigned' && event.jobId === jobId);
+        if (isRefilled) this.view.event('slotRefilled');
+      }
+      if (assignmentsOf(body).some(({ prefetch }) => prefetch)) {
         this.view.event('prefetchProposed');
       }
       if (body.type === 'deleteJob' && reply?.type === 'jobDeleted') this.deletedJobIds.add(body.jobId);

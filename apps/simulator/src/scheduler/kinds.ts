@@ -96,6 +96,7 @@ export const MUST_REACH = {
   repeatedCommandAppliedOnce: 'a command came into the log twice, and was applied once',
   jobAssignedOnSubmission: 'a job was assigned in the entry that submitted it',
   proposedWorkerNotUsed: 'a submission came with a worker, and its job was not assigned in that entry',
+  slotRefilled: 'a slot was refilled in the entry that freed it',
   runningJobCancelled: 'a job was cancelled while it ran',
   overlapOfStoppedGuardFenced: 'work ran elsewhere while a stopped guard could not end the old attempt',
   endedItselfAfterFailedFlush: 'a coordinator exited after a failed flush',

@@ -25,6 +25,7 @@ import type { DeletionsView } from '../model/tables/deletion-table.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
+import type { RefillsView } from '../features/jobs/refill.js';
 import type { KeysView } from '../features/idempotency-keys/keys-view.js';
 import type { MemoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
@@ -134,6 +135,7 @@ export interface JobsView {
   readonly onlineWorkers: number;
   /** The workers that are held for large jobs. */
   readonly workerHolds: WorkerHoldsView;
+  readonly refills: RefillsView;
   /**
    * A counter for invalidating caches of data about workers. It increases when a worker joins, leaves, changes its
    * description, or is cordoned, drained or reactivated. It ignores changes of a worker's load. The value is local, so

@@ -46,6 +46,7 @@ import { budgetFromLevel14 } from '../model/entry-budget.js';
 import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
 import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
+import { applyRefill, refillsView } from '../features/jobs/refill.js';
 import { submissionRefusal } from '../features/jobs/submit-jobs.js';
 import type { EncryptedValue } from '../model/records/named-secret.js';
 import { secretsView } from '../features/secrets/secrets-view.js';
@@ -154,6 +155,7 @@ export function restoreJobsStateMachine(
 class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
+  readonly refills = refillsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
   readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
@@ -602,12 +604,12 @@ class StateMachine implements CheckedJobsStateMachine {
         return this.expand(admission.reply);
       case 'new': {
         const reply = applyCommand(state, entry, envelope);
-        // The two can trigger each other: a workflow may cancel a step that has called jobs, and the end of a call may
-        // resume a step.
-        do {
-          advanceParents(state, entry);
-          advanceCalls(state, entry);
-        } while (state.parents.changed.size > 0);
+        advanceParentsAndCalls(state, entry);
+        const { body } = envelope;
+        if (body.type === 'reportAttempts' && body.refill !== undefined && reply.type !== 'refused') {
+          applyRefill(state, entry, body.refill);
+          advanceParentsAndCalls(state, entry);
+        }
         admission.store(reply);
         return this.expand(reply);
       }
@@ -617,6 +619,15 @@ class StateMachine implements CheckedJobsStateMachine {
   private expand(reply: StoredReply): CommandReply {
     return reply.type === 'submittedRange' ? submittedJobs(this.options.groupId, reply) : reply;
   }
+}
+
+function advanceParentsAndCalls(state: JobsState, entry: EntryContext): void {
+  // The two can trigger each other: a workflow may cancel a step that has called jobs, and the end of a call may
+  // resume a step.
+  do {
+    advanceParents(state, entry);
+    advanceCalls(state, entry);
+  } while (state.parents.changed.size > 0);
 }
 
 function assertApplicable(envelope: CommandEnvelope, { groupId, maxFeatureLevel }: JobsOptions): void {

@@ -9,6 +9,7 @@ import { plannerMetrics } from './placement-metrics.js';
 import { placementRpcs } from './placement-rpcs.js';
 import { PlannerLoop } from './planner-loop.js';
 import { PrefetchObserver } from './prefetch-observer.js';
+import { SlotRefiller } from './slot-refiller.js';
 import { SpeedObserver } from './speed-observer.js';
 import { SubmissionPlacer } from './submission-placer.js';
 import { WorkerHoldLoop } from './worker-hold-loop.js';
@@ -52,6 +53,8 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     propose: kernel.proposeAsLeader,
   });
   const placer = new SubmissionPlacer({ plannerLoop, planner, view, component: kernel.component });
+  const refiller = new SlotRefiller({ plannerLoop, component: kernel.component });
+  kernel.amendProposals((commands) => refiller.amend(commands));
   kernel.amendProposals((commands) => placer.amend(commands));
   workers.onAvailable(() => plannerLoop.wake());
   kernel.onApplied((applied, envelopes) => {

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import type { Command, CommandReply, JobSpec, JobsView, ProposedAssignment } from '@synod/jobs';
+import type { AttemptReport, Command, CommandReply, JobSpec, JobsView, ProposedAssignment, Refill } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -31,6 +31,12 @@ export interface PlannedSubmission {
   readonly settle: () => void;
 }
 
+export interface PlannedRefill extends Pick<PlannedSubmission, 'settle'> {
+  readonly refill: Refill;
+}
+
+/** A refill visits every end and every assignment that is in flight. With more of either, ordinary plans are cheaper. */
+const MAX_IN_FLIGHT_FOR_REFILL = 256;
 /** The most assignments in one run of the planner. This bounds the run's duration and the size of its command. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 /**
@@ -61,9 +67,12 @@ export class PlannerLoop implements LeaderTask {
   private readonly monitoring: LeaderLoop;
   private inFlight = 0;
   private assignmentsInFlight = 0;
+  private refillsInFlight = 0;
+  /** True if the last ordinary plan left jobs waiting, and every refill since then was complete and accepted. */
+  private isRefilling = false;
 
   constructor(private readonly modules: PlannerLoopModules) {
-    this.planning = new LeaderLoop(() => this.planOrReset(), modules);
+    this.planning = new LeaderLoop(() => this.resetOnError(() => this.plan()), modules);
     this.monitoring = new LeaderLoop(() => this.checkWorkers(), modules);
     this.loops = [this.planning, this.monitoring];
   }
@@ -76,6 +85,8 @@ export class PlannerLoop implements LeaderTask {
   onLeadershipGained(): void {
     this.inFlight = 0;
     this.assignmentsInFlight = 0;
+    this.refillsInFlight = 0;
+    this.isRefilling = false;
     this.modules.planner.reset();
     this.modules.liveness.reset();
   }
@@ -107,6 +118,49 @@ export class PlannerLoop implements LeaderTask {
     return { assignment, settle };
   }
 
+  wantsRefills(): boolean {
+    return (
+      this.isRefilling && this.planning.leading && this.hasUnplannedJobs() && this.modules.view.refills.arePossible()
+    );
+  }
+
+  /** Plans as if the attempts had ended. The refill must follow all these reports in the log. */
+  planRefill(ends: readonly AttemptReport[]): PlannedRefill | undefined {
+    const { throttle, view } = this.modules;
+    const limit = Math.min(
+      throttle.allowed(this.assignmentsInFlight),
+      MAX_IN_FLIGHT_FOR_REFILL - this.assignmentsInFlight,
+    );
+    if (limit <= 1 || ends.length > MAX_IN_FLIGHT_FOR_REFILL) return undefined;
+    const refill = this.resetOnError(() => view.refills.asIfEnded(ends, () => this.buildRefill(limit)));
+    if (refill === undefined) return undefined;
+    const { assignments } = refill;
+    this.refillsInFlight += 1;
+    this.assignmentsInFlight += assignments.length;
+    throttle.started();
+    const stillLeading = this.planning.stillLeading();
+    const settle = (): void => {
+      if (!stillLeading()) return;
+      this.refillsInFlight -= 1;
+      if (assignments.some(({ jobId }) => view.activeAttempt(jobId) === undefined)) this.isRefilling = false;
+      this.release(assignments);
+    };
+    return { refill, settle };
+  }
+
+  private buildRefill(limit: number): Refill | undefined {
+    const { planner, view } = this.modules;
+    const { assignments, isCut } = this.runPlanner(limit);
+    if (isCut || assignments.length === limit) this.isRefilling = false;
+    if (assignments.length === 0) return undefined;
+    return { assignments, rivalsHash: view.refills.hashRivals(assignments, planner.outstandingJobIds()) };
+  }
+
+  /** Unlike `readyCount`, this includes the jobs that wait for their limit key. */
+  private hasUnplannedJobs(): boolean {
+    return this.modules.view.counts().ready > this.assignmentsInFlight;
+  }
+
   private readonly isEligible = (workerId: string): boolean =>
     this.modules.liveness.eligible(workerId, this.modules.view.worker(workerId)?.incarnation ?? 0);
 
@@ -116,33 +170,31 @@ export class PlannerLoop implements LeaderTask {
     this.wake();
   }
 
-  private planOrReset(): number {
+  private resetOnError<Result>(plan: () => Result): Result {
     try {
-      return this.plan();
+      return plan();
     } catch (error) {
       // A plan that was cut short has reserved capacity for assignments that will never be proposed.
       this.modules.planner.reset();
+      this.isRefilling = false;
       throw error;
     }
   }
 
   private plan(): number {
-    const { planner, throttle, view, clock } = this.modules;
+    const { throttle, view } = this.modules;
+    // This plan would pass the jobs of a refill that is then refused. Meanwhile, each new refill plans for all workers.
+    if (this.refillsInFlight > 0) return Infinity;
     if (this.inFlight >= MAX_PASSES_IN_FLIGHT || view.readyCount() === 0) return Infinity;
     const allowed = throttle.allowed(this.assignmentsInFlight);
     if (allowed === 0) return Infinity;
-    const startedMs = clock.monotonicMs();
-    let isOutOfTime = false;
-    let bytes = 0;
-    const assignments = planner.plan(
-      view,
-      this.isEligible,
-      Math.min(allowed, MAX_ASSIGNMENTS_PER_PASS),
-      () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
-      ({ jobId }) => (bytes += view.memory.packedBytesOf(jobId)) < MAX_PASS_BYTES,
-    );
-    this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
-    if (assignments.length === 0) return Infinity;
+    const { assignments, isCut } = this.runPlanner(Math.min(allowed, MAX_ASSIGNMENTS_PER_PASS));
+    if (assignments.length > 0) this.propose(assignments);
+    this.isRefilling = !isCut && this.hasUnplannedJobs();
+    return isCut ? 0 : Infinity;
+  }
+
+  private propose(assignments: readonly ProposedAssignment[]): void {
     const stillLeading = this.planning.stillLeading();
     const settle = (): void => {
       if (!stillLeading()) return;
@@ -152,9 +204,24 @@ export class PlannerLoop implements LeaderTask {
     this.modules.propose({ type: 'assignJobs', assignments }).then(settle, settle);
     this.inFlight += 1;
     this.assignmentsInFlight += assignments.length;
-    throttle.started();
+    this.modules.throttle.started();
+  }
+
+  private runPlanner(limit: number): { assignments: ProposedAssignment[]; isCut: boolean } {
+    const { planner, view, clock } = this.modules;
+    const startedMs = clock.monotonicMs();
+    let isOutOfTime = false;
+    let bytes = 0;
+    const assignments = planner.plan(
+      view,
+      this.isEligible,
+      limit,
+      () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
+      ({ jobId }) => (bytes += view.memory.packedBytesOf(jobId)) < MAX_PASS_BYTES,
+    );
+    this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
     const isCut = isOutOfTime || bytes >= MAX_PASS_BYTES || assignments.length === MAX_ASSIGNMENTS_PER_PASS;
-    return isCut ? 0 : Infinity;
+    return { assignments, isCut };
   }
 
   private checkWorkers(): number {

@@ -75,8 +75,15 @@ describe('waiting for the next log entry', () => {
 
   it('ends when a job is ready', () => {
     const jobId = test.submit();
+    expect(test.mayWait(anEnd(), jobId)).toBe(true);
     test.submit({ workerLabels: { zone: 'a' } }, 'c2');
     expect([test.sends, test.mayWait(anEnd(), jobId)]).toEqual([1, false]);
+  });
+
+  it('goes on for a start while jobs are ready, because a start frees nothing', () => {
+    const jobId = test.submit();
+    test.submit({ workerLabels: { zone: 'a' } });
+    expect([test.sends, test.mayWait(undefined, jobId)]).toEqual([0, true]);
   });
 
   it('is only for the newest lone jobs', () => {

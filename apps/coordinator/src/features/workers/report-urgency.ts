@@ -16,8 +16,8 @@ export interface ReportUrgencyModules {
 export const MAX_LONE_JOBS = 256;
 
 /**
- * Decides which reports of workers may wait for the next log entry (ADR 0069). While no job is ready, those are the
- * starts of all attempts, and the successes of lone jobs that nobody is waiting for.
+ * Decides which reports of workers may wait for the next log entry (ADR 0069). Those are the starts of all attempts
+ * and, while no job is ready, the successes of lone jobs that nobody is waiting for.
  *
  * A lone job was submitted by itself through this coordinator. A caller waits for a result where it has submitted the
  * job, so this coordinator can't tell whether the end of any other job is awaited.
@@ -25,13 +25,17 @@ export const MAX_LONE_JOBS = 256;
 export class ReportUrgency {
   /** The newest lone jobs on whose end no other job depends, oldest first. */
   private readonly loneJobs = new Set<JobId>();
+  private mayHaveWaitingEnd = false;
 
   constructor(private readonly modules: ReportUrgencyModules) {
     modules.jobChanges.onWait(modules.sendWaiting);
   }
 
   mayWait(command: Command): boolean {
-    if (command.type !== 'reportAttempts' || this.hasReadyJobs()) return false;
+    if (command.type !== 'reportAttempts') return false;
+    if (command.reports.every(({ end }) => end === undefined)) return true;
+    if (this.hasReadyJobs()) return false;
+    this.mayHaveWaitingEnd = true;
     return command.reports.every((report) => report.end === undefined || this.isUnawaitedSuccess(report));
   }
 
@@ -39,7 +43,10 @@ export class ReportUrgency {
     { replies }: Pick<AppliedEntry, 'replies'>,
     envelopes: readonly Pick<CommandEnvelope, 'body' | 'origin'>[],
   ): void {
-    if (this.hasReadyJobs()) this.modules.sendWaiting();
+    if (this.mayHaveWaitingEnd && this.hasReadyJobs()) {
+      this.mayHaveWaitingEnd = false;
+      this.modules.sendWaiting();
+    }
     envelopes.forEach(({ body, origin }, index) => {
       if (body.type !== 'submitJobs' || body.proposedWorker === undefined) return;
       if (origin.nodeId !== this.modules.coordinatorId || mayHoldUpOthers(body)) return;

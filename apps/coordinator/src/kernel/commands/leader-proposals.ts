@@ -38,7 +38,7 @@ export interface LeaderProposalsModules {
 export class LeaderProposals {
   private readonly outstanding = new SlidingWindow<Batch>();
   private nextProposalId = 1;
-  private amend: BatchAmender | undefined;
+  private readonly amenders: BatchAmender[] = [];
 
   constructor(private readonly modules: LeaderProposalsModules) {}
 
@@ -50,9 +50,9 @@ export class LeaderProposals {
     return this.outstanding.size;
   }
 
-  /** Sets the function that sees each batch before it is proposed. There is only one. */
+  /** Adds a function that sees each batch before it is proposed, as the earlier functions have left it. */
   amendWith(amend: BatchAmender): void {
-    this.amend = amend;
+    this.amenders.push(amend);
   }
 
   /**
@@ -62,10 +62,16 @@ export class LeaderProposals {
    */
   submit(commands: readonly OutgoingCommand[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');
-    const amended = this.amend?.(commands);
-    if (amended === undefined) return this.propose(commands, settled);
-    this.propose(amended.commands, (outcome) => {
-      amended.settled();
+    const amendments: AmendedBatch[] = [];
+    let batch = commands;
+    for (const amend of this.amenders) {
+      const amended = amend(batch);
+      if (amended === undefined) continue;
+      amendments.push(amended);
+      batch = amended.commands;
+    }
+    this.propose(batch, (outcome) => {
+      for (const amended of amendments) amended.settled();
       settled(outcome);
     });
   }

@@ -1,4 +1,11 @@
-import type { AttemptEnd, PlacementPolicy, ProposedAssignment, WorkerRecord } from '@synod/jobs';
+import type {
+  AttemptEnd,
+  JobsView,
+  PlacementPolicy,
+  ProposedAssignment,
+  ReportAttempts,
+  WorkerRecord,
+} from '@synod/jobs';
 
 export const SUCCESS: AttemptEnd = {
   outcome: 'succeeded',
@@ -25,4 +32,22 @@ export function proposalFor(
     ...(policy && { choice: { policy, candidates: 1, scores } }),
     ...(activeAttempts >= capacity && { prefetch: true }),
   };
+}
+
+/** Adds a refill as the leader would. It offers the first jobs of two classes to the reporting worker and to another. */
+export function withRefill(view: JobsView, command: ReportAttempts, otherWorkerId: string): ReportAttempts {
+  if (!view.refills.arePossible()) return command;
+  const ends = command.reports.filter(({ end }) => end !== undefined);
+  return view.refills.asIfEnded(ends, () => {
+    const classes = [...view.readyClasses()];
+    const assignments = [command.workerId, otherWorkerId].flatMap((workerId, index) => {
+      const worker = view.worker(workerId);
+      const job = classes[index]?.first();
+      return worker && job
+        ? [{ jobId: job.jobId, jobRevision: job.revision, ...proposalFor(worker, job.placement) }]
+        : [];
+    });
+    const jobIds = assignments.map(({ jobId }) => jobId);
+    return { ...command, refill: { assignments, rivalsHash: view.refills.hashRivals(assignments, jobIds) } };
+  });
 }

@@ -23,7 +23,7 @@ import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
 import type { Step } from '../script.js';
 import { COORDINATORS, START_MS } from '../world.js';
-import { proposalFor } from './assignments.js';
+import { proposalFor, withRefill } from './assignments.js';
 import { ClientSessions } from './client-sessions.js';
 import { History } from './history.js';
 import { createRpcs } from './rpcs.js';
@@ -139,8 +139,9 @@ export class Cluster {
 
   private withProposedWorker(command: Command): Command {
     const { machine, step } = this;
-    if (command.type !== 'submitJobs' || command.specs.length !== 1 || step.proposedWorker === undefined)
-      return command;
+    if (step.proposedWorker === undefined) return command;
+    if (command.type === 'reportAttempts') return withRefill(machine, command, step.proposedWorker);
+    if (command.type !== 'submitJobs' || command.specs.length !== 1) return command;
     const worker = machine.worker(step.proposedWorker);
     if (worker === undefined || machine.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return command;
     return { ...command, proposedWorker: proposalFor(worker, command.specs[0]?.placement) };

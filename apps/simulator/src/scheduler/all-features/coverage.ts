@@ -33,6 +33,7 @@ const VARIANTS: Readonly<Record<string, (command: Command) => boolean>> = {
   'a unique job': (command) => 'specs' in command && command.specs.some((spec) => 'uniqueKey' in spec),
   'a job with the duplicate policy drop': (command) =>
     'specs' in command && command.specs.some((spec) => spec.onDuplicate === 'drop'),
+  'a report with a refill': (command) => 'refill' in command,
   'a requested retry': (command) =>
     command.type === 'reportAttempts' && command.reports.some((report) => report.retryAdvice?.isRequested),
   'a loss that a host caused': (command) =>

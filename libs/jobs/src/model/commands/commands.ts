@@ -337,13 +337,25 @@ const attemptReport = record({
  */
 export type AttemptReport = ValueOf<typeof attemptReport>;
 
+const refill = record({ assignments: list(proposedAssignment), rivalsHash: integer });
+/** Assignments for the slots that reports free. They count only if `hashRivals` still returns `rivalsHash`. */
+export type Refill = ValueOf<typeof refill>;
+
 const reportAttempts = record({
   type: only('reportAttempts'),
   workerId: text,
   incarnation: count,
   reports: list(attemptReport),
+  /** Added by the leader (ADR 0069). */
+  refill: added(since(15, refill), 'refill'),
 });
 export type ReportAttempts = ValueOf<typeof reportAttempts>;
+
+/** Returns the assignments that a command proposes for jobs that already exist. */
+export function assignmentsOf(command: Command): readonly ProposedAssignment[] {
+  if (command.type === 'reportAttempts') return command.refill?.assignments ?? [];
+  return command.type === 'assignJobs' ? command.assignments : [];
+}
 
 const registerNode = record({ type: only('registerNode'), node: nodeRecord });
 /** Adds or updates the registration of a Synod process in the cluster's built-in service discovery. */

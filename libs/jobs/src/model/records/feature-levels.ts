@@ -164,6 +164,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a workflow keeps the stored copy of a result that exceeds its share, and says when values may expire early',
       'an HTTP step fails at once if its body would lack a stored result',
       'items keep their indexes after an allowed failure',
+      'a freed slot is refilled in the log entry that frees it',
     ],
   },
 ];
@@ -287,6 +288,9 @@ export const RETRY_ADVICE_LEVEL = 13;
 
 /** The feature level from which a job can be assigned in the log entry that submits it. */
 export const ASSIGN_ON_SUBMISSION_LEVEL = 13;
+
+/** The feature level from which a report can carry the assignments for the slots that it frees. */
+export const REFILL_LEVEL = 15;
 
 /** The feature level from which the log may hold joined commands, which older coordinators can't read. */
 export const JOINED_COMMANDS_LEVEL = 13;

@@ -1,4 +1,5 @@
 import type { Slot } from '@synod/consensus';
+import { assignmentsOf } from '@synod/jobs';
 import type { CommandEnvelope, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { callerOf } from '../../../kernel/state/entry-failure.js';
 import { loggedCommands, targetOf } from '../logged-commands.js';
@@ -47,7 +48,7 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
       lines.push(`slot ${slot}: ${envelope === undefined ? "a command that can't be decoded" : describe(envelope)}`);
       const body = envelope?.body;
       if (body === undefined) areReadable = false;
-      if (body?.type === 'assignJobs') for (const { jobId } of body.assignments) assignedJobIds.push(jobId);
+      else for (const { jobId } of assignmentsOf(body)) assignedJobIds.push(jobId);
       if (body?.type === 'submitJobs' && body.proposedWorker !== undefined) assignedOnSubmission.push(...body.specs);
       if (body?.type === 'reportAttempts') for (const { jobId } of body.reports) reportedJobIds.push(jobId);
       if (body?.type === 'revokeToken') revokedTokenIds.add(body.tokenId);

@@ -189,6 +189,17 @@ describe('recovery to the state before a slot', () => {
     expect((await recover({ beforeSlot: 4, acceptLoss: true })).machine.hold?.lostAfterMs).toBe(70_000);
   });
 
+  it('waits for a job that an omitted report assigned in its refill', async () => {
+    const assignments = [{ jobId: idOf(3), jobRevision: 1, workerId: 'w1', workerIncarnation: 1 }];
+    const refill = { assignments, rivalsHash: 0 };
+    await writeMember(optionsOf('c1'), [
+      ...start(),
+      entryOf({ type: 'submitJobs', specs: [aSpec({ lostAfterMs: 70_000 })], idempotencyKey: '' }),
+      entryOf({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports: [], refill }, poison()),
+    ]);
+    expect((await recover({ beforeSlot: 4, acceptLoss: true })).machine.hold?.lostAfterMs).toBe(70_000);
+  });
+
   it('traces an assigned job that the omitted entries created back to its workflow or schedule', async () => {
     const steps = [
       { name: 'a', needs: {}, job: aSpec() },

@@ -1,7 +1,7 @@
 import { UsageError } from '@synod/config';
 import { NOOP } from '@synod/consensus';
 import type { Slot } from '@synod/consensus';
-import { RECOVERY_HOLD_LEVEL } from '@synod/jobs';
+import { assignmentsOf, RECOVERY_HOLD_LEVEL } from '@synod/jobs';
 import type { JobsView, Omission } from '@synod/jobs';
 import { membersOf } from '../../../kernel/members/roster.js';
 import { EntryFailure } from '../../../kernel/state/entry-failure.js';
@@ -163,8 +163,8 @@ async function traceNewJobs({ log, omitted, rebuild }: Inquiry, work: AssignedWo
   const untraced = new Set(omitted.assignedJobIds.filter((jobId) => work.isNew(jobId)));
   for (let slot = omitted.fromSlot; slot <= omitted.throughSlot; slot += 1) {
     for (const { envelope } of loggedCommands(log.entryAt(slot) ?? NOOP)) {
-      if (envelope?.body.type !== 'assignJobs') continue;
-      for (const { jobId } of envelope.body.assignments) {
+      if (envelope === undefined) continue;
+      for (const { jobId } of assignmentsOf(envelope.body)) {
         if (!untraced.delete(jobId)) continue;
         if (state.hasFailed && state.view.job(jobId) === undefined) work.addUnknown();
         else work.add(jobId, state.view);

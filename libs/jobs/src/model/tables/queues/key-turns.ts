@@ -5,7 +5,7 @@ import type { ReadyJob } from './ready-view.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { endOfPriority } from '../../storage/ordered-jobs.js';
 import { readyJob } from './ready-index.js';
-import { ReadyList } from './ready-list.js';
+import { hashPlace, ReadyList } from './ready-list.js';
 import type { ReadyLists } from './ready-list.js';
 import type { KeyLane, TurnPlace } from './sharing.js';
 
@@ -24,6 +24,7 @@ class Lane implements KeyLane {
   /** The capped priority of the lane's first job. Change it and `turn` only while the lane is out of its class. */
   priority = 0;
   turn = 0;
+  firstJobHash = 0;
 
   constructor(
     readonly classKey: string,
@@ -49,6 +50,8 @@ export class KeyTurns {
   private readonly keys = new ShardedMap<ReadyKey>();
   private readonly lanesByClass = new Map<string, OrderedSequence<Lane, Lane>>();
   private lastTurn = 0;
+  /** The XOR of every lane's `firstJobHash`. Unlike the rotation, it is the same on all replicas. */
+  private firstJobsHash = 0;
 
   constructor(
     private readonly maxPriority: number,
@@ -68,6 +71,7 @@ export class KeyTurns {
       key.lanes.push(lane);
     }
     assert(lane.ready.insert(job), 'J6 a job is in its lane once', () => job.jobId);
+    this.rehash(lane);
     this.reposition(key, lane);
   }
 
@@ -76,6 +80,7 @@ export class KeyTurns {
     const key = this.keys.get(name);
     const lane = key?.lanes.find(({ classKey }) => classKey === job.classKey);
     assert(key !== undefined && lane?.ready.remove(job) === true, 'J6 a ready job is in its lane', () => job.jobId);
+    this.rehash(lane);
     if (lane.ready.size > 0) return this.reposition(key, lane);
     const lanes = this.lanesOf(lane.classKey);
     lanes.remove(lane);
@@ -95,6 +100,16 @@ export class KeyTurns {
   /** Yields the lanes of a class: higher priorities first, then in the order of the rotation. */
   lanes(classKey: string): IterableIterator<KeyLane> {
     return this.lanesByClass.get(classKey)?.ascending() ?? [].values();
+  }
+
+  /** Hashes the job that each lane would have first without the `taken` jobs. It visits only the keys of those jobs. */
+  hashFirstJobs(taken: readonly JobEntry[]): number {
+    const handles = new Set(taken.map(({ handle }) => handle));
+    let hash = this.firstJobsHash;
+    for (const lane of new Set(taken.flatMap((job) => this.keys.get(turnKeyOf(job))?.lanes ?? []))) {
+      hash ^= lane.firstJobHash ^ hashPlace(lane.ready.firstExcept(handles));
+    }
+    return hash;
   }
 
   /** Finds what is ahead of a job if no other job arrives. This scans the keys, so use it only for users' queries. */
@@ -145,6 +160,12 @@ export class KeyTurns {
     }
     for (const lanes of this.lanesByClass.values()) laneCount -= lanes.size;
     assert(jobs === jobCount && laneCount === 0, 'J6 the lanes hold the assignable jobs of a fair queue');
+  }
+
+  private rehash(lane: Lane): void {
+    const hash = hashPlace(lane.ready.first());
+    this.firstJobsHash ^= lane.firstJobHash ^ hash;
+    lane.firstJobHash = hash;
   }
 
   private reposition(key: ReadyKey, lane: Lane): void {

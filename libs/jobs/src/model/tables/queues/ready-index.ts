@@ -110,6 +110,10 @@ export class ReadyIndex {
     return this.count;
   }
 
+  get classCount(): number {
+    return this.byKey.size;
+  }
+
   add(job: JobEntry): void {
     const { classKey } = job;
     let readyClass = this.byKey.get(classKey);

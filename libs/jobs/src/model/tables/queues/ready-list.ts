@@ -1,4 +1,5 @@
 import { Column } from '../../../collections/column.js';
+import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { ReadyOrder } from '../../storage/ordered-jobs.js';
 import type { JobHandle } from '../../storage/job-handles.js';
@@ -8,6 +9,13 @@ import type { JobStore } from '../../storage/job-store.js';
 /** A ready job's handle, priority and id, which can be read without decoding the job. */
 export interface ReadyRef extends ReadyOrder {
   readonly handle: JobHandle;
+}
+
+/** Hashes a job's place in the order. Such hashes are combined with XOR, so a missing job has the hash 0. */
+export function hashPlace(job: ReadyOrder | undefined): number {
+  return job === undefined
+    ? 0
+    : new HashLanes().begin(0).word(job.priority).integer(job.slot).word(job.index).finish().a;
 }
 
 /** The job store and the column of priorities that all lists of ready jobs share. */
@@ -32,6 +40,11 @@ export class ReadyList {
 
   first(): ReadyRef | undefined {
     return this.refOf(this.jobs.first());
+  }
+
+  firstExcept(excluded: ReadonlySet<JobHandle>): ReadyRef | undefined {
+    for (const handle of this.jobs.ascending()) if (!excluded.has(handle)) return this.refOf(handle);
+    return undefined;
   }
 
   last(): ReadyRef | undefined {

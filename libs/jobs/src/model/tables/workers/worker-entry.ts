@@ -77,6 +77,8 @@ export class WorkerEntry extends Row {
   held: Resources | undefined = undefined;
   /** How many of the active attempts were assigned while the worker was full. */
   prefetchedCount = 0;
+  /** The change that `countAttempt` has made to the worker's load. It is 0 whenever a command is applied. */
+  private loadChange = 0;
   private record: WorkerRecord | undefined = undefined;
 
   constructor(public description: WorkerDescription) {
@@ -129,6 +131,13 @@ export class WorkerEntry extends Row {
     return this.activeJobs.delete(job);
   }
 
+  /** Takes an active attempt out of the load that the planner sees, or puts it back. */
+  countAttempt(job: JobEntry, sign: 1 | -1): void {
+    this.loadChange += sign;
+    this.held = withResources(this.held, job.spec.resources, sign);
+    this.forgetRecord();
+  }
+
   /** Returns the lowest `count` GPU indexes that no active attempt uses. */
   freeGpus(count: number | undefined): readonly number[] | undefined {
     if (count === undefined) return undefined;
@@ -164,7 +173,7 @@ export class WorkerEntry extends Row {
       evictAtMs: this.scheduled.evictAtMs,
       schedulingReason: this.scheduled.reason,
       closedByItself: this.scheduled.incarnation !== undefined,
-      activeAttempts: this.activeJobs.size - surplusAttempts,
+      activeAttempts: this.activeJobs.size - surplusAttempts + this.loadChange,
       lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
     };

@@ -1,0 +1,63 @@
+import type { ProposedAssignment } from '../../model/commands/commands.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobId } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
+import { hashPlace } from '../../model/tables/queues/ready-list.js';
+import { HashLanes } from '../../record-declarations/hash-lanes.js';
+import { workerFits } from './worker-fit.js';
+
+/**
+ * Hashes what the planner weighs against some assignments: the first job that is not `reserved` of each class that
+ * competes for their queues or workers, and what ranks those queues. In a fair queue, each key's first job counts.
+ *
+ * The result decides what a log command does. It must not depend on turns, which differ between replicas, and changing
+ * it needs a new feature level.
+ */
+export function hashRivals(
+  state: JobsState,
+  assignments: readonly ProposedAssignment[],
+  reserved: readonly JobId[],
+): number {
+  const { queues } = state;
+  const taken = reserved
+    .map((jobId) => state.jobs.peek(jobId))
+    .filter((job): job is JobEntry => job?.state === 'ready');
+  const takenHandles = new Set(taken.map(({ handle }) => handle));
+  const takenFrom = (queue: string) => taken.filter(({ terms }) => terms.queue === queue);
+  const plannedIds = new Set(assignments.map(({ jobId }) => jobId));
+  const planned = taken.filter(({ jobId }) => plannedIds.has(jobId));
+  const plannedQueues = new Set(planned.map(({ terms }) => terms.queue));
+  const workers = [...new Set(assignments.map(({ workerId }) => state.workers.get(workerId)))];
+
+  const rivalQueues = new Set(plannedQueues);
+  let firstJobsHash = 0;
+  for (const readyClass of state.jobs.ready.classes()) {
+    const { queue } = readyClass;
+    const first = readyClass.ready.firstExcept(takenHandles);
+    if (first === undefined || queues.block(queue, state.timeMs) !== undefined) continue;
+    if (!plannedQueues.has(queue)) {
+      const fits = workers.some((worker) => worker !== undefined && workerFits(worker.description, readyClass));
+      if (!fits || queues.room(queue, state.timeMs) <= takenFrom(queue).length) continue;
+    }
+    // Where only priority and age count, a steady flow of younger jobs must not keep changing the hash.
+    const isByAge = !queues.isInUse || (plannedQueues.size === 1 && plannedQueues.has(queue));
+    if (isByAge && planned.every((job) => isAssignedFirst(job, first))) continue;
+    rivalQueues.add(queue);
+    firstJobsHash ^= hashPlace(first);
+  }
+
+  const hash = new HashLanes().begin(firstJobsHash);
+  hash.flag(queues.isWeighted).flag(state.valueStore.record?.available === true);
+  for (const worker of workers) hash.text(worker?.hold?.jobId ?? '');
+  for (const name of [...rivalQueues].sort()) {
+    const { setup, turns, running, unindexed } = queues.ensure(name);
+    if (unindexed !== undefined) continue;
+    const own = takenFrom(name);
+    hash.integer(setup?.revision).integer(turns?.hashFirstJobs(own));
+    if (rivalQueues.size === 1) continue;
+    hash.flag(queues.room(name, state.timeMs) > own.length);
+    if (queues.isWeighted) hash.integer(running + own.length);
+  }
+  return hash.finish().a;
+}
