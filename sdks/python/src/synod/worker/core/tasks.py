@@ -13,6 +13,11 @@ async def race(*awaitables: Awaitable[object]) -> None:
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
-    for task in tasks:
-        if task in done and not task.cancelled():
-            task.result()
+    try:
+        for task in tasks:
+            if task in done and not task.cancelled():
+                task.result()
+    finally:
+        # An error's traceback leads to this frame. The tasks would complete a reference cycle, which would keep the
+        # caller's gRPC call and its connection open until a full garbage collection.
+        del tasks, done, task, awaitables
