@@ -5,9 +5,9 @@ import type { Row } from '../report.js';
 export const METRICS = {
   heap: { unit: 'MiB', noise: 1, noiseShare: 0.03 },
   memory: { unit: 'MiB', noise: 4, noiseShare: 0.1 },
-  handles: { unit: 'open', noise: 4, noiseShare: 0 },
+  handles: { unit: 'open', noise: 10, noiseShare: 0 },
   threads: { unit: 'alive', noise: 2, noiseShare: 0 },
-  disk: { unit: 'MiB', noise: 4, noiseShare: 0 },
+  disk: { unit: 'MiB', noise: 8, noiseShare: 0 },
   CPU: { unit: '%', noise: 1, noiseShare: 0.5 },
   latency: { unit: 'ms', noise: 5, noiseShare: 1 },
 };
