@@ -47,8 +47,7 @@ _OWN_KEY_LIFETIME = timedelta(hours=1)
 _OWN_KEY_LIFETIME_MS = to_milliseconds(_OWN_KEY_LIFETIME, "lifetime")
 
 
-# A frozen dataclass takes several times as long to create, and every call creates a request.
-@dataclass(slots=True)
+@dataclass(frozen=True)
 class Request:
     method: str
     path: str
