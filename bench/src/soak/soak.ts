@@ -22,9 +22,10 @@ import { WatchedProcess } from './watched-process.js';
 
 /** A prime, so that the samples don't always meet the periodic work in the same phase. */
 const SAMPLES = 53;
-const HEAP_PROBE = `--require "${join(__dirname, 'heap-probe.cjs')}"`;
+/** V8 would otherwise double its young generation now and then, which looks like a leak. */
+const HEAP_PROBE = `--max-semi-space-size=4 --require "${join(__dirname, 'heap-probe.cjs')}"`;
 /** A coordinator keeps events in proportion to its heap. With this heap, it has all it keeps after about 15 minutes. */
-const SMALL_HEAP = '--max-old-space-size=256 --max-semi-space-size=8';
+const SMALL_HEAP = '--max-old-space-size=256';
 const KILL_INTERVAL_MS = 60_000;
 const KILLED_WORKER_LIFE_MS = 15_000;
 const WORKERS_AT_ONCE = 100;
