@@ -5,8 +5,8 @@
 //                                and the worker's protobuf messages in worker/generated,
 //                                and the test client's rules from libs/contracts
 //   --out DIR                    write these folders under DIR instead of the repository (for tools/src/codegen.spec.ts)
-// `descriptor.ts` holds the schema as data, so that no .proto file is read at run time. Its `loaderOptions` are
-// the options of proto-loader that the types were generated with.
+// `descriptor.ts` holds the schema as data, so that no .proto file is read at run time. Pass it to proto-loader's
+// `fromJSON` together with `loaderOptions`, which are the options that the types were generated with.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,7 +1,7 @@
 import { fromJSON } from '@grpc/proto-loader';
 import type { PackageDefinition, ServiceDefinition } from '@grpc/proto-loader';
 import { descriptorSubset } from './descriptor-subset.js';
-import { descriptor, loaderOptions } from './generated/descriptor.js';
+import { loaderOptions } from './generated/descriptor.js';
 import { loadWire, services, statusMessages } from './load.js';
 
 /** Summarizes a definition: the fields of a message, the values of an enum, or the paths of a service's methods. */
@@ -15,10 +15,10 @@ describe('a subset of the descriptor', () => {
   // Until the whole protobuf schema has been loaded, a definition is built from only the part of the schema that it
   // needs. Load these two before any test loads the whole schema, so that they are built that way.
   const early = { worker: services.WorkerService, status: statusMessages().Status };
-  const whole = fromJSON(descriptor, loaderOptions);
 
   it.each(Object.keys(services))('for %s is the same as in the whole package, and has no other service', (name) => {
     const subset = fromJSON(descriptorSubset(name), loaderOptions);
+    const whole = loadWire().definition;
     for (const [item, definition] of Object.entries(subset))
       expect(summarize(definition)).toEqual(summarize(whole[item]));
     expect(Object.keys(services).filter((it) => `synod.v1.${it}` in subset)).toEqual([name]);

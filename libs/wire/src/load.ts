@@ -1,8 +1,8 @@
-import type { Deserialize, Serialize } from '@grpc/proto-loader';
-import protobuf from 'protobufjs/light.js';
-import { definitionsIn } from './definitions.js';
+import { loadPackageDefinition } from '@grpc/grpc-js';
+import { fromJSON } from '@grpc/proto-loader';
+import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
 import { descriptorSubset } from './descriptor-subset.js';
-import { descriptor } from './generated/descriptor.js';
+import { descriptor, loaderOptions } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
 import type { ProtoGrpcType as AgentTypes } from './generated/agent_service.js';
 import type { ProtoGrpcType as BundleTypes } from './generated/bundle_service.js';
@@ -64,6 +64,7 @@ export type MessageCodecs = MessagesOf<SynodTypes> & MessagesOf<RpcTypes>;
 export interface Wire {
   readonly services: Services;
   readonly messages: MessageCodecs;
+  readonly definition: PackageDefinition;
 }
 
 let whole: Wire | undefined;
@@ -72,7 +73,7 @@ const loadedServices: Partial<Services> = {};
 
 /**
  * Loads all gRPC services and messages from the generated descriptor, and caches them. No .proto file is read at run
- * time. A program that uses most services should call this first. Otherwise each service is
+ * time. Loading takes about 100 ms. A program that uses most services should call this first. Otherwise each service is
  * loaded separately, and rebuilds the messages that it shares with others.
  */
 export function loadWire(): Wire {
@@ -90,11 +91,17 @@ function loadService<Name extends keyof Services>(name: Name): Services[Name] {
 }
 
 function build(schema: typeof descriptor): Wire {
-  const root = protobuf.Root.fromJSON(schema).resolveAll();
-  const own = definitionsIn(root.define('synod.v1')) as SynodTypes;
-  const statuses = definitionsIn(root.define('google.rpc')) as RpcTypes;
-  return { services: own, messages: { ...statuses, ...own } };
+  const definition = fromJSON(schema, loaderOptions);
+  const root = loadPackageDefinition(definition) as unknown as {
+    readonly synod?: { readonly v1: SynodTypes };
+    readonly google: { readonly rpc: RpcTypes };
+  };
+  const own = root.synod?.v1 as SynodTypes;
+  return { services: own, messages: { ...root.google.rpc, ...own }, definition };
 }
+
+/** The gRPC services, such as `services.JobService`. Each service is loaded on first access. */
+export const services: Services = lazyServices();
 
 function lazyServices(): Services {
   const getters = serviceNames().map(
@@ -102,6 +109,3 @@ function lazyServices(): Services {
   );
   return Object.defineProperties({} as Services, Object.fromEntries(getters));
 }
-
-/** The gRPC services, such as `services.JobService`. Each service is loaded on first access. */
-export const services: Services = lazyServices();

@@ -1,8 +1,18 @@
-import { loadWire, reflectionDefinition, statusName, statusNumber, STATUS_NAMES } from './index.js';
+import { loadWire, reflectionDefinition, services, statusName, statusNumber, STATUS_NAMES } from './index.js';
 
 const { messages } = loadWire();
 
 describe('wire package', () => {
+  it('names every service of synod.v1', () => {
+    const names = Object.entries(loadWire().definition)
+      .filter(([name, definition]) => name.startsWith('synod.v1.') && !('format' in (definition as object)))
+      .map(([name]) => name.replace('synod.v1.', ''))
+      .sort();
+    expect(names).toEqual(Object.keys(services).sort());
+    for (const name of names)
+      expect(Object.keys(services[name as keyof typeof services].service).length).toBeGreaterThan(0);
+  });
+
   it('gives fields their camel-case names, 64-bit numbers as text and enums by name', () => {
     const bytes = messages.Job.serialize({ jobId: 'j1', state: 'JOB_STATE_READY', revision: 12, submittedAtMs: '7' });
     const job = messages.Job.deserialize(bytes);
