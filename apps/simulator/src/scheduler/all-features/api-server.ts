@@ -48,7 +48,8 @@ const OPTIONS: FeatureOptions = {
 };
 
 /** The features ask other members for lists of jobs and for their status, and carry on if they get no answer. */
-const NO_CLIENTS: Pick<FeatureHost['transport'], 'jobClient' | 'clusterClient' | 'paxosClient'> = {
+const NO_CLIENTS: Pick<FeatureHost['transport'], 'jobClient' | 'clusterClient' | 'paxosClient' | 'streamFrom'> = {
+  streamFrom: () => undefined,
   jobClient: () => undefined,
   paxosClient: () => {
     throw unreachable();
