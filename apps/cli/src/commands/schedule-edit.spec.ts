@@ -28,7 +28,7 @@ const RICH = [
   '--window',
   '1h',
   '--until',
-  '2027-01-01T00:00Z',
+  '2099-01-01T00:00Z',
   '--queue',
   'reports',
   '--timeout',
@@ -188,7 +188,7 @@ describe('create with an existing id', () => {
     expect(io.stdout.text).toBe('x is updated (revision 2)\n');
     expect(io.stderr.text).toBe(
       'synod: x no longer has overlap bufferOne, catchUp window, queue reports, labels.team, placement spread, placementOptions.spreadLabel zone, ' +
-        'timeout 5m, retry, env, memory, window 1h, until 2027-01-01T00:00:00.000Z; to change single things: synod schedule edit\n',
+        'timeout 5m, retry, env, memory, window 1h, until 2099-01-01T00:00:00.000Z; to change single things: synod schedule edit\n',
     );
     expect(specOf()?.job).toMatchObject({
       labels: { zone: '1' },

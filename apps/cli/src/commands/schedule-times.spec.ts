@@ -131,6 +131,6 @@ describe('schedule preview', () => {
 
 it('schedule edit warns if a bound would be another time in the zone that the schedule has already', async () => {
   await create('+13:47');
-  await expect(schedule('edit s --until 2036-12-20')).resolves.toBe(0);
+  await expect(schedule('edit s --until 2099-12-20')).resolves.toBe(0);
   expect(io.stderr.text).toContain('for +13:47 give the time with its offset');
 });

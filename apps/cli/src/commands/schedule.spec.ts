@@ -35,7 +35,7 @@ function file(name: string, text: string): string {
 
 describe('schedule', () => {
   it('create sets times, policies and the job', async () => {
-    const flags = ['--overlap', 'bufferOne', '--window', '1h', '--jitter', '5s', '--until', '2027-01-01T00:00Z'];
+    const flags = ['--overlap', 'bufferOne', '--window', '1h', '--jitter', '5s', '--until', '2099-01-01T00:00Z'];
     const zone = ['--cron', '30 2 * * *', '--time-zone', 'Europe/Berlin', '--dst', 'once'];
     await expect(run('schedule', 'create', 'backup', ...zone, ...flags, '--', 'tar', '-c')).resolves.toBe(0);
     expect(io.stdout.text).toBe('backup is created (revision 1)\n');
@@ -47,7 +47,7 @@ describe('schedule', () => {
         catchUp: 'CATCH_UP_POLICY_WINDOW',
         catchUpWindowMs: '3600000',
         jitterMs: '5000',
-        endAtMs: String(Date.UTC(2027, 0, 1)),
+        endAtMs: String(Date.UTC(2099, 0, 1)),
         job: { exec: { command: 'tar', args: ['-c'] } },
       },
     });
