@@ -16,7 +16,7 @@ _EXEMPT_FOLDERS = ("worker/safeguards", "worker/generated")
 _DOCUMENTED_NAMES = frozenset({"_asdict", "_exit", "_field_defaults", "_fields", "_getframe", "_make", "_replace"})
 #: The first is a type that exists only in stubs, and the second is how Django marks the transaction of a test. A forked
 #: child needs the others to let go of what it has inherited.
-_ACCEPTED_NAMES = frozenset({"_Decompress", "_from_testcase", "_registry", "_run_after_forkers"})
+_ACCEPTED_NAMES = frozenset({"_Decompress", "_children", "_from_testcase", "_registry", "_run_after_forkers"})
 #: Assigning to the first two is Python's way to redirect output. Django's eager mode wraps the third, because nothing
 #: else marks the end of a test.
 _ASSIGNABLE = frozenset({"sys.stdout", "sys.stderr", "unittest.TestCase.run"})

@@ -54,3 +54,19 @@ def test_a_worker_stops_while_its_import_hangs(harness: Harness) -> None:
     until((harness.directory / "started").exists)
     worker.terminate()
     assert exit_status(worker) == 0
+
+
+def test_an_exiting_child_flushes_inherited_files_and_destroys_nothing_that_it_shares(harness: Harness) -> None:
+    shutil.copy(Path(__file__).with_name("inheriting.py"), harness.directory)
+    (harness.directory / "settings.py").write_text("import tempfile\nCERTIFICATE = tempfile.NamedTemporaryFile()")
+    worker = harness.start("inheriting", "--preload", "--max-jobs-per-process=1")
+    child, _, certificate = harness.run(describe.job())
+    until(lambda: not Path(f"/proc/{child}").exists())
+    _, answer, _ = harness.run(describe.job())
+    seen = {"answer": answer, "has_certificate": Path(certificate).exists()}
+
+    worker.terminate()
+    assert exit_status(worker) == 0
+    seen["rows"] = (harness.directory / "rows").read_text().split()
+    assert seen == {"answer": "ping", "has_certificate": True, "rows": ["header", "row", "row"]}
+    assert not Path(certificate).exists()

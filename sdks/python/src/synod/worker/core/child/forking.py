@@ -1,7 +1,9 @@
 """With `--preload`, one process imports the modules, and then serves as the fork server of all children."""
 
 import asyncio
-import gc  # noqa: TID251 (only for gc.freeze)
+import atexit
+import gc  # noqa: TID251 (only to freeze what the children inherit)
+import io
 import multiprocessing.util
 import os
 import signal
@@ -9,15 +11,35 @@ import socket
 import sys
 import weakref
 from contextlib import suppress
+from typing import Any
 
 from synod.worker.core import messages
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.process import Process
 from synod.worker.core.system import host, process_tree
 
+_inherited_files: list[object] = []
+
+
+@atexit.register  # Registered first, so it runs after the application's exit functions.
+def _flush_files() -> None:
+    """Python flushes a file when it destroys it, which never happens to a file that a frozen object holds."""
+    if _inherited_files:
+        for file in _files_among(_inherited_files + gc.get_objects()):
+            with suppress(OSError, ValueError):
+                file.flush()
+
+
+def _files_among(objects: list[Any]) -> list[Any]:
+    return [item for item in objects if type(item) in (io.TextIOWrapper, io.BufferedWriter, io.BufferedRandom)]
+
 
 def serve_forks(process: Process, stops: Link) -> None:
     """Returns only in a new child, whose links, output and shared state are then its own. The server exits."""
+    # This cycle keeps an exiting child from destroying what all children use, such as a NamedTemporaryFile.
+    inherited = gc.get_objects()
+    inherited.append(inherited)
+    _inherited_files.extend(_files_among(inherited))
     # A collection would write to every object, and so give each child its own copy of the application.
     gc.freeze()
     # A fork restores the default handlers, because that is what a handler's own forks need.
@@ -49,6 +71,7 @@ def _fork_on_request(process: Process, stops: Link) -> list[int]:
         requests.setblocking(True)
         while fds := socket.recv_fds(requests, bufsize=1, maxfds=6)[1]:
             process.output.flush()
+            _flush_files()
             with suppress(ChildProcessError):
                 while os.waitpid(-1, os.WNOHANG)[0]:
                     pass
@@ -59,6 +82,7 @@ def _fork_on_request(process: Process, stops: Link) -> list[int]:
                 process.link.send(messages.LoadFailed(f"Can't start a process: {error}. Try fewer --processes."))
             for fd in fds:
                 os.close(fd)
+    gc.unfreeze()
     sys.exit(0)
 
 
@@ -68,6 +92,7 @@ def _release_inherited_state(loop: asyncio.AbstractEventLoop) -> None:
     asyncio.set_event_loop(loop)
     # Libraries such as Celery close their inherited connections in these hooks.
     multiprocessing.util._run_after_forkers()  # type: ignore[attr-defined]
-    # A child that exits must not remove what all children use, such as an import's TemporaryDirectory.
+    # A child that exits must not remove what all children use, such as an import's TemporaryDirectory or process.
+    multiprocessing.process._children.clear()  # type: ignore[attr-defined]
     for finalizer in list(weakref.finalize._registry):  # type: ignore[attr-defined]
         finalizer.atexit = False
