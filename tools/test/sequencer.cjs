@@ -18,7 +18,7 @@ const LONGEST = [
   'e2e/src/upgrades/from-level-13.release.spec.ts',
   'e2e/src/upgrades/from-level-14.spec.ts',
   'e2e/src/recovery/each-file-removed.release.spec.ts',
-  'e2e/src/recovery/removed-files.spec.ts',
+  'e2e/src/recovery/removed-files.release.spec.ts',
 ].map((name) => join(__dirname, '../..', name));
 
 const missing = LONGEST.find((path) => !existsSync(path));
