@@ -21,6 +21,16 @@ export interface Sample {
   readonly value: number;
 }
 
+/** Adds up the coordinators' CPU. The leader uses twice as much as a follower, and leadership may move at any time. */
+export function withClusterCpu(samples: readonly Sample[], coordinators: readonly string[]): Sample[] {
+  const isCoordinatorCpu = ({ process, metric }: Sample) => metric === 'CPU' && coordinators.includes(process);
+  const sums = new Map<number, Sample>();
+  for (const { atMs, value } of samples.filter(isCoordinatorCpu)) {
+    sums.set(atMs, { atMs, process: 'coordinators', metric: 'CPU', value: value + (sums.get(atMs)?.value ?? 0) });
+  }
+  return [...sums.values(), ...samples.filter((sample) => !isCoordinatorCpu(sample))];
+}
+
 /**
  * Returns a row for each process and metric: the last quarter's level, bounded by the third's plus the noise. A level is
  * the lower quartile of the samples, because a leak raises all of them and a busy moment only some.

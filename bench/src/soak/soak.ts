@@ -14,7 +14,7 @@ import { PythonProcess } from '../python/python-process.js';
 import { quantile } from '../report.js';
 import type { Row } from '../report.js';
 import type { Application } from './application.js';
-import { growthRows, METRICS } from './growth.js';
+import { growthRows, METRICS, withClusterCpu } from './growth.js';
 import type { Sample } from './growth.js';
 import { RETENTION_MS, setQueuesAndSchedules } from './mixed-work.js';
 import { repeat } from './repeat.js';
@@ -55,7 +55,7 @@ export function measureSoak({ minutes }: { readonly minutes: number }): Promise<
       cluster.keepDirectory();
       throw error;
     }
-    return growthRows(samples, durationMs);
+    return growthRows(withClusterCpu(samples, ['c1', 'c2', 'c3']), durationMs);
   });
 }
 
