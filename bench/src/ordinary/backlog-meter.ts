@@ -13,7 +13,7 @@ export interface Cell {
 const MIN_JOBS_PER_SLOT = 4;
 const BACKLOG_LIMIT_MS = 300_000;
 
-/** Measures how many jobs of a backlog a worker ends each second. */
+/** Measures how many jobs of a backlog a worker finishes each second. */
 export class BacklogMeter {
   private readonly directory = mkdtempSync(join(tmpdir(), 'synod-bench-'));
   readonly endsFile = join(this.directory, 'ends');

@@ -1,7 +1,7 @@
 import { quantile } from '../report.js';
 import type { Row } from '../report.js';
 
-/** What is sampled. A rise is noise up to the larger of `noise`, in the unit, and `noiseShare` of the earlier value. */
+/** The sampled metrics. A metric may rise by `noise` units, or by `noiseShare` of its earlier value if that is more. */
 export const METRICS = {
   heap: { unit: 'MiB', noise: 1, noiseShare: 0.03 },
   memory: { unit: 'MiB', noise: 4, noiseShare: 0.1 },

@@ -105,7 +105,7 @@ function textOf(description: unknown): { readonly description?: string } {
   return typeof description === 'string' ? { description } : {};
 }
 
-/** The responses of both RPCs hold only texts, flags and small numbers, so they are JSON as they are. */
+/** The responses of both RPCs hold only strings, booleans and small numbers, so they need no conversion to JSON. */
 async function submit(call: RouteTools['call'], input: RouteInput): Promise<RouteAnswer> {
   const { headers, body } = input;
   const key = {

@@ -124,7 +124,7 @@ export class PlannerLoop implements LeaderTask {
     );
   }
 
-  /** Plans as if the attempts had ended. The refill must follow all these reports in the log. */
+  /** Plans as if the attempts in `ends` had ended. In the log, the refill must come after all of their reports. */
   planRefill(ends: readonly AttemptReport[]): PlannedRefill | undefined {
     const { throttle, view } = this.modules;
     const limit = Math.min(

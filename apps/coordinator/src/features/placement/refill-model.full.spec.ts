@@ -37,7 +37,7 @@ class ComparingLeader extends RefillingLeader {
     expect(refilled).toEqual(plan.map(({ jobId }) => jobId));
     this.seen[refilled.length > 0 ? 'accepted' : 'refused'] += 1;
 
-    // Both replicas spend a slot here, so that later jobs get the same ids.
+    // Both replicas use up a log slot here, so that later jobs get the same ids.
     const body: Command = { type: 'assignJobs', assignments: assignmentsOf(envelope.body).slice(0, refilled.length) };
     this.ordinary.apply(slot + 1, [{ ...envelope, origin: { ...envelope.origin, nodeId: 'c1' }, body }]);
     super.apply([]);

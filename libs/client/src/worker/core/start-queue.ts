@@ -168,7 +168,7 @@ export class StartQueue {
     if (this.isSliceOver(nowMs)) return this.pause();
     const turn = this.next(nowMs);
     if (turn === undefined || !this.modules.mayStart(turn.attempt)) return;
-    // After a block of the event loop, this step may come before the sweep.
+    // If the event loop was blocked, the periodic sweep may not have given back this expired attempt yet.
     if (nowMs >= turn.expiresAtMs) return this.sweep();
     const { attempt } = turn;
     // Let the previous handler's report go out before a handler that may block.
