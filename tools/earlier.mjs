@@ -1,19 +1,21 @@
-// node tools/earlier.mjs COMMIT: builds the coordinator, the worker agent, the CLI and the client library of an earlier
-// commit for the upgrade tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the
-// reason on stderr and exits with status 3.
+// node tools/earlier.mjs COMMIT [--deb]: builds the coordinator, the worker agent, the CLI and the client library of an
+// earlier commit for the upgrade tests, or its packages with `--deb`, and prints their folder. If the commit is missing,
+// as in a shallow clone, it prints the reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
+import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent', 'cli'];
 const LIBRARY = 'client.cjs';
 const CACHE = join(ROOT, 'node_modules/.cache/synod/earlier');
 
-const [commit] = process.argv.slice(2);
-const built = join(CACHE, commit);
-if (!existsSync(join(built, LIBRARY))) {
+const [commit, option] = process.argv.slice(2);
+const wantsDeb = option === '--deb';
+const built = join(CACHE, wantsDeb ? `${commit}-deb` : commit);
+if (!existsSync(wantsDeb ? built : join(built, LIBRARY))) {
   if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
     process.stderr.write(`commit ${commit} is not in this clone: git fetch --unshallow\n`);
     process.exit(3);
@@ -29,21 +31,37 @@ function build() {
     const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, stdio: 'pipe', maxBuffer: Infinity });
     execFileSync('tar', ['-x', '-C', sources], { input: archive, stdio: 'pipe' });
     providePackages(sources);
-    for (const app of APPS) execFileSync(process.execPath, [join(sources, 'tools/bundle.mjs'), app], { stdio: 'pipe' });
-    buildSync({
-      entryPoints: [join(sources, 'libs/client/src/index.ts')],
-      outfile: join(sources, 'dist/apps', LIBRARY),
-      bundle: true,
-      platform: 'node',
-      keepNames: true,
-      logLevel: 'error',
-    });
+    const output = wantsDeb ? buildDeb(sources) : buildApps(sources);
     // Rename last, so that an interrupted run leaves no partial build in the cache.
     rmSync(built, { recursive: true, force: true });
-    renameSync(join(sources, 'dist/apps'), built);
+    renameSync(output, built);
   } finally {
     rmSync(sources, { recursive: true, force: true });
   }
+}
+
+function buildApps(sources) {
+  for (const app of APPS) runTool(sources, 'bundle.mjs', app);
+  buildSync({
+    entryPoints: [join(sources, 'libs/client/src/index.ts')],
+    outfile: join(sources, 'dist/apps', LIBRARY),
+    bundle: true,
+    platform: 'node',
+    keepNames: true,
+    logLevel: 'error',
+  });
+  return join(sources, 'dist/apps');
+}
+
+function buildDeb(sources) {
+  for (const app of PROGRAMS) runTool(sources, 'bundle.mjs', app);
+  runTool(sources, 'package.mjs', 'cli');
+  runTool(sources, 'package-deb.mjs');
+  return join(sources, 'dist/packages');
+}
+
+function runTool(sources, tool, ...args) {
+  execFileSync(process.execPath, [join(sources, 'tools', tool), ...args], { stdio: 'pipe' });
 }
 
 /**
