@@ -13,11 +13,14 @@ RUN for app in cli coordinator worker-agent registry; do node tools/bundle.mjs "
 
 FROM ${BASE_IMAGE} AS base
 LABEL org.opencontainers.image.licenses=Apache-2.0
-# A new volume inherits its owner and mode from /data or /tls.
-RUN mkdir -p /data /tls /usr/local/bin \
-  && chown 1000:1000 /data /tls \
-  && chmod 0700 /data /tls \
-  && printf '#!/bin/sh\nexec node /opt/synod/cli/main.cjs "$@"\n' > /usr/local/bin/synod \
+# A new volume inherits its owner and mode from /data or /tls. Platforms such as OpenShift run an image as an arbitrary
+# user in the group 0. That user is not in /etc/passwd, so the runtime sets its HOME to /.
+RUN mkdir -p /data /tls /home/node /usr/local/bin \
+  && chown 1000:0 /data /tls /home/node \
+  && chmod 0770 /data /tls \
+  && chmod g=u /home/node \
+  && printf '%s\n' '#!/bin/sh' '[ "$HOME" != / ] || HOME=/home/node' 'exec node /opt/synod/cli/main.cjs "$@"' \
+    > /usr/local/bin/synod \
   && chmod 0755 /usr/local/bin/synod
 COPY LICENSE /opt/synod/
 COPY --from=build /src/dist/apps/cli /opt/synod/cli

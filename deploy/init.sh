@@ -12,6 +12,12 @@ trap 'forward HUP' HUP
 trap 'forward INT' INT
 trap 'forward TERM' TERM
 
+# An arbitrary user, as on OpenShift, can't switch to the image's user for jobs, and has no home of its own.
+if [ "$(id -u)" != 0 ] && [ "$(id -u)" != 1000 ]; then
+  [ "$SYNOD_JOB_USER" != node ] || unset SYNOD_JOB_USER
+  [ "$HOME" != / ] || HOME=/home/node
+fi
+
 # In a session of its own, the program gets a terminal's Ctrl-C only once. A second one would end it without a drain.
 setsid "$@" &
 

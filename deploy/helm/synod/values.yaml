@@ -7,6 +7,9 @@ nameOverride: ''
 # The start of all names, at most 35 characters. By default it is derived from the name of the release.
 fullnameOverride: ''
 clusterDomain: cluster.local
+# Names no user or group in any pod, as OpenShift demands. The platform must then set `runAsUser` and `fsGroup`, which
+# plain Kubernetes doesn't do. This turns `agents.runAsRoot` off.
+platformUser: false
 
 image:
   # Where you pushed the images, such as REGISTRY/team. Leave it empty for images that are loaded onto the nodes.
@@ -60,7 +63,8 @@ agents:
   # `restricted` Pod Security level, but jobs can read the key and act as any agent.
   runAsRoot: true
   # Without `limits.memory`, the limit is 2Gi, or `requests.memory` if that is more. Without `requests.memory`,
-  # Kubernetes requests the whole limit.
+  # Kubernetes requests the whole limit. Without a request or limit for `ephemeral-storage`, the chart requests what the
+  # agent's --cache-bytes, --keep-bytes and --output-bytes let it fill: about 12Gi by default.
   resources:
     requests: { cpu: 250m }
   # Above this share of the memory limit, the agent kills its largest job, before Kubernetes kills all of them.

@@ -154,6 +154,26 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(await dryRun((await template('')).stdout)).toMatchObject({ status: 0, stderr: '' });
   });
 
+  it('with platformUser no pod names a user or a group, and all pods meet the level `restricted`', async () => {
+    const objects = await accepted('platformUser=true');
+    expect(JSON.stringify(objects)).not.toMatch(/"(runAsUser|runAsGroup|fsGroup)"/);
+    for (const kind of ['StatefulSet', 'Deployment', 'Job']) {
+      await expect(admitPod(objects, kind)).resolves.toMatchObject({ kind: 'Pod' });
+    }
+  });
+
+  it.each(['', 'platformUser=null'])(
+    'with "%s", coordinators keep the user that owns released volumes',
+    async (settings) => {
+      const coordinators = (await accepted(settings)).find(({ kind }) => kind === 'StatefulSet');
+      expect(coordinators?.spec.template?.spec.securityContext).toMatchObject({
+        runAsUser: 1000,
+        runAsGroup: 1000,
+        fsGroup: 1000,
+      });
+    },
+  );
+
   it('cert-manager is asked for the Secrets that the pods mount, with the pods’ identities', async () => {
     const objects = await accepted('tls.source=cert-manager');
     const mounted = objects.flatMap(({ spec }) => spec?.template?.spec.volumes?.map(({ secret }) => secret) ?? []);
@@ -284,6 +304,31 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
       resources: { limits: { memory: limit } },
       env: expect.arrayContaining([{ name: 'SYNOD_MAX_MEMORY_PERCENT', value: '90' }]) as unknown,
     });
+  });
+
+  it.each([
+    ['', '11840Mi'],
+    ['agents.resources=null,agents.extraArgs=null', '11840Mi'],
+    ['agents.capacity=1', '11408Mi'],
+    ['agents.capacity=10000', '13568Mi'],
+    ['agents.extraArgs={--cache-bytes=0,--keep-bytes,1.5 GB,--output-bytes=8m}', '1608Mi'],
+    ['agents.extraEnv[0].name=SYNOD_CACHE_BYTES,agents.extraEnv[0].value=1Gi', '2624Mi'],
+    ['agents.resources.requests.ephemeral-storage=0', '0'],
+    ['agents.resources.limits.ephemeral-storage=5Gi', '5Gi'],
+  ])('with "%s", an agent requests %s of ephemeral storage', async (settings, request) => {
+    const pod = await admitPod(await accepted(`agents.runAsRoot=false,${settings}`), 'Deployment');
+    expect(pod).toMatchObject({
+      spec: { containers: [{ resources: { requests: { 'ephemeral-storage': request } } }] },
+    });
+  });
+
+  it('computes the request for ephemeral storage from the agent’s real defaults', async () => {
+    const reference = readFileSync(join(ROOT, 'docs/reference/configuration.md'), 'utf8');
+    const rows = reference.matchAll(/^\| `(--(?:cache|keep|output)-bytes) [^|]+\|[^|]+\| `(\w+)`/gm);
+    const flags = [...rows].map(([, flag, size]) => `${flag}=${size}`);
+    expect(flags).toHaveLength(3);
+    const request = /ephemeral-storage: .*/.exec((await template('')).stdout)?.[0];
+    expect((await template(`agents.extraArgs={${flags.join(',')}}`)).stdout).toContain(request);
   });
 
   it('the proxy settings in the manual reach coordinators and agents', async () => {

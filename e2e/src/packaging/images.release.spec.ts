@@ -126,6 +126,39 @@ if (missing !== undefined) process.stderr.write(`skipped: a cluster of our image
     expect(await synod('run', '--', 'sh', '-c', script)).toBe('1000\nclosed\nclosed');
   });
 
+  describe('as an arbitrary user in the group 0, who is not in /etc/passwd', () => {
+    const run = (...args: string[]) =>
+      engine.podman(
+        'run',
+        '--network=container:network',
+        '--cap-drop=ALL',
+        '--user=1000650000:0',
+        '--passwd=false',
+        ...args,
+      );
+
+    test('a coordinator, an agent and the command line run a job, which can write to its home', async () => {
+      const address = addressOf('c9');
+      await run(
+        '--detach',
+        '--name=c9',
+        imageOf('coordinator'),
+        '--id=c9',
+        `--listen=${address}`,
+        `--initial-members=c9=${address}`,
+      );
+      await run('--detach', '--name=w9', imageOf('worker-agent'), `--coordinators=${address}`);
+      const job = ['run', `--address=${address}`, '--', 'sh', '-c', 'touch file ~/file && id -u'];
+      expect(await until('the job', () => run('--rm', imageOf('cli'), ...job))).toBe('1000650000');
+      await engine.podman('stop', 'w9', 'c9');
+    });
+
+    test('the import of a crontab asks for the user of its jobs', async () => {
+      const script = 'echo "@daily true" > jobs && synod import crontab --pin any jobs';
+      await expect(run('--rm', '--entrypoint=sh', imageOf('cli'), '-c', script)).rejects.toThrow('--no-user');
+    });
+  });
+
   test('the daemon of a cancelled job is ended and reaped, without --init and CAP_SYS_PTRACE', async () => {
     const id = await synod('submit', '--', 'sh', '-c', '(setsid tail -f /dev/null &); exec sleep 600');
     await untilPasses('the daemon', async () => expect(await agentProcesses()).toContain('S tail'));

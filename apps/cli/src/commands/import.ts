@@ -264,7 +264,12 @@ function userOf({ system, user }: ImportFlags): string | undefined {
     if (typeof user !== 'string') return undefined;
     throw new UsageError({ code: 'invalidCombination', option: '--user' }, '--user: with --system the column says who');
   }
-  return user === false ? undefined : (user ?? userInfo().username);
+  if (user === false) return undefined;
+  try {
+    return user ?? userInfo().username;
+  } catch {
+    throw new UsageError({ code: 'missingOption', option: '--user' }, 'your user has no name: add --user or --no-user');
+  }
 }
 
 const MAX_PREFIX = 60;

@@ -10,7 +10,7 @@ template:
     {{- include "synod.podSettings" (list .root $values.synod) | nindent 4 }}
     serviceAccountName: {{ .name }}
     restartPolicy: Never
-    securityContext: {{- include "synod.unprivilegedPod" . | nindent 6 }}
+    securityContext: {{- include "synod.unprivilegedPod" .root | nindent 6 }}
     containers:
       - name: certificates
         {{- include "synod.image" (list .root $values.synod.image) | nindent 8 }}

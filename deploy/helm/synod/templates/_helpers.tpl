@@ -106,30 +106,6 @@ priorityClassName: {{ . | quote }}
 {{- end }}
 {{- end }}
 
-{{/* Takes a Kubernetes quantity, such as 512Mi, and returns its bytes. */}}
-{{- define "synod.bytes" -}}
-{{- $units := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{- $unit := regexFind "[A-Za-z]*$" (toString .) -}}
-{{- mulf (trimSuffix $unit (toString .)) (get $units $unit | default 1) | int64 -}}
-{{- end }}
-
-{{/*
-The agents' resources, which always have a memory limit. The default limit is not in values.yaml, because Kubernetes
-would refuse it together with a larger request.
-*/}}
-{{- define "synod.agentResources" -}}
-{{- $resources := deepCopy (.Values.agents.resources | default dict) -}}
-{{- if not ($resources.limits).memory -}}
-{{- $limit := "2Gi" -}}
-{{- $request := ($resources.requests).memory | default 0 -}}
-{{- if gt (include "synod.bytes" $request | int64) (include "synod.bytes" $limit | int64) -}}
-{{- $limit = $request -}}
-{{- end -}}
-{{- $_ := set $resources "limits" (set ($resources.limits | default dict) "memory" $limit) -}}
-{{- end -}}
-{{- toYaml $resources -}}
-{{- end }}
-
 {{/* Takes a component's values. */}}
 {{- define "synod.serviceAccount" -}}
 {{- if .serviceAccountName -}}
@@ -139,11 +115,14 @@ automountServiceAccountToken: false
 {{- end -}}
 {{- end }}
 
+{{/* Takes the root context. */}}
 {{- define "synod.unprivilegedPod" -}}
 runAsNonRoot: true
+{{- if not .Values.platformUser }}
 runAsUser: 1000
 runAsGroup: 1000
 fsGroup: 1000
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile:
   type: RuntimeDefault

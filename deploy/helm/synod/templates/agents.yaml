@@ -1,5 +1,6 @@
 {{- $name := include "synod.name" . }}
 {{- $values := .Values.agents }}
+{{- $isRoot := and $values.runAsRoot (not .Values.platformUser) }}
 {{- $selector := include "synod.selector" (list . "agent") -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -31,7 +32,7 @@ spec:
       # After the drain, the agent needs time to stop the remaining jobs and report them.
       terminationGracePeriodSeconds: {{ add $values.drainSeconds 60 }}
       securityContext:
-        {{- if $values.runAsRoot }}
+        {{- if $isRoot }}
         runAsUser: 0
         runAsGroup: 0
         seccompProfile:
@@ -67,7 +68,7 @@ spec:
             allowPrivilegeEscalation: false
             capabilities:
               drop: [ALL]
-              {{- if $values.runAsRoot }}
+              {{- if $isRoot }}
               # What the agent needs to run jobs as another user, to stop them, and to remove their files.
               add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID]
               {{- end }}
