@@ -4,6 +4,7 @@ import type { Logger } from '@synod/base';
 import { restrictDirectory, rpcSecurity } from '@synod/config';
 import { SECRETS_LABELS, type WorkerFeature } from '@synod/jobs';
 import {
+  BOOT_ID,
   createLogger,
   HAS_PROC,
   limitingMemoryGroup,
@@ -29,7 +30,6 @@ import {
 import { lockDirectory, openSpool } from '@synod/storage';
 import { services, type WireWorkerLoadInput } from '@synod/wire';
 import { ContainerHost, type ContainerHostModules } from './containers/container-host.js';
-import { removeOrphanedContainer } from './containers/container-removal.js';
 import { containerRules } from './containers/container-rules.js';
 import { ContainerEngine } from './containers/engine.js';
 import { warnOfEngineAccess } from './containers/engine-access.js';
@@ -47,7 +47,7 @@ import type { HostResources } from './resources/host-resources.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
 import { FileLogReading } from './output/log-reading.js';
 import { LongAttempts } from './output/long-attempts.js';
-import { endOrphans } from './guard/orphans.js';
+import { endOrphans, removeLeftovers } from './guard/orphans.js';
 import { coordinatorBundles } from './preparation/bundle-download.js';
 import { DirectoryPreparer } from './preparation/directory-preparer.js';
 import { DownloadCache } from './preparation/download-cache.js';
@@ -59,7 +59,7 @@ import type { WorkerRules } from './assignments/start-order.js';
 import { WorkerAgent, type WorkerAgentModules } from './assignments/worker-agent.js';
 import { workerRules } from './assignments/worker-rules.js';
 import { agentOptions, givenCoordinators, type AgentOptions } from './options.js';
-import { attemptDirectory, dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
+import { dataDirectory, createDataDirectory, type DataDirectory } from './storage/data-directory.js';
 import type { ReportTarget } from './guard/guard-protocol.js';
 import { isRootWithoutPtrace } from './platform/environments.js';
 import { hostClock, messageOf } from './platform/platform.js';
@@ -197,7 +197,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
     onChange: () => session.renew(),
   });
   const agent: WorkerAgent = new WorkerAgent(
-    { workerId: options.id, capacity: options.capacity, rules: inputs.rules },
+    { workerId: options.id, bootId: BOOT_ID, capacity: options.capacity, rules: inputs.rules },
     {
       clock,
       timers,
@@ -211,7 +211,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       reportUnhealthy: (problem) => session.reportUnhealthy(problem),
       containers,
       endOrphans: (orphans) => endOrphans(orphans, { directory, log }),
-      removeContainer: (key) => removeOrphanedContainer(attemptDirectory(directory, key).root, { env, timers, log }),
+      removeLeftovers: (key) => removeLeftovers(key, { directory, env, timers, log }, inputs.rules.workDirectory),
       onDoubt: () => session.renew(),
       onReports: () => session.flush(),
       onEnded: ({ ref, isCheck }) => (isCheck ? pruner.checkEnded(ref.jobId) : pruner.attemptEnded()),

@@ -210,6 +210,27 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     expect(await engine.containers()).toEqual([]);
   });
 
+  // Podman 4.3 tells only its own client of such a kill.
+  if (client === ENGINE) {
+    it.each([
+      ['succeeded', 'true'],
+      ['cancelled', 'sleep 600'],
+    ])('names its memory limit after a kill in a pipeline, if it ends as %s', async (state, last) => {
+      const script = `dd if=/dev/zero of=/dev/null bs=200M count=1 | cat; echo survived; ${last}`;
+      const { jobId } = await cluster.client.submit(
+        specOf({ script }, { resources: { memory: 2 ** 26 }, killGraceMs: 0 }),
+      );
+      let log = '';
+      for await (const { data } of cluster.client.logs(jobId, { follow: true })) {
+        log += text(data);
+        if (state === 'cancelled' && text(data).includes('survived')) await cluster.client.cancel(jobId);
+      }
+      const job = await cluster.client.wait(jobId);
+      const note: unknown = expect.stringContaining('a memory limit of 64 MiB');
+      expect([job.state, job.attempts[0]?.message, log]).toEqual([state, note, note]);
+    });
+  }
+
   it('is lost if the engine kills it', async () => {
     const { jobId } = await cluster.client.submit(specOf({ script: 'echo up; sleep 600' }, { mode: 'atMostOnce' }));
     for await (const { data } of cluster.client.logs(jobId, { follow: true })) if (text(data).includes('up')) break;

@@ -1,9 +1,9 @@
 export { systemClock, systemRandom, systemTimers } from './clock.js';
 export { killSelf } from './kill-self.js';
 export { createLogger, silentLogger } from './logger.js';
-export { limitingMemoryGroup, usableMemoryBytes } from './memory-group.js';
+export { limitingMemoryGroup, readText, usableMemoryBytes } from './memory-group.js';
 export type { MemoryGroup } from './memory-group.js';
-export { HAS_PROC, processLookup, readProcFile } from './process-lookup.js';
+export { BOOT_ID, HAS_PROC, processLookup, readProcFile } from './process-lookup.js';
 export { createMetrics } from './metrics.js';
 export type { ExposedMetrics, ObservedValue } from './metrics.js';
 export { standardError, standardOutput } from './standard-streams.js';

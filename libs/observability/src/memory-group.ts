@@ -63,7 +63,7 @@ function groupIn(directory: string, { limitFile, usedLines }: typeof VERSION_2):
 }
 
 /** Returns an empty text for a file that is missing or unreadable. */
-function readText(path: string): string {
+export function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch {

@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { readText } from './memory-group.js';
 
 /**
  * Looks up a process by its pid. Each method returns undefined if the process is gone, is a zombie, or can't be seen.
@@ -16,6 +17,9 @@ export interface ProcessLookup {
 export const HAS_PROC = existsSync('/proc/self/stat');
 
 const GONE_OR_FORBIDDEN = new Set(['ENOENT', 'ESRCH', 'EACCES', 'EPERM']);
+
+/** Changes whenever the host restarts. Empty on a host without /proc. */
+export const BOOT_ID = readText('/proc/sys/kernel/random/boot_id').trim();
 
 /** Reads a file of /proc/PID. Returns undefined if the process is gone or can't be seen, and throws on other errors. */
 export function readProcFile(pid: number, name: string): string | undefined {

@@ -11,19 +11,9 @@
  * from a dead holder at the same instant.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  ftruncateSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, existsSync, ftruncateSync, mkdirSync, openSync, readSync, realpathSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { processLookup } from '@synod/observability';
+import { BOOT_ID, processLookup } from '@synod/observability';
 import { directoryLocked } from './storage-error.js';
 
 export interface DirectoryLock {
@@ -133,26 +123,18 @@ function readHolder(descriptor: number): Holder | undefined {
 
 function writeHolder(descriptor: number, kernelLock: boolean): void {
   const startTime = processLookup.startTime(process.pid) ?? '';
-  const holder: Holder = { pid: process.pid, startTime, bootId: bootId(), kernelLock };
+  const holder: Holder = { pid: process.pid, startTime, bootId: BOOT_ID, kernelLock };
   ftruncateSync(descriptor);
   writeSync(descriptor, JSON.stringify(holder));
 }
 
 function isAlive(holder: Holder): boolean {
-  if (holder.bootId !== bootId()) return false;
+  if (holder.bootId !== BOOT_ID) return false;
   if (holder.startTime !== '') return processLookup.startTime(holder.pid) === holder.startTime;
   try {
     process.kill(holder.pid, 0);
     return true;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
-
-function bootId(): string {
-  try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  } catch {
-    return '';
   }
 }

@@ -59,6 +59,17 @@ describe('run', () => {
     expect(cli.io.stderr.text).toBe(`synod: job j1: ${message}\n`);
   });
 
+  it('leaves the warning of a successful command to its log, but `job wait` and `job get` print it', async () => {
+    const message = 'out of memory: a process was killed';
+    fated({ attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', exitCode: 0, message } });
+    await expect(run('run', '--', 'true')).resolves.toBe(0);
+    expect(cli.io.stderr.text).toBe('');
+    await expect(run('job', 'wait', 'j1')).resolves.toBe(0);
+    expect(cli.io.stderr.text).toContain(message);
+    await expect(run('job', 'get', 'j1')).resolves.toBe(0);
+    expect(cli.io.stdout.text).toContain(message);
+  });
+
   it('says so when the first output that it gets is of a later attempt', async () => {
     fated({ output: [{ ...output('STDOUT', 0, 'again'), attempt: 2 }] });
     await expect(run('run', '--', 'true')).resolves.toBe(0);

@@ -85,7 +85,8 @@ export async function reportOutcomeAndTail(
   job: Job,
 ): Promise<number> {
   const child = session.structured ? undefined : await failedChildOf(session.client, job);
-  const status = reportOutcome(session, job);
+  // A successful command has a message only as a warning, for example that its memory limit killed a process.
+  const status = reportOutcome(session, job, job.state === 'succeeded' && job.spec.exec !== undefined);
   const words = session.structured || job.state !== 'failed' ? undefined : failureTail(job.attempts.at(-1));
   if (words !== undefined) {
     session.note(`job ${job.jobId} has failed; the end of its ${words.stream}:`);

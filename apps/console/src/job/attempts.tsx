@@ -54,7 +54,7 @@ function attemptStateOf(job: Job, attempt: Attempt): string | undefined {
 
 function Ending({ job, attempt }: { job: Job; attempt: Attempt }) {
   const { state, snoozeMs, finishedAtMs } = attempt;
-  if (isSuspension(job, attempt)) return <p>{attempt.message}</p>;
+  if (isSuspension(job, attempt) || (state === 'succeeded' && attempt.message)) return <p>{attempt.message}</p>;
   if (state === 'snoozed' && !job.spec?.poll)
     return <p>It asked to run again after {roughly(Number(snoozeMs ?? 0))}, which uses up no retry.</p>;
   return state === 'succeeded' || finishedAtMs === undefined ? null : <p>{endOf(attempt)}</p>;

@@ -82,7 +82,14 @@ export class Bench {
       put: (key: string, record: SpoolRecord) => Promise.resolve(this.spooled.set(key, record) !== undefined),
       delete: (key: string) => Promise.resolve(void this.spooled.delete(key)),
     };
-    const files = { tails: () => NO_TAILS, ending: noop, keepEnding: noop, process: () => null, unfinished: () => [] };
+    const files = {
+      tails: () => NO_TAILS,
+      ending: noop,
+      keepEnding: noop,
+      process: () => null,
+      unfinished: () => [],
+      keys: () => [],
+    };
     this.agent = new WorkerAgent(
       { workerId: 'w1', capacity },
       {

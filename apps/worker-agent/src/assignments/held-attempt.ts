@@ -36,6 +36,8 @@ export interface HeldAttempt {
   readonly mayHaveInputs: boolean;
   /** True once the job's `files`, `fetch` and stored inputs are in place. */
   prepared: boolean;
+  /** The `bootId` of the spool's record, if an earlier agent left this attempt. */
+  bootId?: string | undefined;
   phase: Phase;
   /** The job to run. Cleared once it has been sent to the helper process that starts jobs (the guard). */
   spec: AssignedSpec | undefined;

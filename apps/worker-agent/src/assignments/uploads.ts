@@ -1,4 +1,5 @@
 import type { AttemptEnding, StopOrder, ValuesToStore } from '../guard/guard-protocol.js';
+import { joinMessages } from '../output/append-note.js';
 import type { ValueStorer } from '../values/value-storer.js';
 import type { ReportedEnding } from './attempt-report.js';
 import type { HeldAttempt } from './held-attempt.js';
@@ -42,7 +43,7 @@ export class Uploads {
     this.#running.delete(held);
     running.abort.abort();
     const { result: _result, ...ending } = running.pending;
-    const cause = `${message} before its outputs or result were stored`;
+    const cause = joinMessages(`${message} before its outputs or result were stored`, ending.toStore?.message ?? '');
     this.modules.onEnded(held, { ...ending, outcome, message: cause, exitCode: null });
   }
 

@@ -39,6 +39,8 @@ import type { DirectoryPreparer } from '../preparation/directory-preparer.js';
 
 export interface WorkerAgentOptions {
   readonly workerId: string;
+  /** Changes whenever the host restarts. Without it, a restart looks like the death of a guard. */
+  readonly bootId?: string;
   /** How many attempts may run at once. Further assignments wait until an attempt ends. */
   readonly capacity: number;
   /**
@@ -82,8 +84,8 @@ export interface WorkerAgentModules {
   /** The container engine. Absent if the agent runs no containers. */
   readonly containers?: Pick<ContainerHost, 'problem' | 'gpuProblem' | 'failed' | 'welcomed' | 'orderFor'> | undefined;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
-  /** Resolves when the container that a dead guard left behind is gone. Returns undefined if the attempt has none. */
-  removeContainer?(key: string): Promise<void> | undefined;
+  /** Removes the container and the temporary files of an attempt whose guard is gone. */
+  removeLeftovers?(key: string): Promise<void>;
   /**
    * Called when the agent can't be sure that its unstarted attempts are still assigned to it. The callback must open a
    * new session, because the coordinator's Welcome message lists the attempts that are no longer valid.
@@ -166,6 +168,7 @@ export class WorkerAgent {
     for (const record of this.modules.spool.recover().values()) {
       const phase = record.report === undefined ? 'ordered' : 'ended';
       const held = heldAttempt(record.ref, record.leaseMs, phase, undefined, record.atMostOnce === true);
+      held.bootId = record.bootId;
       this.#held.add(held);
       if (record.report !== undefined) this.#report(held, record.report);
     }
@@ -349,6 +352,10 @@ export class WorkerAgent {
     const orphans = this.#held.withGuard().filter((it) => !known.has(it.key) && !this.#uploads.isRunning(it));
     this.modules.guard.send({ type: 'heard', heardAtMs: this.#lease.heardAtMs });
     this.#startWaiting();
+    // After a power cut, the spool may know nothing of an attempt whose directory exists.
+    for (const key of this.modules.files.keys()) {
+      if (!this.isActive(key) && this.modules.files.process(key) === null) void this.modules.removeLeftovers?.(key);
+    }
     if (orphans.length > 0) await this.#endOrphans(orphans);
   }
 
@@ -513,7 +520,7 @@ export class WorkerAgent {
     held.phase = 'ordered';
     this.#waiting.delete(held);
     held.spec = undefined;
-    void this.modules.spool.put(held.key, { ...spooled(held), report: undefined });
+    void this.modules.spool.put(held.key, { bootId: this.options.bootId, report: undefined, ...spooled(held) });
     this.modules.guard.send({ type: 'start', order, heardAtMs: this.#lease.heardAtMs });
     this.#held.changed();
   }
@@ -542,21 +549,21 @@ export class WorkerAgent {
   }
 
   async #endOrphans(orphans: readonly HeldAttempt[]): Promise<void> {
-    this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'the guard died: killing its attempts');
+    this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'attempts have lost their guard: ending them');
     await this.modules.endOrphans(orphans.map(({ key }) => ({ key, process: this.modules.files.process(key) })));
-    for (const held of orphans) {
-      // An attempt with a container waits for the engine. The other attempts must not wait with it.
-      const removal = this.modules.removeContainer?.(held.key);
-      if (removal === undefined) this.#endOrphan(held);
-      else void removal.then(() => this.#endOrphan(held));
-    }
+    // An attempt with a container waits for the engine. The other attempts must not wait with it.
+    await Promise.all(orphans.map((held) => this.#endOrphan(held)));
   }
 
-  #endOrphan(held: HeldAttempt): void {
+  async #endOrphan(held: HeldAttempt): Promise<void> {
+    await this.modules.removeLeftovers?.(held.key);
     const written = this.modules.files.ending(held.key);
-    const startedAtMs = this.modules.files.process(held.key)?.startedAtMs ?? null;
-    const times = { startedAtMs, finishedAtMs: this.modules.clock.wallMs() };
-    const ending = written ?? endingWithoutGuard('lost', 'its guard died', times);
+    const started = this.modules.files.process(held.key);
+    const times = { startedAtMs: started?.startedAtMs ?? null, finishedAtMs: this.modules.clock.wallMs() };
+    // A power cut may have taken either of the two records that name the attempt's boot.
+    const bootId = held.bootId ?? started?.identity.match(/^(.*)\//)?.[1];
+    const hasRestarted = bootId && this.options.bootId && bootId !== this.options.bootId;
+    const ending = written ?? endingWithoutGuard('lost', hasRestarted ? 'its host restarted' : 'its guard died', times);
     if (written === undefined) this.modules.files.keepEnding(held.key, ending);
     // An ending with values to store stays lost. The host may have crashed, and the outputs were never flushed.
     this.#ended(held, ending);

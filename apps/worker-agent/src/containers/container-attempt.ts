@@ -7,8 +7,10 @@ import { UNIT_STOP_MS, withLosses, withResult } from '../execution/attempt.js';
 import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js';
 import type { ResultFiles } from '../execution/result-files.js';
 import type { AttemptEnding, AttemptProcess, AttemptSnapshot, StopOrder } from '../guard/guard-protocol.js';
+import { withNote } from '../output/append-note.js';
 import { keepOutput, type OutputFile, type OutputLimits } from '../output/output-file.js';
 import { messageOf } from '../platform/platform.js';
+import { containerKillNote } from '../resources/memory-kills.js';
 import { masked } from '../secrets/masker.js';
 import { readSecrets } from '../secrets/secrets.js';
 import { writeAttemptRecord, type AttemptDirectory } from '../storage/data-directory.js';
@@ -269,7 +271,11 @@ export class ContainerAttempt implements GuardedWork {
     const losses = this.#outputs.flatMap(({ loss }) => loss ?? []);
     const left = (await this.#results?.take(this.#hidden)) ?? { result: '' };
     const place = { subdirectory: outputSubdirectory(this.order) };
-    return withPendingValues(withLosses(withResult(ending, left), losses), this.order, left, place);
+    let complete = withLosses(withResult(ending, left), losses);
+    const limitBytes = this.order.container.engine.limits.includes('memory') ? this.order.limits?.memoryMaxBytes : 0;
+    if (this.#container?.hasMemoryKill)
+      complete = await withNote(complete, containerKillNote(limitBytes), this.files.root);
+    return withPendingValues(complete, this.order, left, place);
   }
 
   #digest(): { readonly imageDigest?: string } {

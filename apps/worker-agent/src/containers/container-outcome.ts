@@ -27,7 +27,7 @@ export function outcomeOfExit({ client, state, interrupted }: ContainerExit, pro
   }
   if (state?.phase !== 'exited')
     return lostToHost('the connection to its container broke, or the container was removed');
-  const { exitCode, outOfMemory } = state;
+  const { exitCode } = state;
   if (interrupted) return lostToHost('the container engine stopped it');
   if (exitCode === 0) return { outcome: 'succeeded', exitCode, message: '' };
   const [, initFailure] = (exitCode === 1 && INIT_FAILURE.exec(client.stderr)) || [];
@@ -37,7 +37,7 @@ export function outcomeOfExit({ client, state, interrupted }: ContainerExit, pro
   if (initFailure !== undefined) {
     return { outcome: 'failed', exitCode: NOT_EXECUTABLE, message: `cannot execute ${program}: ${initFailure}` };
   }
-  return { outcome: 'failed', exitCode, message: `exit status ${exitCode}${outOfMemory ? ': out of memory' : ''}` };
+  return { outcome: 'failed', exitCode, message: `exit status ${exitCode}` };
 }
 
 /** An attempt fails if its job is at fault. Otherwise it is lost, so that the job runs again, perhaps elsewhere. */

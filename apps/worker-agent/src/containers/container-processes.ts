@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readText } from '@synod/observability';
 import { livingProcesses, parentOf, type ProcessFacts } from '../platform/process-table.js';
 import { LEASE_TARGET } from './container-record.js';
 
@@ -15,12 +15,7 @@ export function containerProcesses(names: readonly string[], pids: readonly numb
 
 /** Returns the name of the container that a process runs in, if that is a container of an attempt. */
 export function containerOf(pid: number): string | undefined {
-  try {
-    return LEASE_MOUNT.exec(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'))?.[1];
-  } catch {
-    // The process is gone, or is hidden from this user.
-    return undefined;
-  }
+  return LEASE_MOUNT.exec(readText(`/proc/${pid}/mountinfo`))?.[1];
 }
 
 /**
@@ -41,13 +36,8 @@ export function initOf(member: number, isInContainer: (pid: number) => boolean):
 }
 
 function processOfThread(id: number): number | undefined {
-  try {
-    const [, pid] = /^Tgid:\s+(\d+)$/m.exec(readFileSync(`/proc/${id}/status`, 'utf8')) ?? [];
-    return pid === undefined ? undefined : Number(pid);
-  } catch {
-    // The thread is gone.
-    return undefined;
-  }
+  const [, pid] = /^Tgid:\s+(\d+)$/m.exec(readText(`/proc/${id}/status`)) ?? [];
+  return pid === undefined ? undefined : Number(pid);
 }
 
 export function descendantsOf(ancestor: number): number[] {

@@ -39,7 +39,7 @@ export class ContainerRecord {
       if (name === undefined || path === undefined) return undefined;
       return new ContainerRecord(attemptRoot, name, { kind: kind as EngineKind, path });
     } catch (error) {
-      if (errnoOf(error) === 'ENOENT') return undefined;
+      if (errnoOf(error) === 'ENOENT' || errnoOf(error) === 'ENOTDIR') return undefined;
       throw error;
     }
   }

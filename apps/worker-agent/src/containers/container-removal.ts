@@ -2,7 +2,7 @@ import type { Logger, Timers } from '@synod/base';
 import { messageOf } from '../platform/platform.js';
 import { allPids } from '../platform/process-table.js';
 import { containerProcesses, signalProcess } from './container-processes.js';
-import { ContainerRecord } from './container-record.js';
+import type { ContainerRecord } from './container-record.js';
 import { ContainerEngine } from './engine.js';
 
 const RETRY_MS = 500;
@@ -45,10 +45,4 @@ export async function removeContainer(record: ContainerRecord, modules: RemovalM
     }
     await delay(RETRY_MS, modules.timers);
   }
-}
-
-/** Removes the container that a dead guard left behind. Returns undefined if the attempt has none. */
-export function removeOrphanedContainer(attemptRoot: string, modules: RemovalModules): Promise<void> | undefined {
-  const record = ContainerRecord.read(attemptRoot);
-  return record && removeContainer(record, modules);
 }

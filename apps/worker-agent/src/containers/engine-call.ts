@@ -12,6 +12,7 @@ const MAX_STDERR_CHARACTERS = 2_048;
 
 export interface CallOptions {
   readonly env: NodeJS.ProcessEnv;
+  readonly cwd?: string | undefined;
   /** An open file to use as standard input. */
   readonly stdin?: number | undefined;
   /** Streams that receive the client's output. They are not ended. */
@@ -40,6 +41,7 @@ export class EngineCall {
   constructor(program: string, args: readonly string[], options: CallOptions) {
     const child = spawn(program, args, {
       env: options.env,
+      cwd: options.cwd,
       stdio: [options.stdin ?? 'ignore', 'pipe', 'pipe'],
       detached: true,
     });

@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { pidsSince } from '../execution/process-family.js';
 import { messageOf } from '../platform/platform.js';
 import { allPids, hasExecuted, isSameProcess, processIdentity } from '../platform/process-table.js';
+import { hasKillInContainer } from '../resources/memory-kills.js';
 import { wasInterrupted } from './container-interruption.js';
 import { containerOf, descendantsOf, initOf, signalProcess } from './container-processes.js';
 import type { ContainerRecord } from './container-record.js';
@@ -14,8 +16,8 @@ import { ContainerError } from './errors.js';
 const SEARCH_INTERVAL_MS = 25;
 /** How often the engine is asked about a container whose state is in doubt. */
 const ASK_INTERVAL_MS = 500;
-/** How often a running container is checked for a restart. */
-const RESTART_CHECK_INTERVAL_MS = 1_000;
+/** How often a running container is checked for a restart, and for processes that were killed for lack of memory. */
+const CHECK_INTERVAL_MS = 1_000;
 const START_TIMEOUT_MS = 120_000;
 /** How often a container whose process was never found is searched for and killed, until the engine has removed it. */
 const KILL_INTERVAL_MS = 250;
@@ -50,6 +52,8 @@ export interface RunningContainerModules {
  * see them, so that they don't depend on the engine. Otherwise they go through the engine.
  */
 export class RunningContainer {
+  /** Whether the engine or the container's control group has shown that a process was killed for lack of memory. */
+  hasMemoryKill = false;
   readonly #client: EngineCall;
   #init: InitProcess | undefined;
   #hasStarted = false;
@@ -66,7 +70,8 @@ export class RunningContainer {
     readonly modules: RunningContainerModules,
     readonly onStarted: (init: InitProcess | undefined) => void,
   ) {
-    this.#client = modules.engine.start(record.name, streams);
+    const cwd = record.engine.kind === 'podman' ? record.attemptRoot : undefined;
+    this.#client = modules.engine.start(record.name, { cwd, ...streams });
   }
 
   /** When the container's process was found to have ended, as Unix time. The engine may report its status much later. */
@@ -79,7 +84,10 @@ export class RunningContainer {
     for (const watch of [this.#searchUntilStarted(), this.#askUntilStarted()]) {
       watch.catch((error: Error) => this.#failStart(error));
     }
-    const stopChecking = this.modules.timers.every(RESTART_CHECK_INTERVAL_MS, () => this.#killIfRestarted());
+    const stopChecking = this.modules.timers.every(CHECK_INTERVAL_MS, () => {
+      this.#checkMemory();
+      this.#killIfRestarted();
+    });
     const client = await this.#client.result.finally(() => {
       this.#hasExited = true;
       stopChecking();
@@ -91,6 +99,7 @@ export class RunningContainer {
     if (this.#isInitAlive()) this.kill();
     else if (this.#init !== undefined) this.#endedAtMs = clientExitedAtMs;
     const state = await this.#untilStateIsKnown();
+    this.hasMemoryKill ||= state?.outOfMemory === true;
     const wasTerminated = this.#cancelGrace !== undefined;
     if (state?.phase !== 'exited' || wasTerminated) return { client, state, interrupted: false };
     const ended = { name: this.record.name, state, client, clientExitedAtMs };
@@ -127,6 +136,7 @@ export class RunningContainer {
     if (this.#removal !== undefined) return;
     const { timers } = this.modules;
     this.#cancelGrace?.();
+    this.#checkMemory();
     this.#killDirectly();
     // A start that was under way may still bring up a process.
     const stopKilling = this.#hasStarted ? undefined : timers.every(KILL_INTERVAL_MS, () => this.#killDirectly());
@@ -155,6 +165,13 @@ export class RunningContainer {
       this.#init = current;
       this.kill();
     });
+  }
+
+  /** The control group disappears with the container, and the engine isn't asked about a container that was killed. */
+  #checkMemory(): void {
+    this.hasMemoryKill ||= this.#init !== undefined && hasKillInContainer(this.#init.pid);
+    // Podman 4.3 never reports such a kill, but its monitor leaves this file in the client's working directory.
+    this.hasMemoryKill ||= existsSync(`${this.record.attemptRoot}/oom`);
   }
 
   #killDirectly(): void {

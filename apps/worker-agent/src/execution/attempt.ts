@@ -8,6 +8,7 @@ import { AttemptProcesses } from './attempt-processes.js';
 import type { Containment } from '../resources/cgroups.js';
 import type { AttemptListener, GuardedWork } from './guarded-work.js';
 import type { LaunchRefused } from './launch.js';
+import { joinMessages, withNote } from '../output/append-note.js';
 import type { OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from './result-files.js';
 import { withPendingValues } from '../values/pending-values.js';
@@ -71,7 +72,7 @@ export function withLosses(ending: AttemptEnding, losses: readonly OutputLoss[])
   const notes = losses.map(({ stream, cause }) => `a part of its ${stream} is lost (${cause})`);
   return {
     ...ending,
-    message: [ending.message, ...notes].filter((part) => part !== '').join('; '),
+    message: joinMessages(ending.message, ...notes),
     tails: Object.fromEntries(losses.map(({ stream, tail }) => [stream, tail.toString('base64')])),
   };
 }
@@ -201,6 +202,7 @@ export class GuardedAttempt implements GuardedWork {
     const startedAtMs = clock.monotonicMs();
     const how = await exit;
     await processes.gone;
+    const memoryKill = launched.contained?.memoryKill();
     if (processes.includesDaemons) await launched.contained?.end();
     else launched.contained?.release();
     const taking = launched.takeResult?.() ?? { result: '' };
@@ -212,7 +214,8 @@ export class GuardedAttempt implements GuardedWork {
     if (isInDoubt(how)) await this.#awaitStopSignal(UNIT_STOP_MS);
     else if (how.code === 0 && how.atMs - startedAtMs > SHORT_COMMAND_MS) await this.#awaitStopSignal(SUCCESS_DELAY_MS);
     const losses = outputs.flatMap(({ loss }) => loss ?? []);
-    const ending = withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
+    let ending = withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
+    if (memoryKill !== undefined) ending = await withNote(ending, memoryKill, this.files.root);
     return withPendingValues(ending, this.order, left, launched.outputPlace);
   }
 

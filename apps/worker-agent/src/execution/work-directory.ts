@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import {
   accessSync,
   chmodSync,
@@ -13,7 +14,7 @@ import {
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AttemptDirectory } from '../storage/data-directory.js';
@@ -34,7 +35,7 @@ const USUAL_PARENT = '/var/tmp';
  * can't reach it before {@link openOutsideWorkDirectory}, so the agent can safely write files into it until then.
  */
 export function createOutsideWorkDirectory(files: AttemptDirectory, parent = usualParent()): string {
-  const outside = mkdtempSync(join(parent, 'synod-job-'));
+  const outside = mkdtempSync(join(parent, outsidePrefix(files)));
   symlinkSync(outside, join(files.root, LINK));
   const work = join(outside, 'work');
   mkdirSync(work, { mode: 0o700 });
@@ -74,6 +75,17 @@ export async function removeWorkDirectory(files: AttemptDirectory): Promise<void
   await removeInputs(files);
 }
 
+/** Like {@link removeWorkDirectory}, but also finds a temporary directory whose link was lost in a power cut. */
+export async function removeAbandonedWork(files: AttemptDirectory, parent = usualParent()): Promise<void> {
+  reclaimWorkDirectory(files);
+  await removeWorkDirectory(files);
+  const prefix = outsidePrefix(files);
+  for (const name of await readdir(parent)) {
+    const path = join(parent, name);
+    if (name.startsWith(prefix) && isOwnDirectory(path)) await rm(path, { recursive: true, force: true });
+  }
+}
+
 /**
  * Moves a finished attempt's files from their temporary directory into the agent's data directory. Later jobs that run
  * as the same user can't reach the files there. Never throws.
@@ -105,11 +117,19 @@ export function outsideDirectory(files: AttemptDirectory): string | undefined {
     // Most attempts have no link. Asking first is much cheaper than the error that `readlink` would throw.
     if (!existsSync(link)) return undefined;
     const outside = readlinkSync(link);
-    const found = lstatSync(outside);
-    return found.isDirectory() && found.uid === process.getuid?.() ? outside : undefined;
+    return isOwnDirectory(outside) ? outside : undefined;
   } catch {
     return undefined;
   }
+}
+
+function isOwnDirectory(path: string): boolean {
+  const found = lstatSync(path);
+  return found.isDirectory() && found.uid === process.getuid?.();
+}
+
+function outsidePrefix({ root }: AttemptDirectory): string {
+  return `synod-job-${createHash('sha256').update(root).digest('hex').slice(0, 12)}`;
 }
 
 function usualParent(): string {

@@ -1,4 +1,5 @@
 import type { Logger, Timers } from '@synod/base';
+import type { Containment } from '../resources/cgroups.js';
 import { dataDirectory } from '../storage/data-directory.js';
 import {
   GUARD_PROTOCOL_VERSION,
@@ -51,7 +52,7 @@ export class Bench {
   exit: (code: number | null, signal: NodeJS.Signals | null) => void = noop;
   private readonly link: AgentLink = { send: (message) => void this.messages.push(message), close: noop };
 
-  constructor() {
+  constructor(data = '/nowhere', contained?: Containment) {
     const timers: Timers = {
       after: (delayMs, callback) => {
         this.lastTimers.set(delayMs, callback);
@@ -60,7 +61,7 @@ export class Bench {
       every: () => noop,
     };
     this.guard = new Guard(
-      { directory: dataDirectory('/nowhere'), orphanGraceMs: 2_000 },
+      { directory: dataDirectory(data), orphanGraceMs: 2_000 },
       {
         clock: { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs },
         timers,
@@ -71,7 +72,7 @@ export class Bench {
           launch: () => {
             this.launched += 1;
             const once = (_event: 'exit', listener: typeof this.exit) => (this.exit = listener);
-            return Promise.resolve({ kind: 'launched', pid: 1, child: { once } });
+            return Promise.resolve({ kind: 'launched', pid: 1, contained, child: { once } });
           },
           identity: () => 'boot/1',
           signals: {

@@ -20,6 +20,7 @@ import { Watchdog } from './watchdog.js';
  * which drops only an eighth of the output.
  */
 const SEGMENTS = 8;
+const MEMORY_KILLS_INTERVAL_MS = 1_000;
 
 /**
  * Starts the guard, the helper process that runs jobs for a worker agent. Resolves when the guard's socket accepts
@@ -86,6 +87,9 @@ export async function runGuard(given: GuardArguments): Promise<void> {
   // which then tells the guard what to do with the jobs.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => guard.unitStops(signal));
   const server = await listenForAgents(guardSocketPath(directory), guard, { log });
+  if (cgroups === undefined) return;
   // A new agent may mean that the service was restarted, which discards the limits of the running attempts.
-  server.on('connection', () => cgroups?.restore());
+  server.on('connection', () => cgroups.restore());
+  server.on('connection', (socket) => socket.once('close', () => cgroups.rememberMemoryKills()));
+  hostTimers.every(MEMORY_KILLS_INTERVAL_MS, () => cgroups.rememberMemoryKills());
 }

@@ -1,12 +1,14 @@
 import type { Logger } from '@synod/base';
 import { HAS_PROC } from '@synod/observability';
+import { removeHome } from '../containers/container-account.js';
 import { ContainerRecord } from '../containers/container-record.js';
-import { killContainers } from '../containers/container-removal.js';
-import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
+import { killContainers, removeContainer, type RemovalModules } from '../containers/container-removal.js';
+import { attemptDirectory, readJsonFile, type DataDirectory } from '../storage/data-directory.js';
 import type { AttemptProcess } from './guard-protocol.js';
 import { killCgroup } from '../resources/cgroups.js';
 import { messageOf } from '../platform/platform.js';
 import { familyMark, snapshotTaker, type ProcessSnapshot } from '../execution/process-family.js';
+import { removeAbandonedWork } from '../execution/work-directory.js';
 import { isSameProcess, signalGroup } from '../platform/process-table.js';
 
 const POLL_MS = 20;
@@ -67,4 +69,15 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory, takeSnap
   const groups = new Set(left.filter((it) => it.parent !== process.pid).map((it) => it.group));
   for (const group of groups) signalGroup(group, 'SIGKILL');
   return hadContainers || groups.size > 0;
+}
+
+/** Removes the container of an attempt whose guard is gone, and its temporary files unless it had ended. */
+export async function removeLeftovers(key: string, modules: OrphanModules & RemovalModules, workParent?: string) {
+  const files = attemptDirectory(modules.directory, key);
+  const record = ContainerRecord.read(files.root);
+  if (record !== undefined) await removeContainer(record, modules);
+  if (readJsonFile(files.endedFile) !== undefined) return;
+  await Promise.all([removeHome(files.root), removeAbandonedWork(files, workParent)]).catch((error: unknown) => {
+    modules.log.warn({ key, error: messageOf(error) }, 'the temporary files of an attempt were not removed');
+  });
 }

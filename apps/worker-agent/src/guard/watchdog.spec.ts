@@ -19,8 +19,7 @@ afterAll(() => {
 });
 
 /** Creates a watchdog whose timers run only when the test advances them. */
-function setUp(shell?: string) {
-  const folder = temporaryFolder();
+function setUp(shell?: string, folder = temporaryFolder()) {
   const timers = new VirtualClock();
   const warnings: string[] = [];
   const silent = (): void => undefined;
@@ -118,4 +117,16 @@ test('a lapsed container loses its lease directory, and is removed although the 
   expect(await exitOf(command)).toEqual({ code: null, signal: 'SIGKILL' });
   await eventually('the container is removed', () => !engine.hasContainer);
   expect(existsSync(record.leaseDirectory)).toBe(false);
+});
+
+test('a watchdog ignores the leases that a guard with the same pid left in an earlier boot', async () => {
+  const folder = temporaryFolder();
+  const bystander = leasedCommand(folder, 'bystander', 0);
+  const { pid, identity } = bystander.lease.process;
+  writeFileSync(join(folder, `leases.${process.pid}`), `1 ${pid} ${identity.split('/')[1]} - MARK=${folder}/\n`);
+  const { command, lease } = leasedCommand(folder, 'job', -1_000);
+  setUp(undefined, folder).watchdog.add(lease);
+  await exitOf(command);
+  bystander.command.kill('SIGTERM');
+  expect((await exitOf(bystander.command)).signal).toBe('SIGTERM');
 });

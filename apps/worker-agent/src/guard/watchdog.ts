@@ -143,6 +143,8 @@ export class Watchdog implements LeaseWatch {
     readonly program = '/bin/sh',
   ) {
     this.#table = join(directory, `leases.${process.pid}`);
+    // A guard of an earlier boot may have had the same pid. The pids in its file now belong to other processes.
+    rmSync(this.#table, { force: true });
   }
 
   add(lease: WatchedLease): void {

@@ -118,7 +118,7 @@ describe('deaths', () => {
     await agent.kill();
     const again = startAgent(data, [only.address]);
     const report = await only.ended('job');
-    expect(report.end?.outcome).toBe('ATTEMPT_STATE_LOST');
+    expect(report.end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', message: 'its guard died' });
     expect(isGroupAlive(pid, true)).toBe(false);
     await again.ready();
     await stop(again);

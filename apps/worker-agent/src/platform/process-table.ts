@@ -1,5 +1,5 @@
-import { readFileSync, readdirSync } from 'node:fs';
-import { HAS_PROC, processLookup, readProcFile } from '@synod/observability';
+import { readdirSync } from 'node:fs';
+import { BOOT_ID, HAS_PROC, processLookup, readProcFile } from '@synod/observability';
 import { errnoOf } from './platform.js';
 
 /**
@@ -17,19 +17,6 @@ export interface ProcessFacts {
   readonly group: number;
   readonly session: number;
   readonly startTicks: string;
-}
-
-let bootId: string | undefined;
-
-function currentBoot(): string {
-  if (bootId === undefined) {
-    try {
-      bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-    } catch {
-      bootId = '';
-    }
-  }
-  return bootId;
 }
 
 /**
@@ -70,13 +57,13 @@ export function hasExecuted(pid: number): boolean {
 export function processIdentity(pid: number): ProcessIdentity {
   // Read /proc directly where it exists, because a command that has just exited must still get its identity.
   const startTime = HAS_PROC ? processFacts(pid)?.startTicks : processLookup.startTime(pid);
-  return startTime === undefined ? '' : `${currentBoot()}/${startTime}`;
+  return startTime === undefined ? '' : `${BOOT_ID}/${startTime}`;
 }
 
 /** Whether the process with this pid and identity is still alive. A zombie is not. */
 export function isSameProcess(pid: number, identity: ProcessIdentity): boolean {
   const startTime = processLookup.startTime(pid);
-  return startTime !== undefined && identity === `${currentBoot()}/${startTime}`;
+  return startTime !== undefined && identity === `${BOOT_ID}/${startTime}`;
 }
 
 /** Lists all pids, or none without /proc. Throws if /proc can't be read. */

@@ -11,6 +11,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Logger } from '@synod/base';
+import { readText } from '@synod/observability';
 import { GuardError } from '../guard/errors.js';
 import { messageOf } from '../platform/platform.js';
 
@@ -65,11 +66,7 @@ export function moveAll(from: string, to: string): void {
 
 /** Lists the ids of a group's processes. A missing group has none. */
 export function membersOf(path: string): string[] {
-  try {
-    return readFileSync(join(path, 'cgroup.procs'), 'utf8').split('\n').filter(Boolean);
-  } catch {
-    return [];
-  }
+  return readText(join(path, 'cgroup.procs')).split('\n').filter(Boolean);
 }
 
 /** Moves all processes of the agent's group to a leaf, including those that started the agent, such as an init. */
@@ -106,14 +103,10 @@ function enableControllers(path: string, log: Logger): void {
 
 /** Returns the group in which this process was started, also after the process has moved to the leaf `agent`. */
 function ownCgroup(): string | undefined {
-  try {
-    const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
-    const mount = mounts.find((line) => line.includes(' - cgroup2 '))?.split(' ')[4];
-    const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
-    if (mount === undefined || own === undefined) return undefined;
-    const path = resolve(mount, `.${own}`);
-    return basename(path) === AGENT_SUBGROUP ? dirname(path) : path;
-  } catch {
-    return undefined;
-  }
+  const mounts = readText('/proc/self/mountinfo').split('\n');
+  const mount = mounts.find((line) => line.includes(' - cgroup2 '))?.split(' ')[4];
+  const own = /^0::(.*)$/m.exec(readText('/proc/self/cgroup'))?.[1];
+  if (mount === undefined || own === undefined) return undefined;
+  const path = resolve(mount, `.${own}`);
+  return basename(path) === AGENT_SUBGROUP ? dirname(path) : path;
 }

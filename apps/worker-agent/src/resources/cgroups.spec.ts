@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ExecLimits } from '@synod/jobs';
 import { hostTimers, jsonLogger } from '../platform/platform.js';
@@ -85,5 +85,37 @@ describe('a delegated control group (on a model of the kernel)', () => {
     cgroups.restore();
     const { path, missing } = startJob(cgroups);
     expect([existsSync(join(path, '../daemons')), missing]).toEqual([true, []]);
+  });
+});
+
+describe('a kill for lack of memory', () => {
+  const OWN = "out of memory: a process was killed at the job's memory limit of 64 MiB";
+  const OTHER = "out of memory: a process was killed because the host or the agent's service ran short";
+
+  function limitedGroup() {
+    const cgroups = open(unit);
+    const { group } = cgroups.create('job.1', { ...LIMITS, memoryMaxBytes: 2 ** 26 });
+    const count = (ooms: number, kills: number) =>
+      writeFileSync(join(group.path, 'memory.events'), `max 40\noom ${ooms}\noom_kill ${kills}\noom_group_kill 0\n`);
+    return { cgroups, group, count };
+  }
+
+  test.each([
+    [1, 1, OWN],
+    [0, 10, OTHER],
+    [1, 0, undefined],
+  ])('a group that ran out %i times and had %i kills gets the note: %s', (ooms, kills, note) => {
+    const { group, count } = limitedGroup();
+    count(ooms, kills);
+    expect(group.memoryKill()).toBe(note);
+  });
+
+  test('a kill is remembered after a restart of the unit has reset the counts', () => {
+    const { cgroups, group, count } = limitedGroup();
+    count(1, 1);
+    cgroups.rememberMemoryKills();
+    count(0, 0);
+    cgroups.rememberMemoryKills();
+    expect(group.memoryKill()).toBe(OWN);
   });
 });

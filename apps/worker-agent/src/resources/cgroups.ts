@@ -4,6 +4,7 @@ import type { Logger, Timers } from '@synod/base';
 import type { ExecLimits } from '@synod/jobs';
 import { messageOf } from '../platform/platform.js';
 import { DAEMONS, membersOf, moveAll, prepareCgroupTree } from './cgroup-tree.js';
+import { groupKillNote } from './memory-kills.js';
 
 const POLL_MS = 20;
 const CPU_PERIOD_US = 100_000;
@@ -12,6 +13,8 @@ const CPU_PERIOD_US = 100_000;
 export interface Containment {
   /** The directory of the attempt's control group. */
   readonly path: string;
+  /** Returns a note for the user if the kernel has killed a process for lack of memory. Ask before the group ends. */
+  memoryKill(): string | undefined;
   /** Sends SIGKILL to all processes in the group. */
   kill(): void;
   /** Kills the remaining processes. Resolves when the group is empty and removed. */
@@ -27,6 +30,7 @@ export interface Containment {
 export class Cgroups {
   /** The limits of the attempts that have any, by the attempt's key. */
   readonly #limits = new Map<string, ExecLimits>();
+  readonly #memoryKills = new Map<string, string | undefined>();
 
   private constructor(
     private readonly root: string,
@@ -71,6 +75,15 @@ export class Cgroups {
     for (const [key, limits] of this.#limits) this.#applyLimits(key, limits);
   }
 
+  /** Call this regularly, because a restart of the agent's service also resets the kernel's counts of kills. */
+  rememberMemoryKills(): void {
+    for (const key of this.#limits.keys()) this.#memoryKills.set(key, this.#memoryKill(key));
+  }
+
+  #memoryKill(key: string): string | undefined {
+    return groupKillNote(join(this.root, key), this.#limits.get(key)?.memoryMaxBytes) ?? this.#memoryKills.get(key);
+  }
+
   /** Returns the names of the limits that could not be set. */
   #applyLimits(key: string, limits: ExecLimits): string[] {
     const path = join(this.root, key);
@@ -92,6 +105,7 @@ export class Cgroups {
     const path = join(this.root, key);
     return {
       path,
+      memoryKill: () => this.#memoryKill(key),
       kill: () => killCgroup(path),
       end: () => this.#remove(key, () => killCgroup(path)),
       release: () => void this.#remove(key, () => moveAll(path, join(this.root, DAEMONS))),
@@ -102,6 +116,7 @@ export class Cgroups {
   #remove(key: string, empty: () => void): Promise<void> {
     const path = join(this.root, key);
     this.#limits.delete(key);
+    this.#memoryKills.delete(key);
     return new Promise((resolve) => {
       const tryRemove = (): void => {
         empty();

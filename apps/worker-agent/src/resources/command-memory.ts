@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readText } from '@synod/observability';
 import type { GuardedWork } from '../execution/guarded-work.js';
 import { familyMark, ProcessSnapshot } from '../execution/process-family.js';
 import type { CommandMemory } from './memory-monitor.js';
@@ -16,11 +16,6 @@ export function commandMemory(attempts: readonly GuardedWork[]): CommandMemory[]
 
 /** The resident memory of a process, without mapped files, which the kernel can reclaim. */
 function residentBytes(pid: number): number {
-  try {
-    const lines = [...readFileSync(`/proc/${pid}/status`, 'utf8').matchAll(/^Rss(?:Anon|Shmem):\s*(\d+) kB$/gm)];
-    return lines.reduce((sum, [, kibibytes]) => sum + Number(kibibytes) * 1024, 0);
-  } catch {
-    // The process has exited meanwhile.
-    return 0;
-  }
+  const lines = [...readText(`/proc/${pid}/status`).matchAll(/^Rss(?:Anon|Shmem):\s*(\d+) kB$/gm)];
+  return lines.reduce((sum, [, kibibytes]) => sum + Number(kibibytes) * 1024, 0);
 }

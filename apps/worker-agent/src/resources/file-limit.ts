@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { readText } from '@synod/observability';
 import { parentOf } from '../platform/process-table.js';
 
 /** A process's limit of open files. */
@@ -44,17 +44,13 @@ const run = promisify(execFile);
 
 const host: LimitSources = {
   limitOf: (pid) => {
-    try {
-      const [, soft, hard] = /^Max open files +(\S+) +(\S+)/m.exec(readFileSync(`/proc/${pid}/limits`, 'utf8')) ?? [];
-      return soft === undefined || hard === undefined ? undefined : { soft, hard };
-    } catch {
-      return undefined;
-    }
+    const [, soft, hard] = /^Max open files +(\S+) +(\S+)/m.exec(readText(`/proc/${pid}/limits`)) ?? [];
+    return soft === undefined || hard === undefined ? undefined : { soft, hard };
   },
   parentOf,
   serviceLimit: async () => {
     try {
-      const group = readFileSync('/proc/self/cgroup', 'utf8');
+      const group = readText('/proc/self/cgroup');
       const unit = /([^/\n]+\.service)(?:\/[^/\n]*)?$/m.exec(group)?.[1];
       if (unit === undefined) return '';
       const manager = group.includes('/user@') ? ['--user'] : [];

@@ -13,6 +13,8 @@ export interface SpoolRecord {
   readonly leaseMs: number;
   /** True if the job must never be started twice (at-most-once delivery). Absent otherwise. */
   readonly atMostOnce?: boolean;
+  /** The boot of the host in which the attempt was handed to the guard. Releases before 0.5 don't write it. */
+  readonly bootId?: string | undefined;
   readonly report: AttemptReport | undefined;
 }
 

@@ -9,7 +9,7 @@ import type { AttemptValues, ValueSource } from '@synod/rpc';
 import type { ReportedEnding } from '../assignments/attempt-report.js';
 import { outsideDirectory } from '../execution/work-directory.js';
 import type { AttemptEnding, ValuesToStore } from '../guard/guard-protocol.js';
-import { appendNote } from '../output/append-note.js';
+import { appendNote, joinMessages } from '../output/append-note.js';
 import { messageOf } from '../platform/platform.js';
 import { attemptDirectory, attemptKey, type AttemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import { outputChanged, ValueError } from './errors.js';
@@ -57,7 +57,9 @@ export class ValueStorer {
       return { ...ending, ...success, ...stored, ...(outputs.length === 0 ? {} : { outputs }) };
     } catch (error) {
       if (!signal.aborted) log.warn({ key, error: messageOf(error) }, 'the values of an attempt were not stored');
-      return { ...ending, exitCode: null, finishedAtMs: clock.wallMs(), ...failureOf(error) };
+      const failure = failureOf(error);
+      const message = joinMessages(failure.message, toStore.message);
+      return { ...ending, ...failure, exitCode: null, finishedAtMs: clock.wallMs(), message };
     }
   }
 
