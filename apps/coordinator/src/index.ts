@@ -37,7 +37,7 @@ export { jobRpcs } from './features/jobs/job-rpcs.js';
 export { Submissions } from './features/jobs/submissions.js';
 export { notificationRpcs } from './features/notifications/notification-rpcs.js';
 export { queueRpcs } from './features/queues/queue-rpcs.js';
-export { dayTimesField, frequencyOf, timesOnDate } from './features/schedules/day-times.js';
+export { dayTimesField, frequencyOf } from './features/schedules/day-times.js';
 export { datesField, datesOf } from './features/schedules/run-dates.js';
 export { scheduleRpcs } from './features/schedules/schedule-rpcs.js';
 export { ScheduleTimes } from './features/schedules/schedule-times.js';

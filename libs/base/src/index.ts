@@ -2,7 +2,6 @@ export { assert, InvariantViolation, unreachable } from './assert.js';
 export { TypedError } from './errors.js';
 export { EvictionMarks } from './eviction-marks.js';
 export { FairPool } from './fair-pool.js';
-export type { PoolLimits, PoolRules, PoolUsage } from './fair-pool.js';
 export { formatBytes } from './format-bytes.js';
 export { Heap } from './heap.js';
 export { formatAddress, readHostAndPort } from './host-and-port.js';
@@ -17,7 +16,6 @@ export {
   isServerRole,
   mayActAs,
   MEMBER_ID,
-  ANONYMOUS,
   PROCESS_ROLES,
 } from './identity.js';
 export type { Identity, ProcessRole } from './identity.js';

@@ -6,14 +6,12 @@ export {
   attemptReportFromWire,
   attemptReportsFromWire,
   attemptReportToWire,
-  attemptToWire,
   heartbeatFromWire,
   triesLeft,
   workerHeardFromWire,
   workerHeardToWire,
 } from './attempts.js';
-export type { AssignedAttempt, Heartbeat, WorkerHeard, WorkerLoad } from './attempts.js';
-export { base64FromBytes, bytesFromBase64 } from './base64.js';
+export type { AssignedAttempt, WorkerHeard, WorkerLoad } from './attempts.js';
 export { compareEventPositions, cursorFromWire, cursorToWire } from './cursor.js';
 export type { EventPosition } from './cursor.js';
 export { MAX_ITEMS, MAX_TIMES_A_DAY, upstreamsFirst } from '@synod/jobs';
@@ -29,25 +27,20 @@ export {
 export type { GivenDefinition } from './definitions.js';
 export { describeError } from './describe-error.js';
 export {
-  attemptOutcomes,
   attemptStates,
-  executionModes,
   firingOutcomes,
   jobStates,
-  limitsPolicies,
   nodeKinds,
   overlapPolicies,
-  placementPolicies,
   placementVerdicts,
   workerChanges,
-  workerSchedulings,
 } from './enums.js';
-export type { DiskState, EnumCodec, MemberRole, PlacementVerdict, WorkerChange } from './enums.js';
+export type { DiskState, MemberRole, PlacementVerdict } from './enums.js';
+export type { EnumCodec } from './enums.js';
 export { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 export type { ContractFacts, RequestRefusal } from './errors.js';
 export { EVENT_TYPES, eventToWire } from './events.js';
 export { checkFenceFromWire, fenceCheckToWire } from './fence.js';
-export type { FenceQuery } from './fence.js';
 export {
   decodeStateRecord,
   encodeStateChange,
@@ -55,7 +48,7 @@ export {
   isReleasedCheckpointRecord,
   recordHasSecrets,
 } from './checkpoint-codec.js';
-export type { EncodedChange, EncodedRecord } from './checkpoint-codec.js';
+export type { EncodedRecord } from './checkpoint-codec.js';
 export {
   compareFencingTokens,
   fencingTokenFromString,
@@ -97,14 +90,13 @@ export {
   scheduleSpecToWire,
   scheduleToWire,
   setScheduleFromWire,
-  timingToWire,
   triggerScheduleFromWire,
 } from './schedules.js';
 export { listScheduleRunsFromWire, recentRunsFromWire, runParamsToWire, runToWire } from './schedule-runs.js';
 export type { ScheduleRunsQuery } from './schedule-runs.js';
-export type { BackfillQuery, CalendarQuery, PreviewQuery, SetScheduleQuery } from './schedules.js';
+export type { BackfillQuery, CalendarQuery, PreviewQuery } from './schedules.js';
 export { isOnRequest } from './schedule-timing.js';
-export type { TimingFields, TimingNames, TimingQuery } from './schedule-timing.js';
+export type { TimingFields, TimingQuery } from './schedule-timing.js';
 export { scheduleTimingFromWire } from './schedule-timing.js';
 export { isMaskViolation } from './secrets.js';
 export { bundleIdFromWire } from './bundles.js';
@@ -119,25 +111,15 @@ export type { SpecDefaults } from './job-spec.js';
 export { specBytes, boundOf, specBytesBound } from './spec-bytes.js';
 export {
   CAPACITY_MAX,
-  DEFAULT_QUEUE,
   IDEMPOTENCY_KEY_MAX_CHARACTERS,
-  KILL_GRACE_DEFAULT_MS,
   KILL_GRACE_MAX_MS,
   LABELS_MAX,
   LOST_AFTER_DEFAULT_MS,
   LOST_AFTER_MAX_MS,
   LOST_AFTER_MIN_MS,
-  LOST_ATTEMPTS_DEFAULT,
   LOST_ATTEMPTS_MAX,
-  MESSAGE_MAX_CHARACTERS,
-  NODE_TTL_DEFAULT_MS,
-  NODE_TTL_MAX_MS,
-  NODE_TTL_MIN_MS,
   OUTPUT_TAIL_MAX_BYTES,
-  PAGE_DEFAULT_JOBS,
-  PAGE_MAX_JOBS,
   PAYLOAD_MAX_BYTES,
-  REPORTS_MAX,
   RESULT_MAX_BYTES,
   SUBMIT_MAX_JOBS,
   TIMEOUT_MAX_MS,
@@ -209,7 +191,7 @@ export {
 } from './job-sets.js';
 export type { CountQuery, Selection, StatsQuery } from './job-sets.js';
 export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, shownReceiver } from './notifications.js';
-export type { ChatKind, Receiver } from './notifications.js';
+export type { ChatKind } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
 export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './parameter-values.js';
@@ -220,6 +202,6 @@ export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';
 export { parameterVariable } from '@synod/jobs';
 export { journalWriteBytesBound, journalWritesFromWire } from './journal-writes.js';
-export type { CallDefaults, ReadJournalWrite } from './journal-writes.js';
+export type { ReadJournalWrite } from './journal-writes.js';
 export { journalAnswerToWire, journalEntryToWire } from './journals.js';
 export { wholeDayNotice } from './awaited-runs.js';

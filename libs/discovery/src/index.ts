@@ -8,5 +8,4 @@ export { DEFAULT_TTL_MS, DiscoveryError, MAX_TTL_MS, MIN_TTL_MS } from './node-s
 export type { DiscoveryModules, NodeKind, NodeStore, StoreHealth } from './node-store.js';
 export { registryGuard, registryServiceHandlers } from './registry-service.js';
 export { createZooKeeperNodeStore } from './zookeeper/zookeeper-node-store.js';
-export type { ZooKeeperNodeStoreOptions } from './zookeeper/zookeeper-node-store.js';
 export { createRemoteNodeStore } from './remote/remote-node-store.js';

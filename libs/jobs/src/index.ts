@@ -7,7 +7,6 @@ export {
   unstampedEnvelope,
 } from './model/commands/commands.js';
 export type {
-  AdvanceTime,
   AssignJobs,
   AttemptRef,
   AttemptReport,
@@ -15,7 +14,6 @@ export type {
   BackfillSchedule,
   CancelJob,
   ChangeJob,
-  CloseWorker,
   Command,
   CommandEnvelope,
   CommandOrigin,
@@ -23,10 +21,6 @@ export type {
   DeleteSchedule,
   DeregisterNode,
   DueSchedule,
-  EvictWorker,
-  FireSchedules,
-  LoseAttempts,
-  OpenAgentSession,
   PauseQueue,
   PauseSchedule,
   ProposedAssignment,
@@ -37,7 +31,6 @@ export type {
   ResetQueue,
   RetryJob,
   SendMessage,
-  SetFeatureLevel,
   SetQueue,
   SetSchedule,
   SetWorkerScheduling,
@@ -45,11 +38,9 @@ export type {
   TriggerSchedule,
 } from './model/commands/commands.js';
 export type {
-  AssignmentRefusal,
   CommandRefusal,
   SignalOutcome,
   CommandReply,
-  FireRefusal,
   ReportOutcome,
   ScheduleChange,
 } from './model/commands/replies.js';
@@ -93,28 +84,22 @@ export {
 } from './model/records/feature-levels.js';
 export type { Omission } from './features/backup/begin-hold.js';
 export type { AssignedJob, Hold } from './model/tables/hold-row.js';
-export type { GroupMember, GroupMembers } from './model/records/members.js';
-export type { FeatureLevel } from './model/records/feature-levels.js';
 export { refusalToEndWait } from './features/jobs/unskippable-waits.js';
 export { checkFence } from './features/jobs/fence.js';
 export type { FenceCheck } from './features/jobs/fence.js';
 export type { StateChange, StateRecord } from './model/rows/state-record.js';
-export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './model/records/job-id.js';
-export type { JobIdComponents } from './model/records/job-id.js';
+export { mintJobId, parseJobId } from './model/records/job-id.js';
 export { FINAL_JOB_STATES, jobRecord } from './model/records/job.js';
 export { laneOf, maxRunningOf } from './model/records/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
 export { estimateSpecsBytes } from './model/records/specs-bytes.js';
-export { journalCharge, specCharge } from './model/storage/charges.js';
+export { specCharge } from './model/storage/charges.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
 export { readAll, readOne, writeOne } from './record-declarations/shape.js';
-export type { Shape, ValueOf } from './record-declarations/shape.js';
 export type {
   AttemptEnd,
-  AttemptOutcome,
   AttemptRecord,
   AttemptState,
-  BackoffKind,
   Base64,
   ExecLimits,
   BundleRef,
@@ -126,12 +111,10 @@ export type {
   ExecutionMode,
   FencingToken,
   Firing,
-  FiringOrigin,
   HandlerTask,
   HttpTask,
   JobId,
   JobRecord,
-  JobSource,
   JobSpec,
   JobState,
   LimitsPolicy,
@@ -152,8 +135,6 @@ export type {
   MailboxMessage,
   Journal,
   JournalEntry,
-  JournalEntryKind,
-  JournalEntryState,
   JournalError,
   KeptSignal,
 } from './model/records/journal.js';
@@ -169,12 +150,10 @@ export {
   refusalOfCalledJobs,
   retryRefusal,
 } from './features/durable-steps/retry/plan-journal-retry.js';
-export { MAX_MAILBOX_BYTES, MAX_MAILBOX_MESSAGES } from './model/records/mailbox.js';
 export { MAX_EARLIER_RESULT_BYTES } from './model/records/kept-values.js';
 export { withStoredData } from './features/durable-steps/messages/message-keys.js';
 export { hasStoredMessages, specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
 export { freeJournalBytes } from './model/records/journal-limits.js';
-export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
   CallWrite,
   CancelledWrite,
@@ -182,34 +161,23 @@ export type {
   JournalWrite,
   JournalWriteResult,
   SignalWrite,
-  SleepWrite,
   StepWrite,
-  WriteJournal,
 } from './model/commands/journal-commands.js';
 export type { PollPolicy } from './model/records/poll.js';
 export { waitProperties } from './model/records/wait-reasons.js';
-export type { WaitReason } from './model/records/wait-reasons.js';
 export { expiryMs, notBeforeMs } from './model/records/job-times.js';
 export { JobsError } from './record-declarations/jobs-error.js';
-export type { JobsErrorFacts } from './record-declarations/jobs-error.js';
-export {
-  CLIENT_SESSION_WINDOW,
-  DEFAULT_JOBS_OPTIONS,
-  MAX_CLIENT_SESSIONS,
-  MAX_KEPT_ATTEMPTS,
-} from './model/records/options.js';
+export { CLIENT_SESSION_WINDOW, DEFAULT_JOBS_OPTIONS, MAX_KEPT_ATTEMPTS } from './model/records/options.js';
 export type { JobsOptions } from './model/records/options.js';
 export { MAX_REFILLING_KEYS } from './model/tables/queues/key-rates.js';
 export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables/queues/sharing.js';
 export { NO_QUEUE_SETTINGS } from './model/records/queue.js';
-export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './model/records/queue.js';
+export type { QueueRecord, QueueSettings, RateLimit } from './model/records/queue.js';
 export { countAllowedFailures } from './model/records/allowed-failures.js';
-export { MIN_RETENTION_MS, retainedAs, retainedUntilMs, retentionMs } from './model/records/retention.js';
-export type { QueueRetention, RetainedJob } from './model/records/retention.js';
+export { retainedAs, retainedUntilMs, retentionMs } from './model/records/retention.js';
+export type { QueueRetention } from './model/records/retention.js';
 export { isCoveredBy } from './model/records/deletion.js';
 export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/records/deletion.js';
-export type { DeletionsView } from './model/tables/deletion-table.js';
-export type { KeptRunsView } from './features/schedules/kept-runs-view.js';
 export { DEFAULT_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
 export type { RunRef } from './model/records/kept-runs.js';
 export { firingTimeMs } from './features/schedules/schedule-times.js';
@@ -234,7 +202,7 @@ export type {
 export { NO_REFUSED_DELIVERIES, withRefusedDeliveries } from './model/records/refused-deliveries.js';
 export type { RefusedDeliveries, RefusedDelivery } from './model/records/refused-deliveries.js';
 export { withoutWebhookKey } from './model/records/webhook-keys.js';
-export type { DeliverWebhook, WebhookDelivery, WebhookSpec, WebhookVerification } from './model/records/webhook.js';
+export type { DeliverWebhook, WebhookSpec, WebhookVerification } from './model/records/webhook.js';
 export { definitionIdOf, isDeletion } from './features/definitions/definition-commands.js';
 export type { DefinitionCommand, DeleteDefinition, SetDefinition } from './features/definitions/definition-commands.js';
 export type { DefinitionAction, Judgement } from './features/definitions/judge.js';
@@ -250,16 +218,10 @@ export {
   STORED_MESSAGES_LEVEL,
   VALUES_LEVEL,
 } from './model/records/feature-levels.js';
-export { valuesOf, valuesOfEnd, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
-export {
-  MAX_ADOPTED_FOLDERS,
-  MIN_CHARGED_VALUE_BYTES,
-  parseObjectName,
-  VALUE_GRACE_MS,
-  VALUE_UPLOAD_LIFETIME_MS,
-} from './model/records/value-store.js';
-export type { CommitValue, SetValueStore, StoreTraces, Uploader } from './model/records/value-store.js';
-export type { StoredValue, ValueStoreSettings, ValuesView, ValueUsage } from './features/values/values-view.js';
+export { valuesOf, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
+export { MAX_ADOPTED_FOLDERS, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from './model/records/value-store.js';
+export type { SetValueStore, StoreTraces } from './model/records/value-store.js';
+export type { StoredValue, ValueStoreSettings, ValuesView } from './features/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/worker-hold.js';
 export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';
@@ -277,7 +239,7 @@ export type {
 } from './model/records/backlog.js';
 export type { SetWorkerHolds, WorkerHold } from './model/records/worker-hold.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
-export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './model/records/workdays.js';
+export type { SetWorkdays, WorkdaySet } from './model/records/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './model/rows/state-hash.js';
 export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
@@ -301,8 +263,7 @@ export type {
 } from './model/records/worker.js';
 export { isSchedulable } from './model/records/worker.js';
 export { matchesFilter, scheduleIdOf } from './model/records/job-filter.js';
-export { NOTIFICATIONS_LEVEL } from './model/records/feature-levels.js';
-export type { ReviewIncidents, SetNotification } from './model/commands/notification-commands.js';
+export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
 export { ALERTS } from './model/records/notification.js';
 export type {
@@ -330,7 +291,6 @@ export {
   SECRETS_LABEL,
   SECRETS_LABELS,
   secretValues,
-  usesSecrets,
   withoutSecrets,
 } from './model/records/secrets.js';
 export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secret-references.js';
@@ -358,9 +318,9 @@ export { coversQueue, tokenState } from './model/records/tokens.js';
 export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './model/records/tokens.js';
 export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/records/constraints.js';
 export type { InnerSpec, Step, WorkflowTask } from './model/records/job.js';
-export type { DayUser, HeldStep, Outdated, OutdatedCause, OutdatedRun } from './features/outdated-runs/outdated.js';
-export { rangeOfWait, resultOfWait, wentOnAsFirst } from './model/records/awaited-run.js';
-export type { AwaitedRun, WaitOutcome } from './model/records/awaited-run.js';
+export type { DayUser, HeldStep, Outdated } from './features/outdated-runs/outdated.js';
+export { rangeOfWait, resultOfWait } from './model/records/awaited-run.js';
+export type { AwaitedRun } from './model/records/awaited-run.js';
 export { DAY_LETTERS } from './model/records/day-uses.js';
 export { addDays, datesFrom, utcDateAt } from './model/records/dates.js';
 export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/upstreams.js';
@@ -430,7 +390,6 @@ export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/recor
 export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/run-times.js';
 export type { RunTimes } from './model/records/run-times.js';
 export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/trace-context.js';
-export { textSearchCost } from './model/records/text-search.js';
 export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/parameter.js';
 export {

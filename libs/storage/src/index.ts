@@ -1,9 +1,7 @@
 export { createBallastIfRoom, releaseBallastIfFull } from './ballast.js';
-export type { BallastOptions, BallastState } from './ballast.js';
 export { lockDirectory, lockToRead } from './directory-lock.js';
-export type { DirectoryLock, LockDirectoryOptions } from './directory-lock.js';
-export { diskHealth, levelOf, watermarksOf } from './disk-health.js';
-export type { DiskHealth, DiskHealthOptions, DiskLevel, Watermarks } from './disk-health.js';
+export { diskHealth } from './disk-health.js';
+export type { DiskHealth, DiskLevel } from './disk-health.js';
 export { diskSpace, requireRoom, spareRoom, toDiskSpace, whileRoomLasts } from './disk-reserve.js';
 export type { DiskSpace } from './disk-reserve.js';
 export type { JobPlace } from './history-index.js';
@@ -14,62 +12,48 @@ export type {
   BlockRecords,
   BlockShare,
   BlockSummary,
-  FoundJobs,
   GroupTotal,
   HistoryBlock,
   HistoryExtent,
   HistoryLosses,
   HistoryStore,
   JobTerms,
-  ListedJob,
   MissingBlocks,
   SlotRange,
   StoredBlock,
 } from './history-store.js';
-export { killOwnProcess } from './group-commit.js';
 export type {
-  CheckpointAbsence,
   CheckpointBatch,
   CheckpointChange,
   CheckpointReading,
   CheckpointRecord,
   CheckpointState,
   CheckpointStore,
-  CheckpointStoreStats,
-  DiscardReason,
-  ReadingOptions,
-  SetAsideCheckpoint,
 } from './checkpoint-store.js';
 export { IncomingSnapshot } from './incoming-snapshot.js';
 export { openHistoryStore } from './lmdb-history-store.js';
 export { checkLmdbFile } from './lmdb-file-check.js';
 export { openCheckpointStore } from './lmdb-checkpoint-store.js';
-export type { OpenCheckpointStoreOptions } from './lmdb-checkpoint-store.js';
 export { hasStoredLog, openLogStore } from './log/open-log-store.js';
-export type { OpenLogStoreOptions } from './log/open-log-store.js';
-export type { LogIdentity, LogStore, LogStoreStats, LogSegment, RecoveredLog } from './log/log-store.js';
+export type { LogIdentity, LogStore, LogSegment, RecoveredLog } from './log/log-store.js';
 export { MemoryHistoryStore } from './memory-history-store.js';
 export {
   MemoryCheckpointStore,
   newMemoryCheckpointDisk,
   openMemoryCheckpointStore,
 } from './memory-checkpoint-store.js';
-export type { MemoryCheckpointDisk, MemoryCheckpointStoreOptions } from './memory-checkpoint-store.js';
+export type { MemoryCheckpointDisk } from './memory-checkpoint-store.js';
 export { damageSlot, MemoryLogStore, newMemoryDisk, openMemoryLogStore } from './log/memory-log-store.js';
-export type { MemoryDisk, MemoryLogStoreOptions } from './log/memory-log-store.js';
+export type { MemoryDisk } from './log/memory-log-store.js';
 export { deleteFinishedRecords, readFinishedRecords } from './released/finished-records.js';
 export { SnapshotDirectory } from './snapshot-directory.js';
-export type { SnapshotDirectoryOptions, WantedSnapshot } from './snapshot-directory.js';
 export { decodeChunk as decodeSnapshotChunk, MAX_CHUNK_BYTES as MAX_SNAPSHOT_CHUNK_BYTES } from './snapshot-format.js';
-export type { SnapshotInfo, SnapshotOffer, SnapshotState } from './snapshot-format.js';
+export type { SnapshotOffer } from './snapshot-format.js';
 export { SnapshotReader } from './snapshot-reader.js';
-export type { SnapshotChunk } from './snapshot-reader.js';
 export { writeSnapshot } from './snapshot-writer.js';
-export type { WriteSnapshotOptions } from './snapshot-writer.js';
 export { openSpool } from './spool.js';
-export type { Spool, SpoolEntry, SpoolOptions } from './spool.js';
+export type { Spool, SpoolEntry } from './spool.js';
 export { StorageError } from './storage-error.js';
-export type { StorageFacts } from './storage-error.js';
 export { readCheckpointOwner } from './checkpoint-owner.js';
 export { findFileLoss } from './file-presence.js';
 export type { FileLoss } from './file-presence.js';

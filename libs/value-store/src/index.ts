@@ -1,5 +1,4 @@
 export { parseLocation } from './location.js';
-export type { StoreLocation } from './location.js';
 export { openValueStore } from './open-value-store.js';
 export type { ValueStoreOptions } from './open-value-store.js';
 export { ValueStoreError } from './value-store.js';

@@ -8,7 +8,7 @@ export { messageBytes } from './message-bytes.js';
 export { messageFields, messageIn, nestedFieldHeader } from './message-fields.js';
 export { reflectionDefinition } from './reflection.js';
 export { commentOf, messageShape, methodShape } from './schema.js';
-export type { FieldShape, MessageShape, ScalarType } from './schema.js';
+export type { FieldShape, ScalarType } from './schema.js';
 export { STATUS_NAMES, statusName, statusNumber } from './status.js';
 export type { FieldViolation, StatusDescription, StatusName } from './status.js';
 /* eslint-disable no-restricted-syntax -- every export of these modules is public */

@@ -13,7 +13,7 @@ import { addScheduleMetrics } from './schedule-metrics.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 import type { GatherWebhookRefusals } from './schedule-rpcs.js';
 
-export { dayTimesField, frequencyOf, timesOnDate } from './day-times.js';
+export { dayTimesField } from './day-times.js';
 export { datesOf } from './run-dates.js';
 export { mayReadSchedule, replyForCaller, withoutHiddenSchedules } from './hidden-schedules.js';
 export { refuseDroppedFields } from './older-edits.js';

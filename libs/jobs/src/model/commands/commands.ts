@@ -414,7 +414,6 @@ const advanceTime = record({ type: only('advanceTime') });
  * Advances the state machine's clock, so that timers that are due fire. The leader proposes this command. The new time
  * needs no field of its own, because every command carries a timestamp.
  */
-export type AdvanceTime = ValueOf<typeof advanceTime>;
 
 const judgedWaits = record({
   /** The other schedules that this one waits for, with the revisions that the coordinator found fit for that. */

@@ -52,11 +52,9 @@ export type DeleteJob = ValueOf<typeof deleteJobCommand>;
 
 export const confirmPurgeCommand = record({ type: only('confirmPurge'), memberId: text, throughOrder: count });
 /** Says that a member's own stores hold nothing of the deletions up to `throughOrder`. */
-export type ConfirmPurge = ValueOf<typeof confirmPurgeCommand>;
 
 export const forgetDeletionsCommand = record({ type: only('forgetDeletions'), throughOrder: count });
 /** Removes deletions from the state. The leader proposes it once every member has confirmed them. */
-export type ForgetDeletions = ValueOf<typeof forgetDeletionsCommand>;
 
 /** What identifies a job and its parent. Both records and events have these fields. */
 export interface JobWithParent {

@@ -211,7 +211,6 @@ const executionMode = word('oneLiveHolder', 'atLeastOnce', 'atMostOnce');
 export type ExecutionMode = ValueOf<typeof executionMode>;
 
 const backoffKind = word('fixed', 'linear', 'exponential');
-export type BackoffKind = ValueOf<typeof backoffKind>;
 
 const retryPolicy = record({
   /** The job fails after this many failed attempts, including the first. 1 to 1,000. */

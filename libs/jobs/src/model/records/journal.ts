@@ -72,7 +72,6 @@ const journalEntryState = word('waiting', 'succeeded', 'failed', 'interrupted');
  * A later attempt gets the value of a `succeeded` entry, and the error of a `failed` one. An `interrupted` step threw
  * an error that ended its attempt, and runs again.
  */
-export type JournalEntryState = ValueOf<typeof journalEntryState>;
 
 const journalEntry = record({
   name: text,

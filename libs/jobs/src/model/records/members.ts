@@ -17,7 +17,6 @@ const groupMember = record({
    */
   replaces: optional(text),
 });
-export type GroupMember = ValueOf<typeof groupMember>;
 
 /** The coordinators of the group, as stored in a membership entry of the log. */
 export const groupMembers = record({
