@@ -1,6 +1,7 @@
 import { formatBytes } from '@synod/base';
 import type { CommandRefusal, MemoryKind } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type BacklogRefusal = Extract<CommandRefusal, { readonly code: 'backlogFull' | 'backlogOverBudget' }>;
 type MemoryRefusal = Extract<CommandRefusal, { readonly code: 'memoryFull' | 'definitionsFull' }>;
@@ -24,16 +25,13 @@ export function describeBacklogRefusal(refusal: BacklogRefusal): StatusDescripti
   const { budgetBytes, usedBytes, addingBytes } = refusal;
   const metadata = { budgetBytes: String(budgetBytes), usedBytes: String(usedBytes), addingBytes: String(addingBytes) };
   if (addingBytes > budgetBytes) {
-    return {
-      status: 'FAILED_PRECONDITION',
-      reason: 'BACKLOG_BUDGET_TOO_SMALL',
-      message:
-        `These jobs need ${formatBytes(addingBytes)}, but the cluster's whole budget for unfinished jobs is ` +
+    return status(
+      'FAILED_PRECONDITION',
+      'BACKLOG_BUDGET_TOO_SMALL',
+      `These jobs need ${formatBytes(addingBytes)}, but the cluster's whole budget for unfinished jobs is ` +
         `${formatBytes(budgetBytes)}: submit fewer or smaller jobs, or ${RAISE}.`,
-      metadata,
-      violations: [],
-      retryAfterMs: undefined,
-    };
+      { metadata },
+    );
   }
   return {
     ...FULL,

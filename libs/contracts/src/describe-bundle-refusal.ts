@@ -1,6 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { CommandRefusal } from '@synod/jobs';
-import type { StatusDescription, StatusName } from '@synod/wire';
+import type { StatusDescription } from '@synod/wire';
+import { mebibytes, status } from './status.js';
 
 type BundleRefusal = Extract<CommandRefusal, { readonly code: `bundle${string}` }>;
 
@@ -8,29 +9,29 @@ type BundleRefusal = Extract<CommandRefusal, { readonly code: `bundle${string}` 
 export function describeBundleRefusal(refusal: BundleRefusal): StatusDescription {
   switch (refusal.code) {
     case 'bundleNotUploaded':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'BUNDLE_NOT_UPLOADED',
         `You have not uploaded ${filesOf(refusal)}, or they have expired: upload them with the token that you use now, then try again.`,
-        { sha256: refusal.sha256 },
+        { metadata: { sha256: refusal.sha256 } },
       );
     case 'bundleExpired':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'BUNDLE_EXPIRED',
         `The job can't run again, because ${filesOf(refusal)} have expired and are no longer kept: submit the job again with its files.`,
-        { sha256: refusal.sha256 },
+        { metadata: { sha256: refusal.sha256 } },
       );
     case 'bundleUploadLost':
-      return described('UNAVAILABLE', 'BUNDLE_UPLOAD_LOST', 'The upload was interrupted for too long: repeat it.');
+      return status('UNAVAILABLE', 'BUNDLE_UPLOAD_LOST', 'The upload was interrupted for too long: repeat it.');
     case 'bundleBudgetExceeded': {
       const { sizeBytes, usedBytes, budgetBytes } = refusal;
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'BUNDLE_BUDGET_EXCEEDED',
         `The cluster has no room for these files: they take ${mebibytes(sizeBytes)} compressed, and ${mebibytes(usedBytes)} of its budget of ${mebibytes(budgetBytes)} are in use. ` +
           'Send less, use "fetch" for large files, wait until unused files expire, or raise --bundle-budget on the coordinators.',
-        { sizeBytes: String(sizeBytes), usedBytes: String(usedBytes), budgetBytes: String(budgetBytes) },
+        { metadata: { sizeBytes: String(sizeBytes), usedBytes: String(usedBytes), budgetBytes: String(budgetBytes) } },
       );
     }
     default:
@@ -38,15 +39,6 @@ export function describeBundleRefusal(refusal: BundleRefusal): StatusDescription
   }
 }
 
-function described(status: StatusName, reason: string, message: string, metadata = {}): StatusDescription {
-  return { status, reason, message, metadata, violations: [], retryAfterMs: undefined };
-}
-
 function filesOf({ sha256, paths }: { readonly sha256: string; readonly paths: readonly string[] }): string {
   return `the files of bundle ${sha256.slice(0, 12)}${paths.length === 0 ? '' : ` (${paths.join(', ')})`}`;
-}
-
-/** Rounds up, so that a small bundle isn't shown as 0 MiB. */
-function mebibytes(bytes: number): string {
-  return `${Math.ceil((bytes / 2 ** 20) * 100) / 100} MiB`;
 }

@@ -1,5 +1,6 @@
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type CapRefusal = Extract<CommandRefusal, { readonly code: 'queueCapReached' | 'queueCapTooSmall' }>;
 
@@ -9,26 +10,20 @@ export function describeCapRefusal(refusal: CapRefusal): StatusDescription {
   const metadata = { queue, limit: String(limit) };
   const raise = `raise the cap with \`synod queue set ${queue} --max-unfinished N\``;
   if (refusal.code === 'queueCapTooSmall') {
-    return {
-      status: 'FAILED_PRECONDITION',
-      reason: 'QUEUE_CAP_TOO_SMALL',
-      message:
-        `Queue ${queue} caps its unfinished jobs at ${limit}, so ${adding} jobs never fit at once, and none was ` +
+    return status(
+      'FAILED_PRECONDITION',
+      'QUEUE_CAP_TOO_SMALL',
+      `Queue ${queue} caps its unfinished jobs at ${limit}, so ${adding} jobs never fit at once, and none was ` +
         `accepted: submit fewer at a time, or ${raise}.`,
-      metadata,
-      violations: [],
-      retryAfterMs: undefined,
-    };
+      { metadata },
+    );
   }
   const { unfinished, retryAfterMs } = refusal;
-  return {
-    status: 'RESOURCE_EXHAUSTED',
-    reason: 'QUEUE_CAP_REACHED',
-    message:
-      `Queue ${queue} caps its unfinished jobs at ${limit} and has ${unfinished}, so there is no room for ${adding} ` +
+  return status(
+    'RESOURCE_EXHAUSTED',
+    'QUEUE_CAP_REACHED',
+    `Queue ${queue} caps its unfinished jobs at ${limit} and has ${unfinished}, so there is no room for ${adding} ` +
       `more: try again in ${Math.ceil(retryAfterMs / 1_000)} s, or ${raise}.`,
-    metadata: { ...metadata, unfinished: String(unfinished) },
-    violations: [],
-    retryAfterMs,
-  };
+    { metadata: { ...metadata, unfinished: String(unfinished) }, retryAfterMs },
+  );
 }

@@ -1,5 +1,6 @@
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type DeletionRefusal = Extract<CommandRefusal, { readonly code: 'jobUnfinished' | 'tooManyDeletions' }>;
 
@@ -9,24 +10,20 @@ const RETRY_AFTER_MS = 2_000;
 /** Describes why a job was not deleted. */
 export function describeDeletionRefusal(refusal: DeletionRefusal): StatusDescription {
   if (refusal.code === 'tooManyDeletions') {
-    return {
-      status: 'RESOURCE_EXHAUSTED',
-      reason: 'TOO_MANY_DELETIONS',
-      message: `${refusal.limit} deleted jobs have yet to be removed from some coordinator or from the task store. Try again shortly. If \`synod cluster status\` shows that one of those is down, start or remove it.`,
-      metadata: { limit: String(refusal.limit) },
-      violations: [],
-      retryAfterMs: RETRY_AFTER_MS,
-    };
+    return status(
+      'RESOURCE_EXHAUSTED',
+      'TOO_MANY_DELETIONS',
+      `${refusal.limit} deleted jobs have yet to be removed from some coordinator or from the task store. Try again shortly. If \`synod cluster status\` shows that one of those is down, start or remove it.`,
+      { metadata: { limit: String(refusal.limit) }, retryAfterMs: RETRY_AFTER_MS },
+    );
   }
   const { jobId, unfinishedId, state } = refusal;
   const problem =
     unfinishedId === jobId ? `Job ${jobId} is ${state}` : `Job ${jobId} belongs to ${unfinishedId}, which is ${state}`;
-  return {
-    status: 'FAILED_PRECONDITION',
-    reason: 'JOB_STATE_UNFIT',
-    message: `${problem}, so it can't be deleted yet. Wait until that job has finished, or run: synod job cancel ${unfinishedId}`,
-    metadata: { jobId: unfinishedId, state },
-    violations: [],
-    retryAfterMs: undefined,
-  };
+  return status(
+    'FAILED_PRECONDITION',
+    'JOB_STATE_UNFIT',
+    `${problem}, so it can't be deleted yet. Wait until that job has finished, or run: synod job cancel ${unfinishedId}`,
+    { metadata: { jobId: unfinishedId, state } },
+  );
 }

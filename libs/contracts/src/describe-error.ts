@@ -1,7 +1,7 @@
 import { unreachable } from '@synod/base';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
-import type { StatusDescription, StatusName } from '@synod/wire';
+import type { StatusDescription } from '@synod/wire';
 import { describeBacklogRefusal, describeMemoryRefusal } from './describe-backlog-refusal.js';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
@@ -14,6 +14,7 @@ import { CommandRefusedError, ContractError, RequestRefusedError } from './error
 import type { ContractFacts, RequestRefusal } from './errors.js';
 import { describeUpstreamRefusal } from './describe-upstream-refusal.js';
 import { describeValueRefusal } from './describe-value-refusal.js';
+import { status } from './status.js';
 
 /** How long a client should wait when the number of active jobs is at its limit, in milliseconds. */
 const TOO_MANY_JOBS_RETRY_MS = 1_000;
@@ -27,17 +28,6 @@ export function describeError(error: unknown): StatusDescription | undefined {
   if (error instanceof CommandRefusedError) return describeRefusal(error.facts);
   if (error instanceof RequestRefusedError) return describeRequestRefusal(error.facts);
   return undefined;
-}
-
-interface Extras {
-  readonly metadata?: Readonly<Record<string, string>>;
-  readonly violations?: StatusDescription['violations'];
-  readonly retryAfterMs?: number;
-}
-
-function status(name: StatusName, reason: string, message: string, extras: Extras = {}): StatusDescription {
-  const { metadata = {}, violations = [], retryAfterMs } = extras;
-  return { status: name, reason, message, metadata, violations, retryAfterMs };
 }
 
 function describeContract(facts: ContractFacts, message: string): StatusDescription | undefined {

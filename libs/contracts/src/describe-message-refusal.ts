@@ -2,6 +2,7 @@ import { unreachable } from '@synod/base';
 import type { CommandRefusal } from '@synod/jobs';
 import { JOURNAL_VALUE_MAX_BYTES, MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
 import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type MailboxFull = Extract<CommandRefusal, { readonly code: 'mailboxFull' }>;
 type Undeliverable = Extract<CommandRefusal, { readonly code: 'messageUndeliverable' }>;
@@ -12,26 +13,19 @@ export function describeFullMailbox({ jobId, messages, bytes }: MailboxFull): St
     messages >= MAILBOX_MAX_MESSAGES
       ? `at most ${MAILBOX_MAX_MESSAGES} messages`
       : `at most ${MAILBOX_MAX_BYTES} bytes. More need a value store, workers of version 0.5 or later, and a payload that is not secret`;
-  return {
-    status: 'RESOURCE_EXHAUSTED',
-    reason: 'MAILBOX_FULL',
-    message: `The mailbox of job ${jobId} is full: it has ${messages} unread messages of ${bytes} bytes, and holds ${limits}. Send the message again when the job has received some. To see what holds the job, run: synod job explain ${jobId}`,
-    metadata: { jobId, messages: String(messages), bytes: String(bytes) },
-    violations: [],
-    retryAfterMs: undefined,
-  };
+  return status(
+    'RESOURCE_EXHAUSTED',
+    'MAILBOX_FULL',
+    `The mailbox of job ${jobId} is full: it has ${messages} unread messages of ${bytes} bytes, and holds ${limits}. Send the message again when the job has received some. To see what holds the job, run: synod job explain ${jobId}`,
+    { metadata: { jobId, messages: String(messages), bytes: String(bytes) } },
+  );
 }
 
 export function describeUndeliverable(refusal: Undeliverable): StatusDescription {
   const { jobId, cause } = refusal;
-  return {
-    status: 'FAILED_PRECONDITION',
-    reason: 'MESSAGE_UNDELIVERABLE',
-    message: undeliverableText(refusal),
+  return status('FAILED_PRECONDITION', 'MESSAGE_UNDELIVERABLE', undeliverableText(refusal), {
     metadata: { jobId, cause },
-    violations: [],
-    retryAfterMs: undefined,
-  };
+  });
 }
 
 function undeliverableText({ jobId, cause }: Undeliverable): string {

@@ -1,20 +1,14 @@
 import { unreachable } from '@synod/base';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type RetryRefusal = Extract<CommandRefusal, { readonly code: 'retryRefused' }>;
 
 /** Describes why a retry can't cut or continue a journal. */
 export function describeRetryRefusal(refusal: RetryRefusal): StatusDescription {
   const { jobId, cause } = refusal;
-  return {
-    status: 'FAILED_PRECONDITION',
-    reason: 'JOB_STATE_UNFIT',
-    message: messageOf(refusal),
-    metadata: { jobId, cause },
-    violations: [],
-    retryAfterMs: undefined,
-  };
+  return status('FAILED_PRECONDITION', 'JOB_STATE_UNFIT', messageOf(refusal), { metadata: { jobId, cause } });
 }
 
 function messageOf({ jobId, cause, names, nameCount }: RetryRefusal): string {

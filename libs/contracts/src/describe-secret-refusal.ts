@@ -1,7 +1,8 @@
 import { unreachable } from '@synod/base';
 import { unavailableSecretText } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
-import type { StatusDescription, StatusName } from '@synod/wire';
+import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type SecretRefusal = Extract<CommandRefusal, { readonly code: `secret${string}` | 'tooManySecrets' }>;
 
@@ -9,43 +10,43 @@ type SecretRefusal = Extract<CommandRefusal, { readonly code: `secret${string}` 
 export function describeSecretRefusal(refusal: SecretRefusal): StatusDescription {
   switch (refusal.code) {
     case 'secretUnknown':
-      return described(
+      return status(
         'NOT_FOUND',
         'SECRET_UNKNOWN',
         `There is no secret ${refusal.name}; \`synod secret list\` shows them.`,
-        { name: refusal.name },
+        { metadata: { name: refusal.name } },
       );
     case 'secretIncomplete':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'SECRET_INCOMPLETE',
         refusal.missing === 'value'
           ? `There is no secret ${refusal.name} yet: give it a value.`
           : `There is no secret ${refusal.name} yet: name the queues whose jobs may use it (--queue).`,
-        { name: refusal.name },
+        { metadata: { name: refusal.name } },
       );
     case 'secretUnavailable':
       return describeUnavailable(refusal);
     case 'secretUnfit':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'SECRET_UNFIT',
         `The job can't run, because ${unavailableSecretText(refusal)}.`,
-        { name: refusal.name },
+        { metadata: { name: refusal.name } },
       );
     case 'tooManySecrets':
-      return described(
+      return status(
         'RESOURCE_EXHAUSTED',
         'TOO_MANY_SECRETS',
         `There are ${refusal.limit} secrets, the limit: delete some.`,
-        { limit: String(refusal.limit) },
+        { metadata: { limit: String(refusal.limit) } },
       );
     case 'secretsFull':
-      return described(
+      return status(
         'RESOURCE_EXHAUSTED',
         'SECRETS_FULL',
         `Encrypted, the secrets would take more than ${refusal.limitBytes / 2 ** 20} MiB together, the limit: delete some, or keep large ones in files on the agents.`,
-        { limitBytes: String(refusal.limitBytes) },
+        { metadata: { limitBytes: String(refusal.limitBytes) } },
       );
     default:
       return unreachable(refusal);
@@ -59,12 +60,8 @@ function describeUnavailable({
 }: Extract<SecretRefusal, { readonly code: 'secretUnavailable' }>): StatusDescription {
   if (exists) {
     const message = `The secret ${name} is not granted to the queue ${queue}: use a queue that \`synod secret list\` shows for it, or ask an operator to grant it.`;
-    return described('FAILED_PRECONDITION', 'SECRET_NOT_GRANTED', message, { name, queue });
+    return status('FAILED_PRECONDITION', 'SECRET_NOT_GRANTED', message, { metadata: { name, queue } });
   }
   const message = `There is no secret ${name}. Check its name with \`synod secret list\`, or create it: synod secret set ${name} --queue ${queue}`;
-  return described('FAILED_PRECONDITION', 'SECRET_UNKNOWN', message, { name, queue });
-}
-
-function described(status: StatusName, reason: string, message: string, metadata = {}): StatusDescription {
-  return { status, reason, message, metadata, violations: [], retryAfterMs: undefined };
+  return status('FAILED_PRECONDITION', 'SECRET_UNKNOWN', message, { metadata: { name, queue } });
 }

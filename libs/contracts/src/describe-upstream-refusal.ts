@@ -1,6 +1,7 @@
 import { MAX_NAMED_SCHEDULES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
-import type { StatusDescription, StatusName } from '@synod/wire';
+import type { StatusDescription } from '@synod/wire';
+import { status } from './status.js';
 
 type UpstreamRefusal = Extract<
   CommandRefusal,
@@ -12,11 +13,11 @@ export function describeUpstreamRefusal(refusal: UpstreamRefusal): StatusDescrip
   if (refusal.code === 'upstreamUnknown') {
     const { scheduleId, upstreamId } = refusal;
     const message = `Schedule ${scheduleId} waits for ${upstreamId}, and there is no such schedule: correct the name, or create ${upstreamId} first.`;
-    return described('NOT_FOUND', 'UPSTREAM_UNKNOWN', message);
+    return status('NOT_FOUND', 'UPSTREAM_UNKNOWN', message);
   }
   if (refusal.code === 'waitsChanged') {
     const message = `The schedules that ${refusal.scheduleId} waits for, or that wait for it, were changed meanwhile: try again.`;
-    return described('ABORTED', 'WAITS_CHANGED', message);
+    return status('ABORTED', 'WAITS_CHANGED', message);
   }
   if (refusal.code === 'upstreamInUse') {
     const { scheduleId, dependentIds, count } = refusal;
@@ -25,7 +26,7 @@ export function describeUpstreamRefusal(refusal: UpstreamRefusal): StatusDescrip
       dependentIds.length < MAX_NAMED_SCHEDULES ? `${unnamed} that your token can't read` : `${unnamed} more`;
     const names = [dependentIds.join(', '), unnamed > 0 ? others : ''].filter((part) => part !== '').join(' and ');
     const message = `These schedules wait for the runs of ${scheduleId}: ${names}. Change or delete them first.`;
-    return described('FAILED_PRECONDITION', 'UPSTREAM_IN_USE', message);
+    return status('FAILED_PRECONDITION', 'UPSTREAM_IN_USE', message);
   }
   const { scheduleIds, count } = refusal;
   const [first] = scheduleIds;
@@ -34,9 +35,5 @@ export function describeUpstreamRefusal(refusal: UpstreamRefusal): StatusDescrip
     count === 1
       ? `A run of ${first} would wait for itself: give the step daysBefore: 1 or more, or name another schedule.`
       : `The schedules would form a cycle, ${cycle}: remove one of these waits.`;
-  return described('FAILED_PRECONDITION', 'UPSTREAM_CYCLE', message);
-}
-
-function described(status: StatusName, reason: string, message: string): StatusDescription {
-  return { status, reason, message, metadata: {}, violations: [], retryAfterMs: undefined };
+  return status('FAILED_PRECONDITION', 'UPSTREAM_CYCLE', message);
 }

@@ -1,6 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { CommandRefusal } from '@synod/jobs';
-import type { StatusDescription, StatusName } from '@synod/wire';
+import type { StatusDescription } from '@synod/wire';
+import { mebibytes, status } from './status.js';
 
 type ValueRefusal = Extract<CommandRefusal, { readonly code: `value${string}` | 'noValueStore' }>;
 
@@ -8,52 +9,50 @@ type ValueRefusal = Extract<CommandRefusal, { readonly code: `value${string}` | 
 export function describeValueRefusal(refusal: ValueRefusal): StatusDescription {
   switch (refusal.code) {
     case 'noValueStore':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'NO_VALUE_STORE',
         'The cluster has no value store, which large payloads, large results and outputs need: start the coordinators with --value-store.',
       );
     case 'valueStoreUnavailable':
-      return described(
-        'UNAVAILABLE',
-        'VALUE_STORE_UNAVAILABLE',
-        'The value store is not ready yet: try again shortly.',
-      );
+      return status('UNAVAILABLE', 'VALUE_STORE_UNAVAILABLE', 'The value store is not ready yet: try again shortly.');
     case 'valueBudgetExceeded': {
       const { sizeBytes, usedBytes, unusedBytes, budgetBytes } = refusal;
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'VALUE_BUDGET_EXCEEDED',
         `The value store has no room for ${mebibytes(sizeBytes)}: ${mebibytes(usedBytes)} of its budget of ${mebibytes(budgetBytes)} are in use, and no job needs ${mebibytes(unusedBytes)} of that any more. ` +
           'Wait until unused values expire, or raise --value-budget or lower --keep-values-for on the coordinators.',
-        { sizeBytes: String(sizeBytes), usedBytes: String(usedBytes), budgetBytes: String(budgetBytes) },
+        { metadata: { sizeBytes: String(sizeBytes), usedBytes: String(usedBytes), budgetBytes: String(budgetBytes) } },
       );
     }
     case 'valuesFull':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'VALUE_BUDGET_EXCEEDED',
         `The value store holds ${refusal.count} values, and coordinator ${refusal.memberId} has no memory to keep track of more. ` +
           'Wait until unused values expire, lower --keep-values-for, or give the coordinators more memory.',
-        { memberId: refusal.memberId },
+        { metadata: { memberId: refusal.memberId } },
       );
     case 'valueUploadsFull':
-      return described(
+      return status(
         'UNAVAILABLE',
         'VALUE_STORE_UNAVAILABLE',
         `${refusal.limit} values are being uploaded, which is the most at once: try again shortly.`,
       );
     case 'valueUploadLost':
-      return described('UNAVAILABLE', 'VALUE_UPLOAD_LOST', 'The upload was interrupted for too long: repeat it.');
+      return status('UNAVAILABLE', 'VALUE_UPLOAD_LOST', 'The upload was interrupted for too long: repeat it.');
     case 'valueNotUploaded':
-      return described(
+      return status(
         'FAILED_PRECONDITION',
         'VALUE_NOT_UPLOADED',
         `You have not uploaded a value with the hash ${refusal.sha256.slice(0, 12)} and this size, or it has expired: upload it with the token that you use now, then try again.`,
-        { sha256: refusal.sha256 },
+        { metadata: { sha256: refusal.sha256 } },
       );
     case 'valueExpired':
-      return described('FAILED_PRECONDITION', 'VALUE_EXPIRED', expiredMessage(refusal), { sha256: refusal.sha256 });
+      return status('FAILED_PRECONDITION', 'VALUE_EXPIRED', expiredMessage(refusal), {
+        metadata: { sha256: refusal.sha256 },
+      });
     default:
       return unreachable(refusal);
   }
@@ -73,13 +72,4 @@ function expiredMessage({ sha256, use, name }: Extract<ValueRefusal, { readonly 
     default:
       return unreachable(use);
   }
-}
-
-function described(status: StatusName, reason: string, message: string, metadata = {}): StatusDescription {
-  return { status, reason, message, metadata, violations: [], retryAfterMs: undefined };
-}
-
-/** Rounds up, so that a small value isn't shown as 0 MiB. */
-function mebibytes(bytes: number): string {
-  return `${Math.ceil((bytes / 2 ** 20) * 100) / 100} MiB`;
 }
