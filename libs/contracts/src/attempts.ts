@@ -27,7 +27,7 @@ import { base64FromBytes } from './base64.js';
 import { attemptOutcomes } from './enums.js';
 import { isImageDigest } from './image-reference.js';
 import { fencingTokenFromString, fencingTokenToWire, integerFromWire, unsignedFromWire } from './integers.js';
-import { jobSpecToWire, readJobSpec } from './job-spec.js';
+import { jobSpecToWire } from './job-spec.js';
 import { replayedEntriesToWire } from './journals.js';
 import {
   DELAY_MAX_MS,
@@ -73,17 +73,9 @@ export function attemptRefToWire(ref: AttemptRef): WireAttemptRefInput {
 }
 
 /**
- * Validates and converts a worker's report about an attempt. Messages and output tails that are too long are truncated.
- * A result that is too long is rejected instead, because a truncated result would be wrong.
+ * Reads the attempt reports of one message, at most {@link REPORTS_MAX}. Messages and output tails that are too long are
+ * truncated. A result that is too long is rejected instead, because a truncated result would be wrong.
  */
-export function attemptReportFromWire(wire: WireAttemptReport, field = 'report'): AttemptReport {
-  const violations = new Violations();
-  const report = readReport(wire, field, violations);
-  violations.throwIfAny();
-  return report;
-}
-
-/** Reads the attempt reports of one message, at most {@link REPORTS_MAX}. */
 export function attemptReportsFromWire(
   wires: readonly WireAttemptReport[],
   field = 'reports.reports',
@@ -206,18 +198,17 @@ export interface AssignedAttempt extends AttemptRef {
   readonly spec: JobSpec;
   /**
    * Set if a schedule submitted the job. Holds the schedule's id and the time for which the run was scheduled. These
-   * values travel to the worker inside the job's spec, so `assignmentFromWire` leaves this field unset.
+   * values travel to the worker inside the job's spec.
    */
   readonly firing?: Firing;
-  /** The input of a workflow step or array task. Set only on the sending side: `assignmentFromWire` leaves it unset. */
+  /** The input of a workflow step or array task. */
   readonly input?: PartInput;
   readonly gpus?: readonly number[] | undefined;
   readonly prefetched?: true | undefined;
   /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
   readonly failedAttempts?: number | undefined;
-  /** Set only on the sending side. */
   readonly journal?: Journal | undefined;
-  /** Set if this attempt cleans up. Set only on the sending side. */
+  /** Set if this attempt cleans up. */
   readonly cleansUp?: true | undefined;
 }
 
@@ -316,16 +307,6 @@ function forWorker(spec: JobSpec): JobSpec {
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
   for (const name of NOT_FOR_WORKERS) delete copy[name];
   return copy;
-}
-
-export function assignmentFromWire(wire: WireAssignment, field = 'assignment'): AssignedAttempt {
-  const violations = new Violations();
-  const { jobId, attempt, fencingToken } = readRef(wire, field, violations);
-  if (wire.spec === null) violations.add(field, 'spec', 'is missing');
-  violations.throwIfAny();
-  const spec = readJobSpec(wire.spec as NonNullable<typeof wire.spec>, `${field}.spec`, violations);
-  violations.throwIfAny();
-  return { jobId, attempt, fencingToken, spec };
 }
 
 /** Reads a heartbeat. Invalid load figures are dropped rather than rejected, because nothing depends on them. */

@@ -2,7 +2,7 @@ import { neededFeatureLevel, stepsOf, WORKFLOW_CORRECTIONS_LEVEL, workerFits } f
 import type { Command, ScheduleSpec } from '@synod/jobs';
 import { MOUNTS_MAX } from '@synod/wire';
 import type { WireExecTaskInput, WireJobSpecInput } from '@synod/wire';
-import { attemptReportFromWire } from './attempts.js';
+import { attemptReportsFromWire } from './attempts.js';
 import { overTheWire, violatedFields, wireSpec } from './contracts.spec-support.js';
 import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 import { workerDescriptionFromHello } from './workers.js';
@@ -171,5 +171,5 @@ it.each([
   ['latest', undefined],
 ])('a report with the digest %j is accepted', (imageDigest, kept) => {
   const report = overTheWire('AttemptReport', { jobId: 'j', attempt: 1, fencingToken: '1', imageDigest });
-  expect(attemptReportFromWire(report).imageDigest).toBe(kept);
+  expect(attemptReportsFromWire([report])[0]?.imageDigest).toBe(kept);
 });

@@ -1,9 +1,7 @@
 export {
-  assignmentFromWire,
   assignmentToWire,
   attemptRefFromWire,
   attemptRefToWire,
-  attemptReportFromWire,
   attemptReportsFromWire,
   attemptReportToWire,
   heartbeatFromWire,
@@ -156,7 +154,6 @@ export {
   registerNodeFromWire,
   setWorkerSchedulingFromWire,
   workerDescriptionFromHello,
-  workerDescriptionToHello,
   workerToWire,
 } from './workers.js';
 export {

@@ -2,7 +2,7 @@ import { withoutSecrets } from '@synod/jobs';
 import type { JobSpec } from '@synod/jobs';
 import { HTTP_HEADERS_MAX } from '@synod/wire';
 import type { WireExecTaskInput, WireJobSpecInput, WireWorkflowTaskInput } from '@synod/wire';
-import { assignmentFromWire, assignmentToWire } from './attempts.js';
+import { assignmentToWire } from './attempts.js';
 import { overTheWire, wireSpec } from './contracts.spec-support.js';
 import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 
@@ -72,5 +72,5 @@ it('a worker accepts an on-failure request that has no room for the headers of i
   const inputs = { schedule: { scheduleId: 's', nominalMs: 1 }, date: '1970-01-01' };
   const spec = { ...read({ http: { url: 'https://example.org/', headers } }), inputs };
   const wire = assignmentToWire({ jobId: 'j1', attempt: 1, fencingToken: { generation: 0, counter: 1 }, spec });
-  expect(assignmentFromWire(overTheWire('Assignment', wire)).spec.task).toMatchObject({ headers });
+  expect(jobSpecFromWire(overTheWire('Assignment', wire).spec!).task).toMatchObject({ headers });
 });

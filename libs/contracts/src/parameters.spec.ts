@@ -1,6 +1,6 @@
 import { PARAMETER_VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireJobSpecInput, WireParameterInput, WireScheduleSpecInput, WireStepInput } from '@synod/wire';
-import { assignmentFromWire, assignmentToWire } from './attempts.js';
+import { assignmentToWire } from './attempts.js';
 import { overTheWire, violatedFields, wireSpec } from './contracts.spec-support.js';
 import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 import { checkScheduleValues } from './parameter-values.js';
@@ -142,7 +142,7 @@ it('an assignment has the date in its task, for older workers too, and the value
   const attempt = { jobId: 'j1', attempt: 1, fencingToken: { generation: 0, counter: 1 }, firing };
   const wire = overTheWire('Assignment', assignmentToWire({ ...attempt, spec: withValue({}, 'v') }));
   expect(wire.inputs).toMatchObject({ date: '2026-12-20', params: [{ name: 'x', value: 'v' }] });
-  const { spec } = assignmentFromWire(wire);
+  const spec = jobSpecFromWire(wire.spec!);
   expect(spec).toMatchObject({ task: { env: { SYNOD_DATE: '2026-12-20' } } });
   expect(spec.inputs).toBeUndefined();
   expect(spec.workerLabels).toEqual({});

@@ -12,30 +12,28 @@ import {
   violatedFields,
 } from './contracts.spec-support.js';
 import {
-  assignmentFromWire,
   assignmentToWire,
   attemptRefFromWire,
   attemptRefToWire,
-  attemptReportFromWire,
   attemptReportsFromWire,
   attemptReportToWire,
   checkFenceFromWire,
   compareEventPositions,
   eventToWire,
-  fencingTokenToString,
   fenceCheckToWire,
+  fencingTokenToString,
   heartbeatFromWire,
   heldFromHello,
+  jobSpecFromWire,
   jobStates,
   jobToWire,
   nodeFromWire,
   nodeToWire,
   OUTPUT_TAIL_MAX_BYTES,
   registerNodeFromWire,
-  setWorkerSchedulingFromWire,
   RESULT_MAX_BYTES,
+  setWorkerSchedulingFromWire,
   workerDescriptionFromHello,
-  workerDescriptionToHello,
   workerToWire,
 } from './index.js';
 
@@ -47,7 +45,7 @@ describe('round trips over the wire', () => {
     fc.assert(
       fc.property(anyReport, (report) => {
         const received = overTheWire('AttemptReport', attemptReportToWire(report));
-        expect(attemptReportFromWire(received)).toStrictEqual(report);
+        expect(attemptReportsFromWire([received])).toStrictEqual([report]);
       }),
     );
   });
@@ -69,7 +67,8 @@ describe('round trips over the wire', () => {
     fc.assert(
       fc.property(anySpec, anyToken, (spec, fencingToken) => {
         const assigned = { jobId: 'j', attempt: 3, fencingToken, spec };
-        expect(assignmentFromWire(overTheWire('Assignment', assignmentToWire(assigned)))).toEqual(assigned);
+        const received = overTheWire('Assignment', assignmentToWire(assigned));
+        expect({ ...attemptRefFromWire(received), spec: jobSpecFromWire(received.spec!) }).toEqual(assigned);
       }),
     );
   });
@@ -81,7 +80,7 @@ describe('round trips over the wire', () => {
   it('keep worker descriptions', () => {
     fc.assert(
       fc.property(anyWorker, (worker) => {
-        expect(workerDescriptionFromHello(overTheWire('Hello', workerDescriptionToHello(worker)))).toEqual(worker);
+        expect(workerDescriptionFromHello(overTheWire('Hello', worker))).toEqual(worker);
       }),
     );
   });
@@ -120,17 +119,21 @@ describe('a job as its users see it', () => {
 
 describe('a report', () => {
   const report = (end: object) => () =>
-    attemptReportFromWire(
+    attemptReportsFromWire([
       overTheWire('AttemptReport', { ...attemptRefToWire(REF), end: { outcome: 'ATTEMPT_STATE_FAILED', ...end } }),
-    );
+    ])[0]!;
 
   it('is refused where it does not say how the attempt ended', () => {
-    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_RUNNING' }))).toEqual(['report.end.outcome']);
-    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_UNSPECIFIED' }))).toEqual(['report.end.outcome']);
+    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_RUNNING' }))).toEqual(['reports.reports[0].end.outcome']);
+    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_UNSPECIFIED' }))).toEqual([
+      'reports.reports[0].end.outcome',
+    ]);
   });
 
   it('is refused with too large a result, as half a result would be a wrong one', () => {
-    expect(violatedFields(report({ result: Buffer.alloc(RESULT_MAX_BYTES + 1) }))).toEqual(['report.end.result']);
+    expect(violatedFields(report({ result: Buffer.alloc(RESULT_MAX_BYTES + 1) }))).toEqual([
+      'reports.reports[0].end.result',
+    ]);
   });
 
   it('keeps the end of a long output and the start of a long message', () => {

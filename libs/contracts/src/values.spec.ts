@@ -1,7 +1,7 @@
 import { featureLabels } from '@synod/jobs';
 import { OUTPUTS_MAX, OUTPUTS_MAX_BYTES, PAYLOAD_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireJobSpecInput, WireJournalWriteInput } from '@synod/wire';
-import { attemptReportFromWire, attemptReportToWire } from './attempts.js';
+import { attemptReportsFromWire, attemptReportToWire } from './attempts.js';
 import { contractError, overTheWire, violatedFields, wireSpec } from './contracts.spec-support.js';
 import { submitJobFromWire } from './job-requests.js';
 import { CLUSTER_DEFAULTS, jobSpecFromWire, jobSpecToWire } from './job-spec.js';
@@ -89,7 +89,8 @@ describe('the outputs of a command', () => {
 });
 
 describe('a report that names stored values', () => {
-  const report = (end: WireAttemptEndInput) => attemptReportFromWire(overTheWire('AttemptReport', { ...ATTEMPT, end }));
+  const report = (end: WireAttemptEndInput) =>
+    attemptReportsFromWire([overTheWire('AttemptReport', { ...ATTEMPT, end })])[0]!;
   const success = { outcome: 'ATTEMPT_STATE_SUCCEEDED' } as const;
   const failure = { outcome: 'ATTEMPT_STATE_FAILED' } as const;
 
@@ -100,7 +101,7 @@ describe('a report that names stored values', () => {
     ];
     const read = report({ ...success, resultRef: REF, outputs });
     expect(read.end).toMatchObject({ outcome: 'succeeded', result: '', resultRef: REF, outputs });
-    expect(attemptReportFromWire(overTheWire('AttemptReport', attemptReportToWire(read)))).toStrictEqual(read);
+    expect(attemptReportsFromWire([overTheWire('AttemptReport', attemptReportToWire(read))])).toStrictEqual([read]);
   });
 
   it('drops them from a failure', () => {

@@ -3,7 +3,6 @@ import { featureLabels, offeredResources, offerLabels, CHILD_JOBS_LABEL, visible
 import { writeNode, writeWorker } from '@synod/wire';
 import type {
   WireHello,
-  WireHelloInput,
   WireNode,
   WireNodeInput,
   WireRegisterNodeRequest,
@@ -67,10 +66,6 @@ export function heldFromHello(hello: WireHello): AttemptRef[] {
     violations.add('hello', 'held', `has ${hello.held.length} attempts; at most ${HELD_MAX}`);
   violations.throwIfAny();
   return hello.held.map((ref, index) => attemptRefFromWire(ref, `hello.held[${index}]`));
-}
-
-export function workerDescriptionToHello(description: WorkerDescription): WireHelloInput {
-  return description;
 }
 
 function compareCodeUnits(a: string, b: string): number {
