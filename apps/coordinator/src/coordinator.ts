@@ -79,7 +79,6 @@ export class Coordinator {
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
-  private boundWebhooks: string | undefined;
   private ownUrl: string | undefined;
 
   constructor(private readonly options: CoordinatorOptions) {
@@ -172,11 +171,6 @@ export class Coordinator {
     return this.boundHttp;
   }
 
-  /** The bound address of the server that serves only webhooks, once it listens. */
-  get webhookAddress(): string | undefined {
-    return this.boundWebhooks;
-  }
-
   /**
    * Starts the coordinator, and resolves with the bound gRPC address once it listens. There may be no leader yet. If
    * this rejects, call `stop`.
@@ -189,7 +183,7 @@ export class Coordinator {
     // a while.
     this.boundHttp = await http?.listen();
     if (http && this.boundHttp) this.ownUrl = `${http.scheme}://${advertisedHttp(this.boundHttp, listen, address)}`;
-    this.boundWebhooks = await this.webhookServer?.listen();
+    const webhookAddress = await this.webhookServer?.listen();
 
     const recovered = await kernel.load();
     if (durable.roster.others.length === 0) checkLogOfLoneMember(recovered, directory, logger);
@@ -213,7 +207,7 @@ export class Coordinator {
       {
         address: bound,
         httpAddress: this.boundHttp,
-        webhookAddress: this.boundWebhooks,
+        webhookAddress,
         members: kernel.members.members,
         appliedSlot,
       },

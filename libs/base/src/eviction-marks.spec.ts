@@ -7,7 +7,6 @@ describe('EvictionMarks', () => {
     marks.note('web', 3);
     marks.note('mail', 5);
     expect(['web', 'mail', 'nightly'].map((user) => marks.through(user))).toEqual([7, 5, -Infinity]);
-    expect(marks.throughAny((user) => user !== 'web')).toBe(5);
   });
 
   it('never hides a gap when there are more users than marks', () => {

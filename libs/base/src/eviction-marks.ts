@@ -21,13 +21,6 @@ export class EvictionMarks {
     return this.byUser.get(user) ?? this.ofAllUsers;
   }
 
-  /** Returns the highest mark of all users for which `isWanted` is true. */
-  throughAny(isWanted: (user: string) => boolean): number {
-    let highest = this.ofAllUsers;
-    for (const [user, order] of this.byUser) if (order > highest && isWanted(user)) highest = order;
-    return highest;
-  }
-
   private mergeOlderHalf(): void {
     const orders = Float64Array.from(this.byUser.values()).sort();
     this.ofAllUsers = orders[orders.length >>> 1] as number;

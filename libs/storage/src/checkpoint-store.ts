@@ -60,9 +60,6 @@ export interface CheckpointBatch {
 
 export interface CheckpointStoreStats {
   readonly flushes: number;
-  readonly lastFlushDurationMs: number;
-  readonly oldestOutstandingFlushMs: number;
-  readonly queuedBatches: number;
   readonly bytesOnDisk: number;
 }
 

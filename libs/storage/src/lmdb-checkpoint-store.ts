@@ -298,9 +298,6 @@ class LmdbCheckpointStore implements CheckpointStore {
     const path = this.#path;
     return {
       flushes: this.#commits.flushes,
-      lastFlushDurationMs: this.#commits.lastFlushDurationMs,
-      oldestOutstandingFlushMs: this.#commits.oldestOutstandingMs,
-      queuedBatches: this.#commits.queued,
       // Read the file size only on demand. `statSync` blocks if the disk hangs, which shouldn't affect callers that
       // want only the other fields.
       get bytesOnDisk() {

@@ -191,8 +191,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
   }
 
   stats(): CheckpointStoreStats {
-    const times = { lastFlushDurationMs: 0, oldestOutstandingFlushMs: 0, bytesOnDisk: 0 };
-    return { flushes: this.#flushes, queuedBatches: this.#queued, ...times };
+    return { flushes: this.#flushes, bytesOnDisk: 0 };
   }
 
   async close(): Promise<void> {

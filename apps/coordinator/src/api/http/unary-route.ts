@@ -37,11 +37,6 @@ export interface UnaryRoute {
   readonly restOfQuery?: { readonly field: string; readonly message: string; readonly names: readonly string[] };
   /** The names in `inQuery` that are required. */
   readonly required?: readonly string[];
-  /**
-   * The name of a request field. If set, the whole HTTP body is the value of that field. By default, the body is an
-   * object with all request fields that aren't in the URL.
-   */
-  readonly bodyField?: string;
   readonly bodyRequired?: boolean;
   /** An example body for the OpenAPI document. Default: an empty object. */
   readonly example?: object;
@@ -115,7 +110,6 @@ export class UnaryRoutes {
 
   private bodyOf(spec: UnaryRoute, request: string): JsonSchema | undefined {
     if (spec.method === 'GET' || spec.method === 'DELETE') return undefined;
-    if (spec.bodyField !== undefined) return this.schemas.property(request, spec.bodyField);
     const { inPath = [], inQuery = [], leftOut = [], fixed = {} } = spec;
     return this.schemas.requestBody(request, [...inPath, ...inQuery, ...leftOut, ...Object.keys(fixed)]);
   }
@@ -176,7 +170,7 @@ function fieldsInHeaders({ inHeaders = {} }: UnaryRoute, { headers }: RouteInput
 }
 
 function requestOf(
-  { bodyField, fixed, inQuery = [], restOfQuery }: UnaryRoute,
+  { fixed, inQuery = [], restOfQuery }: UnaryRoute,
   { path, query, body }: RouteInput,
 ): Record<string, unknown> {
   if (restOfQuery !== undefined) {
@@ -184,5 +178,5 @@ function requestOf(
       Object.fromEntries(Object.entries(query).filter(([name]) => inQuery.includes(name) === isOwn));
     return { ...part(true), [restOfQuery.field]: part(false) };
   }
-  return { ...(bodyField === undefined ? body : { [bodyField]: body }), ...query, ...path, ...fixed };
+  return { ...body, ...query, ...path, ...fixed };
 }

@@ -138,7 +138,7 @@ describe('checkpoint writer', () => {
     expect(harness.changed.size).toBe(5);
     await settled();
     expect(harness.written).toMatchObject([{ slot: 1 }]);
-    expect(harness.writer.stats).toMatchObject({ batches: 1, records: 5, lastBatchRecords: 5 });
+    expect(harness.written[0]?.changes).toHaveLength(5);
   });
 
   it('many changes are hashed in slices, with pauses, before the batch is cut', async () => {
@@ -190,7 +190,7 @@ describe('checkpoint writer', () => {
     }
     await harness.writer.written();
     const prepared = harness.hashed.reduce((sum, rows) => sum + rows);
-    expect(prepared / harness.writer.stats.lastBatchRecords).toBeGreaterThan(0.85);
+    expect(prepared / harness.written.at(-1)!.changes.length).toBeGreaterThan(0.85);
   });
 
   it('pause finishes the current batch and starts no other until resume', async () => {

@@ -92,18 +92,6 @@ export interface CheckpointWriterModules {
   readonly logger: Logger;
 }
 
-/** Counters of the checkpoint writer, for metrics. */
-export interface CheckpointWriterStats {
-  readonly batches: number;
-  readonly records: number;
-  readonly lastBatchRecords: number;
-  /**
-   * The longest time so far that starting a checkpoint write has blocked the event loop. That time is spent on hashing
-   * the state and collecting its changes.
-   */
-  readonly longestCutMs: number;
-}
-
 /** Why no checkpoint can be written at the moment. */
 export interface CheckpointSetback {
   readonly cause: string;
@@ -147,20 +135,11 @@ export class CheckpointWriter {
   /** True if collecting the changes has failed halfway. Some may be lost, so no later checkpoint would be exact. */
   private hasLostChanges = false;
   private failure: CheckpointSetback | undefined;
-  private batches = 0;
-  private records = 0;
-  private lastBatchRecords = 0;
-  private longestCutMs = 0;
 
   constructor(
     private readonly options: CheckpointWriterOptions,
     private readonly modules: CheckpointWriterModules,
   ) {}
-
-  get stats(): CheckpointWriterStats {
-    const { batches, records, lastBatchRecords, longestCutMs } = this;
-    return { batches, records, lastBatchRecords, longestCutMs };
-  }
 
   /** Undefined unless the last write has failed, or the disk is too full for the next. */
   get setback(): CheckpointSetback | undefined {
@@ -305,9 +284,6 @@ export class CheckpointWriter {
     }
     this.failure = undefined;
     component.succeed(POSTPONED);
-    this.batches += 1;
-    this.records += taken.length;
-    this.lastBatchRecords = taken.length;
     this.modules.logger.debug({ slot, records: taken.length, cutMs }, 'checkpoint written');
     flushed(slot);
   }
@@ -329,7 +305,6 @@ export class CheckpointWriter {
     // all changes so far.
     this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
-    this.longestCutMs = Math.max(this.longestCutMs, cutMs);
     return { slot, stateHash, taken, changedBytes, cutMs };
   }
 

@@ -409,11 +409,11 @@ const setFeatureLevel = record({ type: only('setFeatureLevel'), level: count });
  */
 export type SetFeatureLevel = ValueOf<typeof setFeatureLevel>;
 
-const advanceTime = record({ type: only('advanceTime') });
 /**
  * Advances the state machine's clock, so that timers that are due fire. The leader proposes this command. The new time
  * needs no field of its own, because every command carries a timestamp.
  */
+const advanceTime = record({ type: only('advanceTime') });
 
 const judgedWaits = record({
   /** The other schedules that this one waits for, with the revisions that the coordinator found fit for that. */

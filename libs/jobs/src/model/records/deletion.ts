@@ -50,11 +50,11 @@ export const deleteJobCommand = record({
  */
 export type DeleteJob = ValueOf<typeof deleteJobCommand>;
 
-export const confirmPurgeCommand = record({ type: only('confirmPurge'), memberId: text, throughOrder: count });
 /** Says that a member's own stores hold nothing of the deletions up to `throughOrder`. */
+export const confirmPurgeCommand = record({ type: only('confirmPurge'), memberId: text, throughOrder: count });
 
-export const forgetDeletionsCommand = record({ type: only('forgetDeletions'), throughOrder: count });
 /** Removes deletions from the state. The leader proposes it once every member has confirmed them. */
+export const forgetDeletionsCommand = record({ type: only('forgetDeletions'), throughOrder: count });
 
 /** What identifies a job and its parent. Both records and events have these fields. */
 export interface JobWithParent {

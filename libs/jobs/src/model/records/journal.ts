@@ -67,11 +67,11 @@ export const journalEntryKind = sinceWords(
 /** The method with which a handler has created an entry. Every kind but `step` is a wait. */
 export type JournalEntryKind = ValueOf<typeof journalEntryKind>;
 
-const journalEntryState = word('waiting', 'succeeded', 'failed', 'interrupted');
 /**
  * A later attempt gets the value of a `succeeded` entry, and the error of a `failed` one. An `interrupted` step threw
  * an error that ended its attempt, and runs again.
  */
+const journalEntryState = word('waiting', 'succeeded', 'failed', 'interrupted');
 
 const journalEntry = record({
   name: text,
