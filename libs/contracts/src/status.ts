@@ -12,7 +12,7 @@ export function status(name: StatusName, reason: string, message: string, extras
   return { status: name, reason, message, metadata, violations, retryAfterMs };
 }
 
-/** Rounds up, so that a small bundle isn't shown as 0 MiB. */
+/** Rounds up, so that a small bundle or value isn't shown as 0 MiB. */
 export function mebibytes(bytes: number): string {
   return `${Math.ceil((bytes / 2 ** 20) * 100) / 100} MiB`;
 }

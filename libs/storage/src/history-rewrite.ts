@@ -2,6 +2,7 @@ import { unseal } from './bytes.js';
 import type { BatchUpdate } from './history-group-index.js';
 import { blockKey, entriesWhere, rowKey } from './history-index.js';
 import type { JobPlace } from './history-index.js';
+import { textOfKey } from './history-store.js';
 import type { BatchChange, BlockKey, BlockSummary } from './history-store.js';
 import { SpanPlaces, termKey } from './history-terms.js';
 import { sealed, summarize, toJson } from './history-writes.js';
@@ -51,12 +52,12 @@ export function planRewrite(
     return left !== undefined && left.length > 0;
   };
   const jobsLeft = new Map([
-    ...removed.map((block) => [textOf(block), NO_PLACES] as const),
-    ...replaced.map((block) => [textOf(block), SpanPlaces.of(block.jobs)] as const),
+    ...removed.map((block) => [textOfKey(block), NO_PLACES] as const),
+    ...replaced.map((block) => [textOfKey(block), SpanPlaces.of(block.jobs)] as const),
   ]);
   const survivors = new SpanPlaces();
   const survivesIn = (block: BlockKey): ((job: JobPlace) => boolean) => {
-    const places = jobsLeft.get(textOf(block));
+    const places = jobsLeft.get(textOfKey(block));
     return (job) => {
       if (places?.has(job) === false) return false;
       survivors.add(job);
@@ -74,9 +75,9 @@ export function planRewrite(
     })
     .filter(([, names]) => names.length > 0);
 
-  const replacements = new Map(replaced.map((block) => [textOf(block), block]));
+  const replacements = new Map(replaced.map((block) => [textOfKey(block), block]));
   const after = before.flatMap((block): readonly BlockSummary[] => {
-    const name = textOf(block);
+    const name = textOfKey(block);
     if (!jobsLeft.has(name)) return [block];
     const replacement = replacements.get(name);
     return replacement === undefined ? [] : [replacement];
@@ -86,7 +87,3 @@ export function planRewrite(
 }
 
 const NO_PLACES = new SpanPlaces();
-
-function textOf({ slot, part }: BlockKey): string {
-  return `${String(slot)}.${String(part)}`;
-}

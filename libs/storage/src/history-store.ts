@@ -221,3 +221,13 @@ export interface HistoryStore {
   /** Closes the store. Safe to call more than once. */
   close(): Promise<void>;
 }
+
+/** Returns a text that identifies the block, for use in maps and sets. */
+export function textOfKey({ slot, part }: BlockKey): string {
+  return `${String(slot)}.${String(part)}`;
+}
+
+/** Orders blocks by slot, and then by part. */
+export function compareKeys(left: BlockKey, right: BlockKey): number {
+  return left.slot - right.slot || left.part - right.part;
+}

@@ -22,6 +22,7 @@ export type {
   SlotRange,
   StoredBlock,
 } from './history-store.js';
+export { compareKeys, textOfKey } from './history-store.js';
 export type {
   CheckpointBatch,
   CheckpointChange,

@@ -1,5 +1,6 @@
 import type { JobPlace } from './history-index.js';
 import { countJobs, NO_JOBS, sharesByGroup, withShare } from './history-shares.js';
+import { compareKeys, textOfKey } from './history-store.js';
 import type {
   BatchChange,
   BatchShare,
@@ -52,7 +53,9 @@ export class MemoryHistoryStore implements HistoryStore {
 
   blocksOf(job: JobPlace): readonly StoredBlock[] {
     const blocks = this.byJob.get(textOfJob(job)) ?? [];
-    return blocks.map(({ slot, part, batch }) => ({ slot, part, batch })).sort((left, right) => compare(right, left));
+    return blocks
+      .map(({ slot, part, batch }) => ({ slot, part, batch }))
+      .sort((left, right) => compareKeys(right, left));
   }
 
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[] {
@@ -94,7 +97,7 @@ export class MemoryHistoryStore implements HistoryStore {
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[] {
     let bytes = 0;
     return this.blocks()
-      .filter((block) => compare(block, from) >= 0 && block.slot <= throughSlot)
+      .filter((block) => compareKeys(block, from) >= 0 && block.slot <= throughSlot)
       .filter(({ records }, index) => (bytes += records.length) <= maxBytes || index === 0);
   }
 
@@ -185,7 +188,7 @@ export class MemoryHistoryStore implements HistoryStore {
   }
 
   private blocks(): readonly HistoryBlock[] {
-    return [...this.byKey.values()].sort(compare);
+    return [...this.byKey.values()].sort(compareKeys);
   }
 }
 
@@ -210,20 +213,12 @@ function placesOf(jobs: readonly number[]): JobPlace[] {
   return places;
 }
 
-function textOfKey({ slot, part }: BlockKey): string {
-  return `${String(slot)}.${String(part)}`;
-}
-
 function textOfJob({ slot, index }: JobPlace): string {
   return `${String(slot)}/${String(index)}`;
 }
 
-function compare(left: BlockKey, right: BlockKey): number {
-  return left.slot - right.slot || left.part - right.part;
-}
-
 function compareShares(left: BatchShare, right: BatchShare): number {
-  return left.oldestMs - right.oldestMs || compare(left.batch, right.batch);
+  return left.oldestMs - right.oldestMs || compareKeys(left.batch, right.batch);
 }
 
 function compareJobs(left: JobPlace, right: JobPlace): number {

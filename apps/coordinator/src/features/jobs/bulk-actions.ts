@@ -17,6 +17,7 @@ import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import type { RouteTools } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES } from '../../kernel/history/read-sizes.js';
@@ -80,23 +81,28 @@ const RESERVED_SHARE = 0.05;
  */
 const REFUSALS: ReadonlySet<string> = new Set(['NOT_FOUND', 'ABORTED', 'FAILED_PRECONDITION']);
 
+/** The HTTP route of a bulk action. `exampleFields` are the action's own fields in the OpenAPI example. */
+function bulkRoute(path: string, summary: string, exampleFields: object = {}) {
+  return (tools: RouteTools) =>
+    withEmptySelectors(
+      tools.unaryRoute({
+        method: 'POST',
+        path,
+        tag: 'jobs',
+        summary,
+        bodyRequired: true,
+        responseField: 'result',
+        problems: [409],
+        example: { filter: { queue: 'mail' }, dryRun: true, ...exampleFields },
+      }),
+    );
+}
+
 export function bulkRpcs(modules: BulkModules) {
   return defineRpcs({
     cancelJobs: {
       permission: SUBMIT_MANY,
-      http: (tools) =>
-        withEmptySelectors(
-          tools.unaryRoute({
-            method: 'POST',
-            path: '/v1/jobs:cancel',
-            tag: 'jobs',
-            summary: 'Cancel many jobs',
-            bodyRequired: true,
-            responseField: 'result',
-            problems: [409],
-            example: { filter: { queue: 'mail' }, dryRun: true },
-          }),
-        ),
+      http: bulkRoute('/v1/jobs:cancel', 'Cancel many jobs'),
       handler: unary((request, call) => {
         const { reason, force, ...selection } = cancelJobsFromWire(request);
         return act(modules, selection, call, {
@@ -123,19 +129,7 @@ export function bulkRpcs(modules: BulkModules) {
 
     retryJobs: {
       permission: SUBMIT_MANY,
-      http: (tools) =>
-        withEmptySelectors(
-          tools.unaryRoute({
-            method: 'POST',
-            path: '/v1/jobs:retry',
-            tag: 'jobs',
-            summary: 'Retry many jobs',
-            bodyRequired: true,
-            responseField: 'result',
-            problems: [409],
-            example: { filter: { queue: 'mail' }, dryRun: true },
-          }),
-        ),
+      http: bulkRoute('/v1/jobs:retry', 'Retry many jobs'),
       handler: unary((request, call) => {
         const findParent: FindJob = async (jobId) => {
           const parent = await modules.findJob(jobId);
@@ -163,19 +157,7 @@ export function bulkRpcs(modules: BulkModules) {
 
     changeJobs: {
       permission: SUBMIT_MANY,
-      http: (tools) =>
-        withEmptySelectors(
-          tools.unaryRoute({
-            method: 'POST',
-            path: '/v1/jobs:change',
-            tag: 'jobs',
-            summary: 'Change the priority or the queue of many jobs',
-            bodyRequired: true,
-            responseField: 'result',
-            problems: [409],
-            example: { filter: { queue: 'mail' }, dryRun: true, priority: 5 },
-          }),
-        ),
+      http: bulkRoute('/v1/jobs:change', 'Change the priority or the queue of many jobs', { priority: 5 }),
       handler: unary((request, call) => {
         const { priority, queue, ...selection } = changeJobsFromWire(request);
         if (queue !== undefined) checkQueue(call, queue);
@@ -205,19 +187,7 @@ export function bulkRpcs(modules: BulkModules) {
 
     deleteJobs: {
       permission: SUBMIT_MANY,
-      http: (tools) =>
-        withEmptySelectors(
-          tools.unaryRoute({
-            method: 'POST',
-            path: '/v1/jobs:delete',
-            tag: 'jobs',
-            summary: 'Delete many finished jobs',
-            bodyRequired: true,
-            responseField: 'result',
-            problems: [409],
-            example: { filter: { queue: 'mail' }, dryRun: true },
-          }),
-        ),
+      http: bulkRoute('/v1/jobs:delete', 'Delete many finished jobs'),
       handler: unary((request, call) => {
         const ancestors = new OwnAncestors(modules);
         return act(modules, deleteJobsFromWire(request), call, {

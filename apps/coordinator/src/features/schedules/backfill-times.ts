@@ -5,9 +5,8 @@ import type { Period } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { JobsView, ScheduleRecord } from '@synod/jobs';
 import { invalidField } from './requested-dates.js';
-import { datesOf } from './run-dates.js';
+import { datesOf, zoneOfDates } from './run-dates.js';
 import type { ScheduleTimes } from './schedule-times.js';
-import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 /** One time of a backfill. */
 export interface BackfillTime {
@@ -31,7 +30,7 @@ interface Modules {
 
 /** Resolves the ends of the query in the schedule's time zone. If the last day is today, the period ends now. */
 export function periodOf({ from, through }: BackfillQuery, record: ScheduleRecord, nowMs: number): Period {
-  const timeZone = timeZoneOf(record);
+  const timeZone = zoneOfDates(record);
   const { firstMs } = readBound('from', from, timeZone);
   const end = readBound('through', through, timeZone);
   const endField = typeof through === 'string' ? 'through' : 'to_ms';
@@ -98,7 +97,7 @@ export async function formerTimes(
 
 /** Whether the period has this time. A time that lies outside its own day is in every period that touches that day. */
 export function isInPeriod(record: ScheduleRecord, { nominalMs, date }: BackfillTime, period: Period): boolean {
-  const day = readPeriod(date, () => timeZoneOf(record));
+  const day = readPeriod(date, () => zoneOfDates(record));
   if (nominalMs < day.firstMs || nominalMs > day.lastMs) {
     return day.firstMs <= period.lastMs && day.lastMs >= period.firstMs;
   }
@@ -108,10 +107,6 @@ export function isInPeriod(record: ScheduleRecord, { nominalMs, date }: Backfill
 export function inOrderOfTime(left: BackfillTime, right: BackfillTime): number {
   if (left.date !== right.date) return left.date < right.date ? -1 : 1;
   return left.nominalMs - right.nominalMs;
-}
-
-function timeZoneOf({ spec }: ScheduleRecord): string {
-  return spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
 }
 
 function readBound(field: string, bound: number | string, timeZone: string): Period {

@@ -17,3 +17,8 @@ export function datesField(
 ): Pick<DueSchedule, 'dates'> {
   return featureLevel < WORKFLOW_CORRECTIONS_LEVEL ? {} : { dates: datesOf(record, nominalMs) };
 }
+
+/** Returns the time zone in which the runs of a schedule get their dates. */
+export function zoneOfDates({ spec }: ScheduleRecord): string {
+  return spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
+}

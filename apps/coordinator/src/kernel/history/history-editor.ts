@@ -1,5 +1,6 @@
 import { parseJobId } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
+import { compareKeys, textOfKey } from '@synod/storage';
 import type { BatchChange, BlockKey, BlockSummary, HistoryStore, StoredBlock } from '@synod/storage';
 import type { TimeSlices } from '../time-slices.js';
 import { editBlock } from './block-edits.js';
@@ -150,12 +151,4 @@ function weightOf(blocks: readonly BlockSummary[]): number {
   for (const { shares } of blocks)
     for (const { jobs, bytes } of shares) weight += jobs / JOBS_PER_KEY + bytes / PAGE_BYTES;
   return weight;
-}
-
-export function textOfKey({ slot, part }: BlockKey): string {
-  return `${String(slot)}.${String(part)}`;
-}
-
-function compareKeys(left: BlockKey, right: BlockKey): number {
-  return left.slot - right.slot || left.part - right.part;
 }

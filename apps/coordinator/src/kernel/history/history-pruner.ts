@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import type { JobId, JobRecord } from '@synod/jobs';
+import { textOfKey } from '@synod/storage';
 import type { BlockKey, BlockShare, BlockSummary, HistoryStore } from '@synod/storage';
-import { textOfKey } from './history-editor.js';
 import type { HistoryEditor, PlanBlock } from './history-editor.js';
 import { parseGroup } from './history-groups.js';
 import type { Group } from './history-groups.js';

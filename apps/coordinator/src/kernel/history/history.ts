@@ -3,6 +3,7 @@ import { decodeJobRecords } from '@synod/contracts';
 import { mintJobId, parseJobId } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
+import { textOfKey } from '@synod/storage';
 import type {
   BlockKey,
   BlockRecords,
@@ -20,7 +21,7 @@ import { TimeSlices } from '../time-slices.js';
 import { DecodedBlocks } from './decoded-blocks.js';
 import { readableRecords, repairAndSelect } from './fetched-blocks.js';
 import { describeStoredBlock } from './history-blocks.js';
-import { HistoryEditor, textOfKey } from './history-editor.js';
+import { HistoryEditor } from './history-editor.js';
 import { MAX_GROUPS } from './history-groups.js';
 import { encodeRemovals, hasAssumedHorizon, horizonOf, outdatedJobs } from './history-horizons.js';
 import type { HistoryHorizon, HorizonScope } from './history-horizons.js';

@@ -1,4 +1,5 @@
 import type { CommandEnvelope } from '../../model/commands/commands.js';
+import { refused } from '../../model/commands/replies.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { MAX_NAMED_SECRETS, MAX_NAMED_SECRETS_BYTES } from '../../model/records/named-secret.js';
@@ -66,8 +67,4 @@ function refusalByLimits(
 
 function bytesOf({ queues, encrypted }: Content): number {
   return queues.reduce((sum, queue) => sum + queue.length, encrypted.ciphertext.length);
-}
-
-function refused(refusal: CommandRefusal): StoredReply {
-  return { type: 'refused', refusal };
 }

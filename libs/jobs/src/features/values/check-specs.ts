@@ -1,5 +1,6 @@
 // Checks the values of a spec when it enters the state. A hash is no credential, so a caller may name only what it has
 // uploaded, and a refusal doesn't reveal whether the cluster has the value.
+import { refused } from '../../model/commands/replies.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec, Task } from '../../model/records/job.js';
@@ -70,8 +71,4 @@ function needsStore(task: Task): boolean {
 function payloadExpired(spec: JobSpec, { sha256 }: ValueRef): CommandRefusal {
   const step = stepsOf(spec).find(({ job }) => valuesOf(job).some((value) => value.sha256 === sha256));
   return { code: 'valueExpired', sha256, use: 'payload', name: step?.name ?? '' };
-}
-
-function refused(refusal: CommandRefusal): StoredReply {
-  return { type: 'refused', refusal };
 }

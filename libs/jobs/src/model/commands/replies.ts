@@ -408,3 +408,7 @@ export type CommandReply =
       readonly duplicates?: readonly number[];
       readonly handlerConflict?: HandlerConflict;
     };
+
+export function refused(refusal: CommandRefusal): StoredReply {
+  return { type: 'refused', refusal };
+}

@@ -6,8 +6,8 @@ import type { ScheduleDay } from '@synod/jobs';
 import type { WireListScheduleDaysResponseInput, WireScheduleDayInput } from '@synod/wire';
 import { shownOutdated } from '../../../api/shown-outdated.js';
 import { frequencyOf, lacksDayTimes, timesOnDate } from '../day-times.js';
+import { zoneOfDates } from '../run-dates.js';
 import type { ScheduleTimes } from '../schedule-times.js';
-import { timingOfRecord, zoneOf } from '../schedule-timing.js';
 import { countBusyDay, openTimesOfBusyDay } from './busy-day.js';
 import { expectedTimes } from './expected-times.js';
 import { readKeptRuns, withDoubt } from './kept-runs.js';
@@ -37,7 +37,7 @@ export async function listDays(
 ): Promise<WireListScheduleDaysResponseInput> {
   const { view, schedule, nowMs } = sources;
   const times = sources.scheduleTimes.of(schedule);
-  const timeZone = schedule.spec.timeZone ?? zoneOf(timingOfRecord(schedule.spec.timing));
+  const timeZone = zoneOfDates(schedule);
   const expected = expectedTimes(view, schedule, timeZone, nowMs);
   const counter = new TimeCounter(times, schedule.spec);
   const withTimes = dates.length === 1;

@@ -4,8 +4,8 @@ import { readPeriod } from '@synod/cron';
 import { DAY_TIMES_LEVEL, ON_REQUEST_TIMING, ON_TIME_MS } from '@synod/jobs';
 import type { JobId, JobsView, OpenTime, ScheduleDay, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { timesOnDate } from '../day-times.js';
+import { zoneOfDates } from '../run-dates.js';
 import { ScheduleTimes } from '../schedule-times.js';
-import { timingOfRecord, zoneOf } from '../schedule-timing.js';
 
 /** Why a run that a day needs won't come by itself. */
 export type Obstacle =
@@ -139,8 +139,4 @@ export function lostRuns(before: DayOutlook, after: DayOutlook): NeededRun[] {
     const same = before.needed.find((run) => run.nominalMs === nominalMs);
     return obstacle !== undefined && (same ? [same] : before.needed).every((run) => run.obstacle !== obstacle);
   });
-}
-
-export function zoneOfDates({ spec }: ScheduleRecord): string {
-  return spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
 }

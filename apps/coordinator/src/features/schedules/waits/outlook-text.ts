@@ -2,7 +2,7 @@
 import { dateAt } from '@synod/cron';
 import type { JobState, ScheduleRecord } from '@synod/jobs';
 import type { AwaitedDay } from '@synod/scheduling';
-import { zoneOfDates } from './day-outlook.js';
+import { zoneOfDates } from '../run-dates.js';
 import type { DayOutlook, NeededRun } from './day-outlook.js';
 
 const ENDINGS: Partial<Record<JobState, string>> = { expired: 'has expired', cancelled: 'was cancelled' };

@@ -5,10 +5,11 @@ import type { JobsView } from '@synod/jobs';
 import type { SlicedWork } from '../../../kernel/slices.js';
 import { awaitedRangesOf } from '../awaited-ranges.js';
 import { timesOnDate } from '../day-times.js';
+import { zoneOfDates } from '../run-dates.js';
 import { ScheduleTimes } from '../schedule-times.js';
 import { timingOfRecord } from '../schedule-timing.js';
 import type { ChangedView } from './changed-view.js';
-import { DayOutlooks, lostRuns, zoneOfDates } from './day-outlook.js';
+import { DayOutlooks, lostRuns } from './day-outlook.js';
 import type { NeededRun } from './day-outlook.js';
 import { describeDay } from './outlook-text.js';
 

@@ -3,7 +3,8 @@ import { wakeJob } from '../../../life-cycle/journal-waits.js';
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { beginJob } from '../../../life-cycle/transitions.js';
 import type { CommandEnvelope, SendMessage } from '../../../model/commands/commands.js';
-import type { CommandRefusal, StoredReply, UndeliverableCause } from '../../../model/commands/replies.js';
+import { refused } from '../../../model/commands/replies.js';
+import type { StoredReply, UndeliverableCause } from '../../../model/commands/replies.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
@@ -123,8 +124,4 @@ function refuseCreation(
     refuseOverJobLimit(state, 1) ??
     refuseOverCaps(state, [spec])
   );
-}
-
-function refused(refusal: CommandRefusal): StoredReply {
-  return { type: 'refused', refusal };
 }

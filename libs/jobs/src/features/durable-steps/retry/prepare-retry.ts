@@ -1,5 +1,6 @@
 import type { RetryJob } from '../../../model/commands/commands.js';
-import type { CommandRefusal, StoredReply } from '../../../model/commands/replies.js';
+import { refused } from '../../../model/commands/replies.js';
+import type { StoredReply } from '../../../model/commands/replies.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../../model/records/job.js';
@@ -77,8 +78,4 @@ function refuseWithoutRoom(state: JobsState, caller: JobRecord, called: readonly
     refuseOverMemory(state, bytes) ??
     refuseOverCaps(state, specs)
   );
-}
-
-function refused(refusal: CommandRefusal): StoredReply {
-  return { type: 'refused', refusal };
 }
