@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { FreshReads, isolate, LocalCluster, NamespaceNetwork, namespacesMissing, SteadyLoad } from '@synod/e2e';
+import { measureEachBuild } from './backlog/each-build.js';
 import { startHandlers } from './programs.js';
 import { median } from './report.js';
 import type { Row } from './report.js';
@@ -7,6 +8,7 @@ import type { Row } from './report.js';
 export interface FailoverOptions {
   /** How long each kind of fault is repeated. */
   readonly faultSeconds: number;
+  readonly beside: string | undefined;
 }
 
 const COORDINATORS = 3;
@@ -27,9 +29,13 @@ const ANSWER_LIMIT_MS = 30_000;
  * Measures how long submissions go unacknowledged after the leader is lost, at default settings and under a light load.
  * Each fault lasts until every client has been answered, so the old leader's return never shortens a measurement.
  */
-export async function measureFailover({ faultSeconds }: FailoverOptions): Promise<Row[]> {
+export function measureFailover({ faultSeconds, beside }: FailoverOptions): Promise<Row[]> {
+  return measureEachBuild(beside, (apps) => measureBuild(apps, faultSeconds));
+}
+
+async function measureBuild(apps: string, faultSeconds: number): Promise<Row[]> {
   const rows: Row[] = [];
-  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 }), async (loaded) => {
+  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, apps }), async (loaded) => {
     rows.push(...(await repeatFault('leader killed', loaded, faultSeconds, killLeader)));
     rows.push(...(await repeatFault('leader stopped', loaded, faultSeconds, stopLeader)));
   });
@@ -39,7 +45,7 @@ export async function measureFailover({ faultSeconds }: FailoverOptions): Promis
     return rows;
   }
   const network = await NamespaceNetwork.open(COORDINATORS);
-  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, network }), async (loaded) => {
+  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, apps, network }), async (loaded) => {
     const fromPeers = cutOffLeader(network, network.coordinatorIds);
     rows.push(...(await repeatFault('leader cut off from its peers', loaded, faultSeconds, fromPeers)));
     const fromAll = cutOffLeader(network, network.hosts);
