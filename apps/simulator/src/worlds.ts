@@ -10,6 +10,7 @@ import { fairShareWorld } from './scheduler/sharing/fair-share-world.js';
 import { keyLimitsWorld } from './scheduler/sharing/key-limits-world.js';
 import { largeJobsWorld } from './scheduler/sharing/large-jobs-world.js';
 import { signalsWorld } from './scheduler/signals-world.js';
+import { slowClusterWorld } from './scheduler/slow-cluster/slow-cluster-world.js';
 import { turnsWorld } from './scheduler/turns/turns-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
@@ -25,6 +26,7 @@ export const WORLDS: readonly World[] = [
   consensus,
   scheduler,
   rollingRestartWorld(),
+  slowClusterWorld(),
   signalsWorld(),
   workflowsWorld(),
   parametersWorld(),

@@ -1,7 +1,7 @@
 import { ballotOwner, compareBallots, equalBallots, ZERO_BALLOT } from './ballot.js';
 import type { Environment } from './environment.js';
 import type { MemberReport, PollReplyBody } from './messages.js';
-import { LEADER_TIMEOUT_ROUNDS, MAX_UNHAPPY_ROUNDS, ROUNDS_BETWEEN_FULL_ONES } from './options.js';
+import { LEADER_TIMEOUT_ROUNDS, MAX_UNHAPPY_ROUNDS, ROUNDS_BETWEEN_FULL_ONES, TOLERATED_LAGS } from './options.js';
 import { RoundLength } from './round-length.js';
 import type { Awaited } from './round-length.js';
 import type { Ballot, NodeId } from './types.js';
@@ -55,8 +55,8 @@ export class Election {
   /** The ballot of the leader or candidate that this node follows. `ZERO_BALLOT` if this node follows nobody. */
   private followedBallot: Ballot;
   private happyNow = false;
-  /** Until this time, this follower assumes that its leader works, even if the leader doesn't reply. */
-  private leaderTimesOutAtMs = -Infinity;
+  /** When this follower's leader last replied that it works. */
+  private leaderRepliedAtMs = -Infinity;
   private pollRound = 0;
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
@@ -93,11 +93,6 @@ export class Election {
 
   get round(): number {
     return this.pollRound;
-  }
-
-  /** The current length of an election round, in milliseconds. */
-  get roundLengthMs(): number {
-    return this.roundLength.ms;
   }
 
   /**
@@ -152,7 +147,7 @@ export class Election {
     if (order === 0 || (order < 0 && this.happyNow)) return;
     this.followedBallot = ballot;
     this.happyNow = true;
-    this.leaderTimesOutAtMs = -Infinity;
+    this.leaderRepliedAtMs = -Infinity;
     this.followedSinceRound = this.pollRound;
     this.unhappyRounds = 0;
   }
@@ -170,6 +165,15 @@ export class Election {
     this.happyNow = true;
     this.unhappyRounds = 0;
     this.supportedInRound.clear();
+  }
+
+  /**
+   * Lengthens the rounds so that a leader isn't deposed for a delay that is usual in its group. Returns how many times
+   * as long as configured they now are.
+   */
+  adaptTo(groupLagMs: number): number {
+    this.roundLength.raiseTo((TOLERATED_LAGS * groupLagMs) / LEADER_TIMEOUT_ROUNDS);
+    return this.roundLength.stretch;
   }
 
   /**
@@ -222,7 +226,7 @@ export class Election {
     this.replies.set(from, reply);
     if (standing.ownBallot === undefined && this.isHappyLeader(from, reply)) {
       this.happyNow = true;
-      this.leaderTimesOutAtMs = this.env.nowMs + LEADER_TIMEOUT_ROUNDS * this.env.options.electionRoundMs;
+      this.leaderRepliedAtMs = this.env.nowMs;
     }
     return this.judgeEarly(standing);
   }
@@ -300,7 +304,8 @@ export class Election {
     if (this.happyNow && this.followedSinceRound === this.pollRound) return 'stay';
     const leader = ballotOwner(this.followedBallot);
     const reply = leader === undefined ? undefined : this.replies.get(leader);
-    if (reply === undefined && this.happyNow && this.env.nowMs < this.leaderTimesOutAtMs) return 'stay';
+    const timesOutAtMs = this.leaderRepliedAtMs + LEADER_TIMEOUT_ROUNDS * this.env.options.electionRoundMs;
+    if (reply === undefined && this.happyNow && this.env.nowMs < timesOutAtMs) return 'stay';
     this.happyNow = leader !== undefined && reply !== undefined && this.isHappyLeader(leader, reply);
     return this.askedAll && this.mayTakeOver(standing) ? 'takeOver' : 'stay';
   }

@@ -10,7 +10,8 @@ import type { NodeId } from './types.js';
  */
 export interface Environment {
   readonly nodeId: NodeId;
-  readonly options: ReplicaOptions;
+  /** The configured options, with `electionRoundMs` and `resendAfterMs` stretched while the group is slow. */
+  options: ReplicaOptions;
   readonly membership: Membership;
   readonly outbox: Outbox;
   readonly counters: ReplicaCounters;

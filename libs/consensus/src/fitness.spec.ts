@@ -116,6 +116,41 @@ describe('a group in which no node is healthy', () => {
   });
 });
 
+describe('a slow leader', () => {
+  const stalled = { happy: false, reason: 'eventLoop', isSlow: true, lagMs: 500 };
+  const hung = { happy: false, reason: 'disk', isSlow: true, lagMs: 5_000 };
+
+  it.each([
+    ['gives way to a peer that is quick', stalled, { lagMs: 20 }, 'follower'],
+    ['gives way to a healthy peer whose version reports no lag', stalled, {}, 'follower'],
+    ['stays if its peers are only between two stalls', stalled, { lagMs: 450 }, 'leader'],
+    ['stays if its peers have just stalled too', stalled, { unfitReason: 'eventLoop' }, 'leader'],
+    ['gives way to a throttled peer if its own disk hangs', hung, { unfitReason: 'eventLoop', lagMs: 450 }, 'follower'],
+    ['stays if the disks of its peers hang too', hung, { unfitReason: 'disk', lagMs: 4_000 }, 'leader'],
+  ])('%s', (_, health, report, role) => {
+    const solo = new Solo();
+    solo.lead();
+    for (const peer of solo.peers) solo.reply(peer, report);
+    solo.tick(10, health);
+    expect(solo.status.role).toBe(role);
+  });
+
+  it.each([
+    ['may be silent for a second if every member lags', 450, true],
+    ['has only the usual time to reply if one member is quick', 0, false],
+  ])('%s', (_, lagMs, isStillFollowed) => {
+    const solo = new Solo();
+    const following = { leader: ballot(1, 'c2'), ballot: ballot(1, 'c2'), happy: true };
+    solo.tick();
+    solo.reply('c2', { ...following, lagMs: 450 });
+    for (let tick = 0; tick < 20; tick += 1) {
+      solo.reply('c3', { ...following, lagMs });
+      solo.tick(50, { ...HEALTHY, lagMs: 450 });
+    }
+    expect(solo.status.happy).toBe(isStillFollowed);
+  });
+});
+
 describe('a full disk', () => {
   const full = { ...HEALTHY, mayWrite: false };
   const b3 = ballot(5, 'c3');

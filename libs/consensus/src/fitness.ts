@@ -1,7 +1,7 @@
 import type { Environment } from './environment.js';
 import type { HostHealth } from './io.js';
 import type { MemberReport } from './messages.js';
-import { CLOCK_SAMPLE_LASTS_ROUNDS, MAX_UNHAPPY_ROUNDS } from './options.js';
+import { CLOCK_SAMPLE_LASTS_ROUNDS, MAX_UNHAPPY_ROUNDS, TOLERATED_LAGS } from './options.js';
 import type { NodeId } from './types.js';
 
 /** The status that a peer last reported. */
@@ -11,6 +11,7 @@ export interface PeerReport {
   readonly happy: boolean;
   readonly unfitReason: string;
   readonly featureLevel: number;
+  readonly lagMs: number;
 }
 
 interface ClockSample {
@@ -40,11 +41,20 @@ export class Fitness {
 
   /**
    * Whether this node may lead. A node with a full disk or a skewed clock never may. A node on an unhealthy host may
-   * lead only if no peer is healthy, because some node has to lead even when all hosts are overloaded.
+   * lead only if no peer is doing better, because some node has to lead even when all hosts are overloaded.
    */
   get fitEnough(): boolean {
     if (this.fit) return true;
-    return this.env.mayWrite && !this.clockIsOff && !this.env.membership.peers.some((peer) => this.isHealthy(peer));
+    return this.env.mayWrite && !this.clockIsOff && !this.recentReports().some((peer) => this.isDoingBetter(peer));
+  }
+
+  get lagMs(): number {
+    return this.health.lagMs ?? 0;
+  }
+
+  /** The lag of the quickest voter that is in contact, this node included. It is high only if all of them are slow. */
+  get groupLagMs(): number {
+    return Math.min(this.lagMs, ...this.recentReports().map(({ lagMs }) => lagMs));
   }
 
   /** One word that says why this node is unfit to lead, such as `diskFull` or `clock`. Empty if the node is fit. */
@@ -60,17 +70,27 @@ export class Fitness {
 
   /** True if `peer` recently reported two things: it is healthy, and it either leads or follows a working leader. */
   isFit(peer: NodeId): boolean {
-    return this.isHealthy(peer) && this.reports.get(peer)?.happy === true;
+    const report = this.recentReportOf(peer);
+    return report?.unfitReason === '' && report.happy;
   }
 
-  /** True if `peer` recently reported that it is fit to lead. */
-  private isHealthy(peer: NodeId): boolean {
-    const peerReport = this.reports.get(peer);
-    return (
-      peerReport !== undefined &&
-      peerReport.unfitReason === '' &&
-      this.isWithin(MAX_UNHAPPY_ROUNDS, peerReport.heardAtMs)
-    );
+  /**
+   * Whether a peer would lead better than this unhealthy node. A throttled peer reports good health between its stalls,
+   * so its lag counts too. And even a peer that stalls all the time does better than a node whose disk hangs.
+   */
+  private isDoingBetter({ unfitReason, lagMs }: PeerReport): boolean {
+    const { reason, isSlow = false } = this.health;
+    const isHealthier = unfitReason === '' || (unfitReason === 'eventLoop' && reason === 'disk');
+    return isHealthier && (!isSlow || TOLERATED_LAGS * lagMs < this.lagMs);
+  }
+
+  private recentReports(): PeerReport[] {
+    return this.env.membership.peers.flatMap((peer) => this.recentReportOf(peer) ?? []);
+  }
+
+  private recentReportOf(peer: NodeId): PeerReport | undefined {
+    const report = this.reports.get(peer);
+    return report !== undefined && this.isWithin(MAX_UNHAPPY_ROUNDS, report.heardAtMs) ? report : undefined;
   }
 
   onTick(health: HostHealth): void {
@@ -85,13 +105,14 @@ export class Fitness {
    */
   onReport(from: NodeId, report: MemberReport, roundTripMs: number | undefined): void {
     const { nowMs, wallMs, options, membership } = this.env;
-    const { happy, unfitReason, featureLevel } = report;
+    const { happy, unfitReason, featureLevel, lagMs = 0 } = report;
     this.reports.set(from, {
       heardAtMs: nowMs,
       wallOffsetMs: report.wallMs - wallMs,
       happy,
       unfitReason,
       featureLevel,
+      lagMs,
     });
     // Estimate how far the peer's clock is ahead of this node's clock. The error can be half the round-trip time, so
     // ignore slow round trips. A round trip can take seconds if this process was paused.

@@ -51,7 +51,12 @@ export type {
   RejectedBody,
 } from './messages.js';
 export { equalMembers, MAX_MEMBERS, memberSet } from './membership.js';
-export { assertReplicaOptions, DEFAULT_REPLICA_OPTIONS, MESSAGE_FORMAT_VERSION } from './options.js';
+export {
+  assertReplicaOptions,
+  DEFAULT_REPLICA_OPTIONS,
+  MAX_TICK_INTERVAL_MS,
+  MESSAGE_FORMAT_VERSION,
+} from './options.js';
 export type { ReplicaOptions } from './options.js';
 export { createReplica } from './replica.js';
 export type { Replica, ReplicaConfig } from './replica.js';

@@ -88,7 +88,7 @@ export interface Proposal {
 
 /**
  * The health of the process that hosts this replica. An unhealthy node (`happy` is false) gives up leadership and
- * doesn't run for election. That rule is suspended while all of the node's peers are unhealthy too.
+ * doesn't run for election, provided that one of its peers is doing better.
  */
 export interface HostHealth {
   readonly happy: boolean;
@@ -102,6 +102,10 @@ export interface HostHealth {
    * this is false, the node ignores every Paxos prepare or accept message that it would have to write to disk.
    */
   readonly mayWrite?: boolean | undefined;
+  /** True if the host is unhealthy only because of a long stall or flush. */
+  readonly isSlow?: boolean | undefined;
+  /** The host's lag: how long stalls and flushes have typically held it up in the last seconds. Defaults to 0. */
+  readonly lagMs?: number | undefined;
 }
 
 /**

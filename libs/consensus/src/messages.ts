@@ -43,6 +43,8 @@ export interface MemberReport {
    * sender's disk was replaced by an older copy. Undefined if the sender's version doesn't report it.
    */
   readonly flushes?: number | undefined;
+  /** The sender's `HostHealth.lagMs`. Undefined or 0 if the sender's version doesn't report it. */
+  readonly lagMs?: number | undefined;
 }
 
 /**

@@ -58,10 +58,10 @@ const MIB = 1024 * KIB;
  * The default options and their trade-offs. `assertReplicaOptions` enforces the ranges in parentheses.
  *
  * - `electionRoundMs` 200 (10 to 10,000): should exceed the usual round trip between members. If replies are slower,
- *   rounds grow automatically, up to 16 times this value (`RoundLength`). A leader that hangs is replaced after two to
- *   three rounds. A leader whose connections break is replaced after about one round trip. Shorter rounds cause more
- *   polling: at 200 ms, three members send 28 small messages per second. They also make it likelier that a brief
- *   process pause deposes the leader.
+ *   rounds grow automatically, up to 16 times this value (`RoundLength`), and `resendAfterMs` grows with them. A leader
+ *   that hangs is replaced after two to three rounds. A leader whose connections break is replaced after about one
+ *   round trip. Shorter rounds cause more polling: at 200 ms, three members send 28 small messages per second. They
+ *   also make it likelier that a brief process pause deposes the leader.
  * - `resendAfterMs` 200 (10 to 60,000): should cover one disk flush plus one round trip, to avoid needless resends. The
  *   leader also stops sending entries to a follower that acknowledges nothing for this long.
  * - `maxOpenSlots` 256 (1 to 65,536): the leader writes one entry per flush, so only a follower that is 256 flushes
@@ -144,6 +144,12 @@ export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 export const LEADER_TIMEOUT_ROUNDS = 3;
 
 /**
+ * A leader is too slow only when its lag, or its silence, exceeds this many times the lag of another member. The factor
+ * is large because a leader has more work than its followers, so it lags more even on an equal host.
+ */
+export const TOLERATED_LAGS = 10;
+
+/**
  * A leader or candidate steps down after this many consecutive election rounds without the support of a quorum, so that
  * its clients notice the problem.
  */
@@ -184,6 +190,13 @@ export const MAX_FETCHED_BYTES = 256 * KIB;
  * so a reply with a thousand small entries would block it for too long.
  */
 export const MAX_FETCHED_ENTRIES = 256;
+
+/** Returns the options with the timeouts of elections and resends multiplied by `factor`. */
+export function stretchTimeouts(options: ReplicaOptions, factor: number): ReplicaOptions {
+  if (factor === 1) return options;
+  const { electionRoundMs, resendAfterMs } = options;
+  return { ...options, electionRoundMs: electionRoundMs * factor, resendAfterMs: resendAfterMs * factor };
+}
 
 function assertRange(name: keyof ReplicaOptions, value: number, min: number, max: number): void {
   assert(Number.isSafeInteger(value) && value >= min && value <= max, `option ${name} in range`, () => {

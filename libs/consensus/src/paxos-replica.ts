@@ -26,7 +26,12 @@ import type {
   PromisedBody,
   RejectedBody,
 } from './messages.js';
-import { CANDIDACY_STALLS_AFTER_RESENDS, MAX_TICK_INTERVAL_MS, ROUNDS_BEFORE_STANDING_AGAIN } from './options.js';
+import {
+  CANDIDACY_STALLS_AFTER_RESENDS,
+  MAX_TICK_INTERVAL_MS,
+  ROUNDS_BEFORE_STANDING_AGAIN,
+  stretchTimeouts,
+} from './options.js';
 import type { Outbox } from './outbox.js';
 import type { Leading, Components, RoleState } from './components.js';
 import type { Replica, ReplicaConfig } from './replica.js';
@@ -203,6 +208,7 @@ export class PaxosReplica implements Replica {
     this.env.wallMs = wallMs;
     this.env.mayWrite = health.mayWrite ?? true;
     this.components.fitness.onTick(health);
+    this.env.options = stretchTimeouts(this.config.options, this.election.adaptTo(this.components.fitness.groupLagMs));
     if (!this.components.fitness.fitEnough && this.role.kind !== 'follower') {
       this.env.counters.gaveWayUnhealthy += 1;
       this.stepDown();

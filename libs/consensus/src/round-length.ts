@@ -70,6 +70,15 @@ export class RoundLength {
     return this.currentMs;
   }
 
+  /** How many times as long as configured a round currently is. */
+  get stretch(): number {
+    return this.currentMs / this.baseMs;
+  }
+
+  raiseTo(ms: number): void {
+    this.currentMs = Math.max(this.currentMs, Math.min(ms, this.baseMs * MAX_STRETCH));
+  }
+
   started(round: number, nowMs: number): void {
     this.startedAtMs[round % REMEMBERED_ROUNDS] = nowMs;
     this.repliesTo[round % REMEMBERED_ROUNDS] = 0;

@@ -43,5 +43,6 @@ export function memberReport(components: Components, ownBallot: Ballot | undefin
     unfitReason: unfitReason(components),
     membersVersion: Math.max(0, membershipSync.durableVersion),
     flushes: disk.reportedFlushes,
+    lagMs: fitness.lagMs,
   };
 }

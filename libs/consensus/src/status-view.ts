@@ -1,5 +1,6 @@
 import { ballotOwner } from './ballot.js';
 import type { Components, RoleState } from './components.js';
+import { ROUNDS_BETWEEN_FULL_ONES } from './options.js';
 import type { PeerStatus, ReplicaStatus } from './status.js';
 import type { Ballot, NodeId } from './types.js';
 
@@ -57,6 +58,7 @@ function peerStatus({ env, fitness, catchup }: Components, role: RoleState, node
   return {
     nodeId,
     heardAtMs: peerReport?.heardAtMs,
+    pollIntervalMs: ROUNDS_BETWEEN_FULL_ONES * env.options.electionRoundMs,
     wallOffsetMs: peerReport?.wallOffsetMs,
     chosenThroughSlot: catchup.chosenThroughOf(nodeId),
     happy: peerReport?.happy ?? false,

@@ -40,6 +40,7 @@ const report = {
   unfitReason: fc.string(),
   membersVersion: number,
   flushes: number,
+  lagMs: count,
 };
 
 const bodies: fc.Arbitrary<MessageBody>[] = [

@@ -102,6 +102,7 @@ function reportToWire(report: MemberReport): WirePollReplyInput {
     unfitReason: report.unfitReason,
     membersVersion: report.membersVersion,
     flushes: report.flushes ?? 0,
+    lagMs: report.lagMs ?? 0,
   };
 }
 
@@ -116,6 +117,7 @@ function reportFromWire(wire: WirePollReply): MemberReport {
     unfitReason: wire.unfitReason,
     membersVersion: unsignedFromWire(wire.membersVersion, 'members_version'),
     flushes: unsignedFromWire(wire.flushes, 'flushes'),
+    lagMs: wire.lagMs,
   };
 }
 

@@ -149,6 +149,10 @@ export const LOST_AFTER_MIN_MS = 3_000;
 export const LOST_AFTER_MAX_MS = 86_400_000;
 export const LOST_AFTER_DEFAULT_MS = 10_000;
 
+/** How long a worker waits for the Welcome that opens its session: at first, and after repeated timeouts. */
+export const WELCOME_TIMEOUT_MIN_MS = 5_000;
+export const WELCOME_TIMEOUT_MAX_MS = 40_000;
+
 /** The longest grace period that a job may have between SIGTERM and SIGKILL. */
 export const KILL_GRACE_MAX_MS = 3_600_000;
 export const KILL_GRACE_DEFAULT_MS = 5_000;

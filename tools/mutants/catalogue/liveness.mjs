@@ -38,6 +38,19 @@ export const LIVENESS_MUTANTS = [
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
+    id: 'p18-gives-way-to-the-equally-slow',
+    title: 'a slow leader gives way to a member that is just as slow',
+    quietBecause: 'no member is slow',
+    edits: [
+      edit(
+        consensus('fitness.ts'),
+        'return isHealthier && (!isSlow || TOLERATED_LAGS * lagMs < this.lagMs);',
+        'return isHealthier;',
+      ),
+    ],
+    dies: CORE_TESTS_FIRST,
+  }),
+  mutant({
     id: 'p18-happy-by-hearsay',
     title: 'a follower considers its leader alive if any other follower of that leader does',
     quietBecause: 'every node reaches the leader; only followers that lose it keep reassuring each other forever',

@@ -277,13 +277,7 @@ export const STORAGE_MUTANTS = [
     id: 'p15-leads-on-a-low-disk',
     title: 'a node that is low on disk space stays leader',
     quietBecause: 'no disk is full',
-    edits: [
-      edit(
-        HEALTH,
-        "if (this.diskIsSlow || this.modules.diskLevel() === 'low') return DISK;",
-        'if (this.diskIsSlow) return DISK;',
-      ),
-    ],
+    edits: [edit(HEALTH, "if (this.modules.diskLevel() === 'low') return DISK;", '')],
     dies: IN_HEALTH,
     quiet: QUIET_GROUP,
   }),
@@ -319,13 +313,7 @@ export const STORAGE_MUTANTS = [
     id: 'p17-fit-with-a-hung-disk',
     title: 'a node whose flush hangs reports itself healthy',
     quietBecause: 'no flush hangs',
-    edits: [
-      edit(
-        HEALTH,
-        "if (this.diskIsSlow || this.modules.diskLevel() === 'low') return DISK;",
-        "if (this.modules.diskLevel() === 'low') return DISK;",
-      ),
-    ],
+    edits: [edit(HEALTH, 'if (this.diskIsSlow) return { ...DISK, isSlow: true };', '')],
     dies: IN_HEALTH,
     quiet: QUIET_GROUP,
   }),

@@ -9,6 +9,8 @@ import type { HandlerMachine } from './durable/handler-machine.js';
 import type { SchedulerFault } from './kinds.js';
 import type { Links } from './links.js';
 import type { SchedulerPlan } from './plan.js';
+import { isSlowness, slowDown } from './slow-cluster/slowness.js';
+import type { Slowness } from './slow-cluster/slowness.js';
 import type { WorkerMachine } from './worker-machine.js';
 
 export interface SchedulerFaultModules {
@@ -70,8 +72,12 @@ export class SchedulerFaults {
   }
 
   /** Injects a fault, and returns the function that repairs it. Returns undefined if there is no suitable target. */
-  private begin(kind: SchedulerFault, random: SeededRandom): Repair | undefined {
-    const { coordinators } = this.modules;
+  private begin(kind: SchedulerFault | Slowness, random: SeededRandom): Repair | undefined {
+    const { coordinators, time } = this.modules;
+    if (isSlowness(kind)) {
+      const repairs = coordinators.map((node) => slowDown(kind, node, time, random));
+      return () => repairs.forEach((repair) => repair());
+    }
     const leader = coordinators.find(({ serving }) => serving);
     const some = random.pick(coordinators);
     switch (kind) {

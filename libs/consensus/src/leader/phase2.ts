@@ -113,11 +113,6 @@ export class Phase2 {
     return true;
   }
 
-  /** The first log slot for which this leader has not proposed an entry yet. */
-  get nextSlotToPropose(): Slot {
-    return this.nextSlot;
-  }
-
   get openSlots(): number {
     return this.nextSlot - 1 - this.acceptor.chosenThroughSlot;
   }

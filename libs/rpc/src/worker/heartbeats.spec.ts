@@ -6,7 +6,7 @@ import { workerLeaseMs } from './lease.js';
 
 const LEADER = { round: '5', priority: 1, nodeId: 'c1' };
 
-/** Fake coordinators that either answer immediately or stay silent. */
+/** Fake coordinators that either answer or stay silent. */
 class Coordinators {
   readonly clock = new VirtualClock();
   readonly sentAtMs: number[] = [];
@@ -19,6 +19,7 @@ class Coordinators {
   silent = '';
   shortestLeaseMs = Infinity;
   answers = true;
+  answerDelayMs = 0;
   breakStream: () => void = () => undefined;
   answer: (response: WireHeartbeatResponse) => void = () => undefined;
   readonly heartbeats: Heartbeats;
@@ -59,8 +60,10 @@ class Coordinators {
         this.clusterId = clusterId;
         this.sentAtMs.push(this.clock.nowMs);
         const { wantedIntervalMs } = this;
-        if (this.answers && address !== this.silent)
-          this.answer({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
+        if (!this.answers || address === this.silent) return;
+        const answer = (): void => this.answer({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
+        if (this.answerDelayMs === 0) answer();
+        else this.clock.after(this.answerDelayMs, answer);
       },
       cancel: () => undefined,
     };
@@ -91,6 +94,22 @@ describe('heartbeats of a worker', () => {
     expect(test.sentWithin(3_000)).toEqual([4_300, 5_300, 6_300]);
     test.shortestLeaseMs = Infinity;
     expect(test.sentWithin(3_000)).toEqual([8_300]);
+  });
+
+  it('wait longer while every coordinator is slow, and no longer once the answers are quick again', () => {
+    const test = new Coordinators(0);
+    test.shortestLeaseMs = 0;
+    test.answerDelayMs = 1_500;
+    test.clock.advance(10_000);
+    test.opened.length = 0;
+    test.heardAtMs.length = 0;
+    test.clock.advance(10_000);
+    expect([test.opened, test.stranded, test.heardAtMs.length]).toEqual([[], [], 10]);
+    test.answerDelayMs = 0;
+    test.clock.advance(5_000);
+    test.silent = 'one';
+    test.clock.advance(1_600);
+    expect(test.opened).toContain('two');
   });
 
   it('are not hurried by what has a lease of the usual length', () => {

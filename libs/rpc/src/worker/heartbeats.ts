@@ -75,6 +75,8 @@ const TIMEOUT_INTERVALS = 3;
 const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
 const MIN_TIMEOUT_MS = 500;
+/** The upper bound to which the heartbeat timeout grows while all coordinators are slow. */
+const MAX_TIMEOUT_MS = 8_000;
 
 /** The minimum number of heartbeats per lease period. With three, two can be late or lost before a lease expires. */
 const HEARTBEATS_PER_LEASE = 3;
@@ -118,6 +120,9 @@ export class Heartbeats {
   #wantedMs = 0;
   #lastSentAtMs = 0;
   #sequence = 0;
+  #timeoutsInARow = 0;
+  /** A longer timeout, for as long as no coordinator answers within the usual one. */
+  #grownTimeoutMs = 0;
   /**
    * The send time of each unanswered heartbeat on the current stream, by sequence number. An answer to one heartbeat
    * also counts as the answer to all earlier ones.
@@ -193,8 +198,19 @@ export class Heartbeats {
       return this.#open(this.#home);
     }
     const isGone = this.#stream === undefined && this.#nowMs() - this.#openedAtMs >= REOPEN_MS;
-    if (isGone || this.#unansweredMs() >= this.#timeoutMs()) this.#moveOn();
+    if (isGone) this.#moveOn();
+    else if (this.#unansweredMs() >= this.#timeoutMs()) this.#timedOut();
     else this.#beatIfDue(CHECK_INTERVAL_MS / 2);
+  }
+
+  /** Moving on discards the answers that are on their way, so a slow cluster must be given more time. */
+  #timedOut(): void {
+    this.#timeoutsInARow += 1;
+    if (this.#timeoutsInARow >= this.modules.coordinators.all.length) {
+      this.#timeoutsInARow = 0;
+      this.#grownTimeoutMs = Math.min(2 * this.#timeoutMs(), MAX_TIMEOUT_MS);
+    }
+    this.#moveOn();
   }
 
   #moveOn(): void {
@@ -229,7 +245,7 @@ export class Heartbeats {
 
   #timeoutMs(): number {
     const ofLeaseMs = TIMEOUT_LEASE_FRACTION * this.modules.shortestLeaseMs();
-    return Math.max(MIN_TIMEOUT_MS, Math.min(TIMEOUT_INTERVALS * this.#intervalMs, ofLeaseMs));
+    return Math.max(MIN_TIMEOUT_MS, this.#grownTimeoutMs, Math.min(TIMEOUT_INTERVALS * this.#intervalMs, ofLeaseMs));
   }
 
   #nowMs(): number {
@@ -300,6 +316,8 @@ export class Heartbeats {
       if (older > Number(sequence)) break;
       this.#sentAtMs.delete(older);
     }
+    this.#timeoutsInARow = 0;
+    if (this.#nowMs() - sentAtMs < this.#grownTimeoutMs / 4) this.#grownTimeoutMs /= 2;
     this.modules.onAcknowledged(sentAtMs);
     this.#answeredAt(address);
   }

@@ -108,6 +108,35 @@ describe('the session of a worker', () => {
   });
 });
 
+describe('the time that a worker waits for its welcome', () => {
+  const announcedSeconds = ({ written }: Scene): number[] =>
+    written.flatMap(({ hello }: { hello?: { welcomeTimeoutMs: number } }) =>
+      hello ? hello.welcomeTimeoutMs / 1_000 : [],
+    );
+
+  it('doubles whenever all coordinators were too slow, and is short again after a welcome', async () => {
+    const scene = new Scene();
+    scene.clock.advance(240_000);
+    expect(announcedSeconds(scene)).toEqual([5, 5, 5, 10, 10, 10, 20, 20, 20, 40, 40, 40, 40]);
+    await scene.welcome();
+    scene.breakStream();
+    scene.clock.advance(1_000);
+    expect(announcedSeconds(scene)).toEqual([5]);
+  });
+
+  it.each([
+    ['grows if the coordinators give up just before the worker', 4_500, 10],
+    ['stays short if the coordinators fail quickly', 100, 5],
+  ])('%s', (_claim, failsAfterMs, seconds) => {
+    const scene = new Scene();
+    for (let tries = 0; tries < 4; tries += 1) {
+      scene.clock.advance(failsAfterMs);
+      scene.breakStream();
+    }
+    expect(announcedSeconds(scene)).toEqual([5, 5, 5, seconds]);
+  });
+});
+
 describe('the journal writes of a worker', () => {
   it('share a message, go out before reports, and are repeated in a new session until they are answered', async () => {
     const scene = new Scene();

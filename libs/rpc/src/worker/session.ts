@@ -1,6 +1,6 @@
 import type { FollowedCluster } from './followed-cluster.js';
 import type { CancelTimer, Random, Timers } from '@synod/base';
-import { OUTPUT_COPY_WAIT_MS } from '@synod/wire';
+import { OUTPUT_COPY_WAIT_MS, WELCOME_TIMEOUT_MAX_MS, WELCOME_TIMEOUT_MIN_MS } from '@synod/wire';
 import type {
   WireAssignment,
   WireAttemptRefInput,
@@ -77,12 +77,6 @@ export interface SessionOwner {
 }
 
 /**
- * How long to wait for the coordinator's Welcome message after opening a session. The coordinator must first commit the
- * session to the replicated log, which may have to wait for a leader election.
- */
-const WELCOME_TIMEOUT_MS = 5_000;
-
-/**
  * If a coordinator acknowledges none of the worker's reports, or answers none of its journal writes, for this long, the
  * worker assumes that this coordinator is cut off from the other coordinators.
  */
@@ -107,6 +101,8 @@ export class WorkerSession {
   #stream: SessionStream | undefined;
   #open = false;
   #failures = 0;
+  /** How many tries since the last Welcome have used up more than half of their time. */
+  #slowOpenings = 0;
   #address: string | undefined;
   /** The coordinator to connect to next, set by {@link leave} or after a hint about the leader. */
   #nextAddress: string | undefined;
@@ -275,9 +271,8 @@ export class WorkerSession {
     }
     const stream = this.#channel.session();
     this.#stream = stream;
-    const cancelTimeout = this.modules.timers.after(WELCOME_TIMEOUT_MS, () =>
-      this.#giveUp(unavailable('NO_WELCOME', 'the coordinator did not welcome the worker in time')),
-    );
+    const welcomeTimeoutMs = this.#welcomeTimeoutMs();
+    const cancelTimeout = this.#awaitWelcome(welcomeTimeoutMs);
     let failure: unknown = unavailable('SESSION_ENDED', 'the coordinator ended the session');
     stream.on('data', (message) => {
       if (message.welcome) cancelTimeout();
@@ -292,7 +287,25 @@ export class WorkerSession {
     const assistsCopies = this.owner.outputToCopy !== undefined;
     const hello = this.owner.hello();
     this.#heldAttempts = (hello.held?.length ?? 0) > 0;
-    stream.write({ hello: { assistsCopies, ...hello, ...this.modules.followed.served } });
+    stream.write({ hello: { assistsCopies, welcomeTimeoutMs, ...hello, ...this.modules.followed.served } });
+  }
+
+  /** The timeout doubles whenever all coordinators have been too slow. One that hangs doesn't lengthen it. */
+  #welcomeTimeoutMs(): number {
+    const rounds = Math.floor(this.#slowOpenings / Math.max(1, this.modules.coordinators.all.length));
+    return Math.min(WELCOME_TIMEOUT_MIN_MS * 2 ** rounds, WELCOME_TIMEOUT_MAX_MS);
+  }
+
+  #awaitWelcome(timeoutMs: number): CancelTimer {
+    // The try counts as slow well before its timeout, because the coordinator usually gives up first.
+    const cancelCount = this.modules.timers.after(timeoutMs / 2, () => (this.#slowOpenings += 1));
+    const cancelTimeout = this.modules.timers.after(timeoutMs, () =>
+      this.#giveUp(unavailable('NO_WELCOME', 'the coordinator did not welcome the worker in time')),
+    );
+    return () => {
+      cancelCount();
+      cancelTimeout();
+    };
   }
 
   #giveUp(cause: unknown): void {
@@ -332,6 +345,7 @@ export class WorkerSession {
     this.modules.followed.follow(welcome.clusterId, Number(welcome.base));
     this.#open = true;
     this.#failures = 0;
+    this.#slowOpenings = 0;
     this.#knowsReady = welcome.knowsReady;
     this.#copiesOutput = welcome.copiesOutput;
     if (this.#copiesOutput) this.#startAnnouncing();

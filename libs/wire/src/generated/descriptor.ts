@@ -5335,6 +5335,10 @@ const schema: unknown = {
                 "assistsCopies": {
                   "type": "bool",
                   "id": 17
+                },
+                "welcomeTimeoutMs": {
+                  "type": "uint32",
+                  "id": 18
                 }
               }
             },
@@ -10821,6 +10825,10 @@ const schema: unknown = {
                 "heardFlushes": {
                   "type": "uint64",
                   "id": 11
+                },
+                "lagMs": {
+                  "type": "uint32",
+                  "id": 12
                 }
               }
             },

@@ -560,3 +560,16 @@ describe('session messages', () => {
     expect(reportChunks([])).toEqual([]);
   });
 });
+
+it.each([
+  [0, 4_500],
+  [20_000, 19_500],
+  [3_600_000, 39_500],
+])('a worker that waits %i ms for its welcome gives the coordinator %i ms', async (welcomeTimeoutMs, timeoutMs) => {
+  const propose = jest.fn(() => new Promise<never>(() => undefined));
+  const request = hello();
+  Object.assign(request.hello ?? {}, { welcomeTimeoutMs });
+  watched(new TestCoordinator().session(new TestStream(), { propose }).receive(request));
+  await settled();
+  expect(propose).toHaveBeenCalledWith(expect.objectContaining({ type: 'openAgentSession' }), timeoutMs);
+});

@@ -32,6 +32,7 @@ import type {
   WireSessionRequest,
   WireSessionResponseInput,
 } from '@synod/wire';
+import { WELCOME_TIMEOUT_MAX_MS, WELCOME_TIMEOUT_MIN_MS } from '@synod/wire';
 import type { Adviser, LeaderHints } from '../../api/leader-hints.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
@@ -107,11 +108,8 @@ export interface AgentSessionModules {
   readonly moves?: Pick<WorkerMoves, 'tryMove'>;
 }
 
-/**
- * How long the coordinator may take to open a worker's session. The worker's own timeout is slightly longer, so the
- * worker is still listening when the coordinator sends its timeout error.
- */
-const OPEN_TIMEOUT_MS = 4_500;
+/** How much earlier than the worker the coordinator gives up opening a session, so that the worker gets its error. */
+const OPEN_MARGIN_MS = 500;
 const CLOSE_TIMEOUT_MS = 5_000;
 /**
  * How long a worker's reports about its attempts may take to be applied to the replicated state. After that, the
@@ -293,7 +291,8 @@ export class AgentSession {
       throw clusterOutdated();
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
-    const reply = await this.modules.propose({ type: 'openAgentSession', worker, held }, OPEN_TIMEOUT_MS);
+    const waitMs = Math.min(Math.max(hello.welcomeTimeoutMs, WELCOME_TIMEOUT_MIN_MS), WELCOME_TIMEOUT_MAX_MS);
+    const reply = await this.modules.propose({ type: 'openAgentSession', worker, held }, waitMs - OPEN_MARGIN_MS);
     // Don't await below this line. A log entry applied between sending the Welcome message and subscribing to changes
     // would never reach the worker.
     if (this.stateNow() === 'ended') return;

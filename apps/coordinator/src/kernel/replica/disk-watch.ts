@@ -24,7 +24,7 @@ const BALLAST_INTERVAL_MS = 60_000;
 /** What an operator should do at each level of free disk space. */
 const ADVICE: Readonly<Record<DiskLevel, string>> = {
   ok: 'there is room on the disk again',
-  low: 'little room on the disk: this coordinator gives up leadership; free or add space on the file system of this directory',
+  low: 'little room on the disk: this coordinator leads only if no other can; free or add space on the file system of this directory',
   full: 'no room on the disk: this coordinator writes nothing more until there is; free or add space on the file system of this directory; it then resumes by itself',
 };
 

@@ -1,6 +1,6 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 
-/** A peer counts as unreachable after this long without a message. Peers are polled several times in this period. */
+/** A peer counts as unreachable after this long without a message, or after two polls if those take longer. */
 export const UNREACHABLE_AFTER_MS = 2_000;
 
 /** Human-readable text for each reason why a member may not lead (`unfitReason`). */
@@ -13,8 +13,8 @@ const EXPLAINED: Readonly<Record<string, string>> = {
 };
 
 /** Whether a message from the peer arrived recently. `nowMs` must come from the replica's monotonic clock. */
-export function isReachable({ heardAtMs }: PeerStatus, nowMs: number): boolean {
-  return heardAtMs !== undefined && nowMs - heardAtMs < UNREACHABLE_AFTER_MS;
+export function isReachable({ heardAtMs, pollIntervalMs = 0 }: PeerStatus, nowMs: number): boolean {
+  return heardAtMs !== undefined && nowMs - heardAtMs < Math.max(UNREACHABLE_AFTER_MS, 2 * pollIntervalMs);
 }
 
 /**

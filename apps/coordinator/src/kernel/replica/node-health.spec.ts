@@ -9,9 +9,10 @@ describe('node health', () => {
   function setUp() {
     const clock = new VirtualClock();
     const disk: { flushMs: number; level: DiskLevel } = { flushMs: 0, level: 'ok' };
+    const warn = jest.fn();
     const health = new NodeHealth({
       clock,
-      logger: quiet,
+      logger: { ...quiet, warn },
       oldestFlushMs: () => disk.flushMs,
       diskLevel: () => disk.level,
     });
@@ -19,31 +20,53 @@ describe('node health', () => {
       clock.advance(ms);
       return health.check();
     };
-    return { health, disk, tick };
+    return { warn, disk, tick };
   }
 
   it('P17: a flush that hangs, and P15: a disk that is full, make a node unfit for as long as they last', () => {
     const { disk, tick } = setUp();
-    expect(tick()).toEqual({ happy: true, reason: '' });
+    expect(tick()).toMatchObject({ happy: true, reason: '' });
     disk.flushMs = 1_001;
-    expect(tick()).toEqual({ happy: false, reason: 'disk' });
+    expect(tick()).toMatchObject({ happy: false, reason: 'disk', isSlow: true, lagMs: 1_001 });
     disk.flushMs = 0;
     expect(tick().happy).toBe(true);
     disk.level = 'low';
-    expect(tick()).toEqual({ happy: false, reason: 'disk' });
+    expect(tick()).toMatchObject({ happy: false, reason: 'disk' });
     disk.level = 'full';
-    expect(tick()).toEqual({ happy: false, reason: 'diskFull', mayWrite: false });
+    expect(tick()).toMatchObject({ happy: false, reason: 'diskFull', mayWrite: false });
     disk.level = 'ok';
-    expect(tick()).toEqual({ happy: true, reason: '' });
+    expect(tick()).toMatchObject({ happy: true, reason: '' });
   });
 
   it('a process that stalled for over half a second is healthy again after running for 200 ms', () => {
-    const { tick, health } = setUp();
+    const { tick } = setUp();
     tick();
     expect(tick(500).happy).toBe(true);
-    expect(tick(501)).toEqual({ happy: false, reason: 'eventLoop' });
+    expect(tick(501)).toMatchObject({ happy: false, reason: 'eventLoop', isSlow: true });
     expect([tick(50).happy, tick(149).happy]).toEqual([false, false]);
-    expect([tick(1).happy, health.current().happy]).toEqual([true, true]);
+    expect(tick(1).happy).toBe(true);
+  });
+
+  it('the lag is small after one stall, large while stalls recur, and fades when they end', () => {
+    const { tick } = setUp();
+    const runFor = (ms: number) => Array.from({ length: ms / 50 }, () => tick(50).lagMs).at(-1);
+    expect(runFor(1_000)).toBe(0);
+    expect(tick(700).lagMs).toBeLessThan(100);
+    for (let second = 0; second < 20; second += 1) {
+      runFor(300);
+      tick(700);
+    }
+    expect(runFor(300)).toBeGreaterThan(400);
+    expect(runFor(15_000)).toBe(25);
+    expect(runFor(5 * 60_000)).toBe(0);
+  });
+
+  it('recurring stalls are logged once a minute, and a much longer one at once', () => {
+    const { tick, warn } = setUp();
+    for (let second = 0; second < 90; second += 1) tick(1_000);
+    expect(warn).toHaveBeenCalledTimes(2);
+    tick(5_000);
+    expect(warn).toHaveBeenLastCalledWith({ gapMs: 5_000 }, expect.not.stringContaining('leadership'));
   });
 });
 

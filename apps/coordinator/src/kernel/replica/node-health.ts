@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@synod/base';
+import { MAX_TICK_INTERVAL_MS } from '@synod/consensus';
 import type { HostHealth } from '@synod/consensus';
 import type { DiskLevel } from '@synod/storage';
 
@@ -8,6 +9,14 @@ const MAX_FLUSH_AGE_MS = 1_000;
 const MAX_TICK_GAP_MS = 500;
 /** After a stall, the node is healthy again once it has run for this long without another one. */
 const RECOVERY_MS = 200;
+/** The time constant of the moving average that gives the lag. It is long enough that a single stall adds little. */
+const LAG_PERIOD_MS = 5_000;
+/** Longer delays count as this long towards the lag, so that a host that was suspended doesn't seem slow afterwards. */
+const MAX_COUNTED_DELAY_MS = 2_000;
+/** A throttled host seems quick while it is idle. So for some minutes after a stall, its lag has a lower bound. */
+const LAG_AFTER_STALL = { atLeastMs: 25, forMs: 5 * 60_000 };
+/** For this long after a warning about a stall, only a stall of twice the length is logged. */
+const WARNING_INTERVAL_MS = 60_000;
 
 const HEALTHY: HostHealth = { happy: true, reason: '' };
 const DISK: HostHealth = { happy: false, reason: 'disk' };
@@ -16,7 +25,7 @@ const DISK: HostHealth = { happy: false, reason: 'disk' };
  * there is room again (pitfall P15).
  */
 const DISK_FULL: HostHealth = { happy: false, reason: 'diskFull', mayWrite: false };
-const EVENT_LOOP: HostHealth = { happy: false, reason: 'eventLoop' };
+const EVENT_LOOP: HostHealth = { happy: false, reason: 'eventLoop', isSlow: true };
 
 export interface NodeHealthModules {
   readonly clock: Clock;
@@ -29,7 +38,9 @@ export interface NodeHealthModules {
 /** Decides whether this process is healthy enough to lead. The replica host calls `check` on every tick. */
 export class NodeHealth {
   private lastTickMs: number | undefined;
-  private healthyFromMs = 0;
+  private stalledAtMs = -Infinity;
+  private averageDelayMs = 0;
+  private lastWarning = { atMs: -Infinity, gapMs: 0 };
   private isHung = false;
 
   constructor(private readonly modules: NodeHealthModules) {}
@@ -44,21 +55,37 @@ export class NodeHealth {
     const gapMs = this.lastTickMs === undefined ? 0 : now - this.lastTickMs;
     this.lastTickMs = now;
     if (gapMs > MAX_TICK_GAP_MS) {
-      this.healthyFromMs = now + RECOVERY_MS;
-      this.modules.logger.warn(
-        { gapMs: Math.round(gapMs) },
-        'this process did not run for a while and gives up leadership: is its host overloaded, or was it paused?',
-      );
+      this.stalledAtMs = now;
+      this.logStall(gapMs, now);
     }
     this.logDiskChange();
-    return this.current();
+    return { ...this.verdict(now), lagMs: this.measureLag(gapMs, now) };
   }
 
-  current(): HostHealth {
+  private measureLag(gapMs: number, nowMs: number): number {
+    const flushMs = this.modules.oldestFlushMs();
+    const delayMs = Math.min(Math.max(gapMs - MAX_TICK_INTERVAL_MS, flushMs), MAX_COUNTED_DELAY_MS);
+    this.averageDelayMs +=
+      (delayMs - this.averageDelayMs) * (1 - Math.exp(-Math.min(gapMs, MAX_COUNTED_DELAY_MS) / LAG_PERIOD_MS));
+    const atLeastMs = nowMs - this.stalledAtMs < LAG_AFTER_STALL.forMs ? LAG_AFTER_STALL.atLeastMs : 0;
+    // A flush in progress counts in full, because the average knows nothing of a slow disk that was idle.
+    return Math.round(Math.max(this.averageDelayMs, flushMs, atLeastMs));
+  }
+
+  private verdict(nowMs: number): HostHealth {
     if (this.modules.diskLevel() === 'full') return DISK_FULL;
-    if (this.diskIsSlow || this.modules.diskLevel() === 'low') return DISK;
-    if ((this.lastTickMs ?? 0) < this.healthyFromMs) return EVENT_LOOP;
-    return HEALTHY;
+    if (this.modules.diskLevel() === 'low') return DISK;
+    if (this.diskIsSlow) return { ...DISK, isSlow: true };
+    return nowMs - this.stalledAtMs < RECOVERY_MS ? EVENT_LOOP : HEALTHY;
+  }
+
+  private logStall(gapMs: number, atMs: number): void {
+    if (atMs - this.lastWarning.atMs < WARNING_INTERVAL_MS && gapMs < 2 * this.lastWarning.gapMs) return;
+    this.lastWarning = { atMs, gapMs };
+    this.modules.logger.warn(
+      { gapMs: Math.round(gapMs) },
+      'this process did not run for a while: is its host overloaded or throttled, or was it paused?',
+    );
   }
 
   private logDiskChange(): void {
@@ -67,10 +94,7 @@ export class NodeHealth {
     this.isHung = diskIsSlow;
     const flushMs = Math.round(this.modules.oldestFlushMs());
     if (diskIsSlow) {
-      this.modules.logger.warn(
-        { flushMs },
-        'a write is taking too long and this coordinator gives up leadership: look at its disk and the kernel log',
-      );
+      this.modules.logger.warn({ flushMs }, 'a write is taking too long: look at the disk and the kernel log');
     } else this.modules.logger.info({ flushMs }, 'writes finish in time again');
   }
 }

@@ -21,6 +21,7 @@ export interface Hello {
   'resources'?: ({[key: string]: number | string}) | undefined;
   'features'?: readonly (string)[] | undefined;
   'assistsCopies'?: (boolean) | undefined;
+  'welcomeTimeoutMs'?: (number) | undefined;
 }
 
 export interface Hello__Output {
@@ -41,4 +42,5 @@ export interface Hello__Output {
   'resources': ({[key: string]: number});
   'features': (string)[];
   'assistsCopies': (boolean);
+  'welcomeTimeoutMs': (number);
 }

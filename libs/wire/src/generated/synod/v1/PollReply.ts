@@ -15,6 +15,7 @@ export interface PollReply {
   'membersVersion'?: (number | string | Long) | undefined;
   'flushes'?: (number | string | Long) | undefined;
   'heardFlushes'?: (number | string | Long) | undefined;
+  'lagMs'?: (number) | undefined;
 }
 
 export interface PollReply__Output {
@@ -29,4 +30,5 @@ export interface PollReply__Output {
   'membersVersion': (string);
   'flushes': (string);
   'heardFlushes': (string);
+  'lagMs': (number);
 }

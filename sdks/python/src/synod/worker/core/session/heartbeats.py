@@ -15,6 +15,7 @@ _DEFAULT_INTERVAL_MS = 1_000
 _REOPEN_SECONDS = 0.2
 _CHECK_INTERVAL_SECONDS = 0.1
 _MIN_TIMEOUT_SECONDS = 0.5
+_MAX_TIMEOUT_SECONDS = 8.0
 _TIMEOUT_INTERVALS = 3
 # After a timeout, the worker needs the rest of the lease to get an answer from another coordinator.
 _TIMEOUT_LEASE_FRACTION = 0.25
@@ -41,6 +42,9 @@ class Heartbeats:
         self._on_stranded = on_stranded
         self._interval_seconds = _DEFAULT_INTERVAL_MS / 1000
         self._highest_ballot = (0, 0, "")
+        self._timeouts_in_a_row = 0
+        self._grown_timeout_seconds = 0.0
+        """A longer timeout, for as long as no coordinator answers within the usual one."""
         self._session_address = connector.first_address()
         self._session_opened = asyncio.Event()
 
@@ -102,6 +106,9 @@ class Heartbeats:
             self._highest_ballot = ballot
             if response.sequence not in unanswered:
                 continue
+            self._timeouts_in_a_row = 0
+            if time.monotonic() - unanswered[response.sequence] < self._grown_timeout_seconds / 4:
+                self._grown_timeout_seconds /= 2
             self._on_acknowledged(unanswered[response.sequence])
             if once:
                 return
@@ -112,8 +119,14 @@ class Heartbeats:
     async def _time_out(self, unanswered: dict[int, float]) -> None:
         while not unanswered or time.monotonic() - min(unanswered.values()) < self._timeout_seconds():
             await asyncio.sleep(_CHECK_INTERVAL_SECONDS)
+        # Moving on discards the answers that are on their way, so a slow cluster must be given more time.
+        self._timeouts_in_a_row += 1
+        if self._timeouts_in_a_row >= len(self._connector.addresses):
+            self._timeouts_in_a_row = 0
+            self._grown_timeout_seconds = min(2 * self._timeout_seconds(), _MAX_TIMEOUT_SECONDS)
         raise CallError("no answer in time")
 
     def _timeout_seconds(self) -> float:
         share_of_lease = _TIMEOUT_LEASE_FRACTION * self._shortest_lease_seconds()
-        return max(_MIN_TIMEOUT_SECONDS, min(_TIMEOUT_INTERVALS * self._interval_seconds, share_of_lease))
+        usual_seconds = min(_TIMEOUT_INTERVALS * self._interval_seconds, share_of_lease)
+        return max(_MIN_TIMEOUT_SECONDS, self._grown_timeout_seconds, usual_seconds)

@@ -15,7 +15,7 @@ from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
 
-_WELCOME_TIMEOUT_SECONDS = 5
+_WELCOME_TIMEOUTS_SECONDS = (5, 10, 20, 40)
 _ACKNOWLEDGE_TIMEOUT_SECONDS = 10
 _GOODBYE_TIMEOUT_SECONDS = 3
 # How much longer a coordinator may take to end the session, while it copies output.
@@ -45,6 +45,8 @@ class Session:
         self._served = wire.Hello()
         """The fields of Hello by which an outdated cluster recognizes that it is outdated."""
         self._failures = 0
+        self._slow_openings = 0
+        """How many tries since the last Welcome have used up more than half of their time."""
         self._catch_up_sequence: int | None = None
         """The batch of reports whose acknowledgement comes after the cancellations that follow the Welcome."""
         self._draining = False
@@ -144,6 +146,7 @@ class Session:
     ) -> None:
         hello = self._owner.hello()
         hello.MergeFrom(self._served)
+        hello.welcome_timeout_ms = 1000 * self._welcome_timeout_seconds()
         await stream.write(wire.SessionRequest(hello=hello))
         await welcomed.wait()
         if hello.held:
@@ -220,10 +223,21 @@ class Session:
         self._copies_output = welcome.copies_output
         self._knows_ready = welcome.knows_ready
         self._failures = 0
+        self._slow_openings = 0
         self._owner.welcomed(welcome, address)
 
+    def _welcome_timeout_seconds(self) -> int:
+        """The timeout doubles whenever all coordinators have been too slow. One that hangs doesn't lengthen it."""
+        rounds = self._slow_openings // len(self._connector.addresses)
+        return _WELCOME_TIMEOUTS_SECONDS[min(rounds, len(_WELCOME_TIMEOUTS_SECONDS) - 1)]
+
     async def _time_out(self, welcomed: asyncio.Event) -> None:
-        await asyncio.sleep(_WELCOME_TIMEOUT_SECONDS)
+        # The try counts as slow well before its timeout, because the coordinator usually gives up first.
+        half_seconds = self._welcome_timeout_seconds() / 2
+        await asyncio.sleep(half_seconds)
+        if not welcomed.is_set():
+            self._slow_openings += 1
+        await asyncio.sleep(half_seconds)
         if not welcomed.is_set():
             raise CallError("it did not welcome the worker in time")
         while True:
