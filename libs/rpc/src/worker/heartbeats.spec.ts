@@ -106,7 +106,7 @@ describe('heartbeats of a worker', () => {
     test.clock.advance(10_000);
     expect([test.opened, test.stranded, test.heardAtMs.length]).toEqual([[], [], 10]);
     test.answerDelayMs = 0;
-    test.clock.advance(5_000);
+    test.clock.advance(10_000);
     test.silent = 'one';
     test.clock.advance(1_600);
     expect(test.opened).toContain('two');

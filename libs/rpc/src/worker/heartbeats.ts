@@ -75,8 +75,10 @@ const TIMEOUT_INTERVALS = 3;
 const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
 const MIN_TIMEOUT_MS = 500;
-/** The upper bound to which the heartbeat timeout grows while all coordinators are slow. */
+/** The upper bound to which the heartbeat timeout grows while the cluster is slow. */
 const MAX_TIMEOUT_MS = 8_000;
+/** A timeout that has grown is multiplied by this factor after each quick answer. */
+const TIMEOUT_SHRINKAGE = 0.75;
 
 /** The minimum number of heartbeats per lease period. With three, two can be late or lost before a lease expires. */
 const HEARTBEATS_PER_LEASE = 3;
@@ -121,7 +123,7 @@ export class Heartbeats {
   #lastSentAtMs = 0;
   #sequence = 0;
   #timeoutsInARow = 0;
-  /** A longer timeout, for as long as no coordinator answers within the usual one. */
+  /** The timeout that slow answers call for. It applies if it exceeds the usual one. */
   #grownTimeoutMs = 0;
   /**
    * The send time of each unanswered heartbeat on the current stream, by sequence number. An answer to one heartbeat
@@ -317,7 +319,8 @@ export class Heartbeats {
       this.#sentAtMs.delete(older);
     }
     this.#timeoutsInARow = 0;
-    if (this.#nowMs() - sentAtMs < this.#grownTimeoutMs / 4) this.#grownTimeoutMs /= 2;
+    const neededMs = Math.min(2 * (this.#nowMs() - sentAtMs), MAX_TIMEOUT_MS);
+    this.#grownTimeoutMs = Math.max(neededMs, this.#grownTimeoutMs * TIMEOUT_SHRINKAGE);
     this.modules.onAcknowledged(sentAtMs);
     this.#answeredAt(address);
   }

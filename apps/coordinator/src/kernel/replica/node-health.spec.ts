@@ -27,7 +27,7 @@ describe('node health', () => {
     const { disk, tick } = setUp();
     expect(tick()).toMatchObject({ happy: true, reason: '' });
     disk.flushMs = 1_001;
-    expect(tick()).toMatchObject({ happy: false, reason: 'disk', isSlow: true, lagMs: 1_001 });
+    expect(tick()).toMatchObject({ happy: false, reason: 'disk', isSlow: true });
     disk.flushMs = 0;
     expect(tick().happy).toBe(true);
     disk.level = 'low';
@@ -59,6 +59,12 @@ describe('node health', () => {
     expect(runFor(300)).toBeGreaterThan(400);
     expect(runFor(15_000)).toBe(25);
     expect(runFor(5 * 60_000)).toBe(0);
+  });
+
+  it('the lag of a hung disk outgrows that of any throttled process tenfold', () => {
+    const { tick, disk } = setUp();
+    for (; disk.flushMs < 30_000; disk.flushMs += 50) tick(50);
+    expect(tick().lagMs).toBeGreaterThan(20_000);
   });
 
   it('recurring stalls are logged once a minute, and a much longer one at once', () => {

@@ -11,8 +11,8 @@ const MAX_TICK_GAP_MS = 500;
 const RECOVERY_MS = 200;
 /** The time constant of the moving average that gives the lag. It is long enough that a single stall adds little. */
 const LAG_PERIOD_MS = 5_000;
-/** Longer delays count as this long towards the lag, so that a host that was suspended doesn't seem slow afterwards. */
-const MAX_COUNTED_DELAY_MS = 2_000;
+/** Longer stalls count as this long towards the lag, so that a host that was suspended doesn't seem slow afterwards. */
+const MAX_COUNTED_STALL_MS = 2_000;
 /** A throttled host seems quick while it is idle. So for some minutes after a stall, its lag has a lower bound. */
 const LAG_AFTER_STALL = { atLeastMs: 25, forMs: 5 * 60_000 };
 /** For this long after a warning about a stall, only a stall of twice the length is logged. */
@@ -63,13 +63,11 @@ export class NodeHealth {
   }
 
   private measureLag(gapMs: number, nowMs: number): number {
-    const flushMs = this.modules.oldestFlushMs();
-    const delayMs = Math.min(Math.max(gapMs - MAX_TICK_INTERVAL_MS, flushMs), MAX_COUNTED_DELAY_MS);
-    this.averageDelayMs +=
-      (delayMs - this.averageDelayMs) * (1 - Math.exp(-Math.min(gapMs, MAX_COUNTED_DELAY_MS) / LAG_PERIOD_MS));
+    const countedMs = Math.min(gapMs, MAX_COUNTED_STALL_MS);
+    const delayMs = Math.max(countedMs - MAX_TICK_INTERVAL_MS, this.modules.oldestFlushMs());
+    this.averageDelayMs += (delayMs - this.averageDelayMs) * (1 - Math.exp(-countedMs / LAG_PERIOD_MS));
     const atLeastMs = nowMs - this.stalledAtMs < LAG_AFTER_STALL.forMs ? LAG_AFTER_STALL.atLeastMs : 0;
-    // A flush in progress counts in full, because the average knows nothing of a slow disk that was idle.
-    return Math.round(Math.max(this.averageDelayMs, flushMs, atLeastMs));
+    return Math.round(Math.max(this.averageDelayMs, atLeastMs));
   }
 
   private verdict(nowMs: number): HostHealth {

@@ -5,7 +5,7 @@ import type { SimulatedCoordinator } from '../coordinator.js';
 export const SLOWNESS = {
   regularPauses: 'every coordinator is paused for 0.7 s of each second, out of step with the others',
   irregularPauses: 'every coordinator runs only briefly, between pauses of up to a second',
-  slowDisks: 'every coordinator needs up to 1.5 s to flush its log',
+  slowDisks: 'every coordinator needs about a second to flush its log',
 } as const;
 
 export type Slowness = keyof typeof SLOWNESS;
@@ -22,9 +22,10 @@ export function slowDown(
   random: SeededRandom,
 ): () => void {
   if (kind === 'slowDisks') {
-    const { maxFlushMs } = disk;
-    disk.maxFlushMs = 1_500;
-    return () => (disk.maxFlushMs = maxFlushMs);
+    const { minFlushMs, maxFlushMs } = disk;
+    // No flush is quick, because a member whose only recent flush was quick does count as doing better.
+    Object.assign(disk, { minFlushMs: 900, maxFlushMs: 1_300 });
+    return () => Object.assign(disk, { minFlushMs, maxFlushMs });
   }
   const isRegular = kind === 'regularPauses';
   const pause = (): void => {

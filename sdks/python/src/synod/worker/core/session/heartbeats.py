@@ -16,6 +16,7 @@ _REOPEN_SECONDS = 0.2
 _CHECK_INTERVAL_SECONDS = 0.1
 _MIN_TIMEOUT_SECONDS = 0.5
 _MAX_TIMEOUT_SECONDS = 8.0
+_TIMEOUT_SHRINKAGE = 0.75
 _TIMEOUT_INTERVALS = 3
 # After a timeout, the worker needs the rest of the lease to get an answer from another coordinator.
 _TIMEOUT_LEASE_FRACTION = 0.25
@@ -44,7 +45,7 @@ class Heartbeats:
         self._highest_ballot = (0, 0, "")
         self._timeouts_in_a_row = 0
         self._grown_timeout_seconds = 0.0
-        """A longer timeout, for as long as no coordinator answers within the usual one."""
+        """The timeout that slow answers call for. It applies if it exceeds the usual one."""
         self._session_address = connector.first_address()
         self._session_opened = asyncio.Event()
 
@@ -107,8 +108,8 @@ class Heartbeats:
             if response.sequence not in unanswered:
                 continue
             self._timeouts_in_a_row = 0
-            if time.monotonic() - unanswered[response.sequence] < self._grown_timeout_seconds / 4:
-                self._grown_timeout_seconds /= 2
+            needed_seconds = min(2 * (time.monotonic() - unanswered[response.sequence]), _MAX_TIMEOUT_SECONDS)
+            self._grown_timeout_seconds = max(needed_seconds, self._grown_timeout_seconds * _TIMEOUT_SHRINKAGE)
             self._on_acknowledged(unanswered[response.sequence])
             if once:
                 return
