@@ -152,6 +152,18 @@ describe('job logs', () => {
     await settled();
   });
 
+  it('a stream that ends although its attempt runs on is resumed', async () => {
+    const test = new TestLogs();
+    test.worker = ({ stdoutPosition }) => these(stdoutPosition === 0 ? chunk('before') : chunk('after', 6));
+    const read = test.read();
+    await settled();
+    test.clock.advance(500);
+    await settled();
+    test.apply(test.state.finish(test.jobId, 'w1'));
+    await settled();
+    expect([read.texts, read.outcome]).toEqual([['before', 'after'], 'ended']);
+  });
+
   it('the next attempt follows the lost one, from its beginning', async () => {
     const test = new TestLogs();
     test.worker = ({ attempt }) => these(chunk(`attempt ${String(attempt)}`));

@@ -192,14 +192,16 @@ export class JobLogs {
     return this.modules.relay(holder, tail, signal);
   }
 
-  /** Waits until this replica has recorded the end of the attempt. Returns false if `signal` aborts first. */
+  /**
+   * Waits briefly for this replica to record the end of an attempt whose stream has ended. If the attempt runs on, its
+   * worker may have cancelled the stream, which can look like a normal end.
+   */
   private async attemptEnded(jobId: string, attempt: number, signal: AbortSignal): Promise<boolean> {
-    while (!signal.aborted) {
-      const record = (await this.job(jobId)).attempts.find((candidate) => candidate.attempt === attempt);
-      if (record === undefined || record.finishedAtMs !== undefined) return true;
-      await this.modules.jobChanged(jobId, signal, POLL_INTERVAL_MS);
-    }
-    return false;
+    const isRunning = async (): Promise<boolean> =>
+      (await this.job(jobId)).attempts.some((it) => it.attempt === attempt && it.finishedAtMs === undefined);
+    if (!(await isRunning())) return true;
+    await this.modules.jobChanged(jobId, signal, POLL_INTERVAL_MS);
+    return !(await isRunning());
   }
 
   private async job(jobId: string): Promise<JobRecord> {

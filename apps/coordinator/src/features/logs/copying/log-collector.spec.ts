@@ -2,6 +2,7 @@ import type { AttemptEnd, JobSpec } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
+import type { WireGetJobLogsResponse } from '@synod/wire';
 import {
   advance,
   aComponent,
@@ -15,6 +16,7 @@ import {
 import { ArchiveIndex } from '../archive/archive-index.js';
 import { archiveSettings } from '../archive/archive-options.js';
 import type { ArchiveSettings } from '../archive/archive-options.js';
+import type { LogSource } from '../archive/copy-log.js';
 import type { CopyOutcome } from '../archive/log-archive.js';
 import { LogCollector } from './log-collector.js';
 
@@ -26,6 +28,7 @@ interface Copy {
   readonly jobId: string;
   readonly follows: boolean;
   readonly signal: AbortSignal;
+  readonly read: LogSource['read'];
   end(outcome?: CopyOutcome): void;
   fail(): void;
 }
@@ -49,15 +52,15 @@ class Bench {
         index: new ArchiveIndex(() => false),
         isDiskShort,
         onWritten: () => () => undefined,
-        copy: ({ jobId }, { hasEnded }, signal) =>
+        copy: ({ jobId }, { hasEnded, read }, signal) =>
           new Promise((resolve, reject) => {
             const end = (outcome: CopyOutcome = 'complete') => resolve(outcome);
             const fail = () => reject(unavailable('WORKER_GONE', 'it left'));
             signal.addEventListener('abort', () => end('partial'));
-            this.copies.push({ jobId, follows: !hasEnded, signal, end, fail });
+            this.copies.push({ jobId, follows: !hasEnded, signal, read, end, fail });
           }),
       },
-      tails: { read: () => assertUnused() },
+      tails: { read: oneChunk },
       view: {
         job: (jobId) => {
           this.lookups += 1;
@@ -104,11 +107,27 @@ class Bench {
   }
 }
 
-function assertUnused(): never {
-  throw new Error('the fake archive reads nothing');
+async function* oneChunk(): AsyncGenerator<WireGetJobLogsResponse> {
+  yield { data: Buffer.from('output') } as WireGetJobLogsResponse;
+}
+
+/** Reads a copy's source to its end, and returns whether the source calls the log complete. */
+async function isComplete(copy: Copy | undefined): Promise<unknown> {
+  const chunks = copy?.read({ stdout: 0, stderr: 0 }, false, copy.signal);
+  await chunks?.next();
+  return (await chunks?.next())?.value;
 }
 
 describe('log collector', () => {
+  it('does not take the end of a stream for the end of the log while the attempt runs', async () => {
+    const bench = new Bench();
+    const jobId = bench.start();
+    bench.announce(jobId);
+    expect(await isComplete(bench.copies[0])).toBe(false);
+    bench.collector.applied(bench.report(jobId, anEnd(SMALL), 2));
+    expect(await isComplete(bench.copies[1])).toBe(true);
+  });
+
   it('counts output as missed if the disk has no room for it', async () => {
     const bench = new Bench(undefined, true);
     bench.run({ ...FAILED, ...LARGE });

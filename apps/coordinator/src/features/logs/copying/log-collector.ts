@@ -103,7 +103,7 @@ export class LogCollector implements OutputCopier {
         if (event.end.outcome === 'lost') this.attemptLost(event);
         if (!hasOutput(event.end)) continue;
         const isScheduledStep = event.part?.scheduleId !== undefined && event.part.step !== undefined;
-        if (archive.settings.copiesAll || isScheduledStep || exceedsRecord(event.end)) {
+        if (archive.settings.copiesAll || isScheduledStep || exceedsRecord(event.end) || this.hasBegun(event)) {
           this.consider(event, findJob(event.jobId));
         } else {
           short = event;
@@ -133,10 +133,13 @@ export class LogCollector implements OutputCopier {
     const record = job?.attempts.find((it) => it.attempt === attempt);
     const log = archive.index.get({ jobId, attempt });
     if (job === undefined || record === undefined || log?.complete) return;
-    const hasBegun = log !== undefined || this.running.get({ jobId, attempt }) !== undefined;
-    if (!hasBegun && !archive.settings.copiesAll && !isCopiedByDefault(job, record)) return;
+    if (!this.hasBegun({ jobId, attempt }) && !archive.settings.copiesAll && !isCopiedByDefault(job, record)) return;
     this.running.forget({ jobId, attempt });
     this.finished.add({ jobId, attempt, queue: job.spec.queue, source: workerId });
+  }
+
+  private hasBegun(id: LogId): boolean {
+    return this.modules.archive.index.get(id) !== undefined || this.running.get(id) !== undefined;
   }
 
   /** The worker may be dead, so what has arrived is stored now. The rest is copied if the worker returns. */
@@ -229,6 +232,8 @@ export class LogCollector implements OutputCopier {
       hasLog = true;
       yield chunk;
     }
-    return hasLog && !signal.aborted;
+    // A stream that the worker has cancelled can seem to end normally, so a running attempt's log is never complete.
+    const isRunning = this.modules.view.job(jobId)?.attempts.some((it) => it.attempt === attempt && !it.end);
+    return hasLog && !signal.aborted && isRunning !== true;
   }
 }
