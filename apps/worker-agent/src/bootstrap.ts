@@ -44,6 +44,7 @@ import { HostHealth, lackingBytesIn, shortageIn, TRIAL_KEY, trialOrder } from '.
 import { prepareCgroupTree } from './resources/cgroup-tree.js';
 import { hostResources } from './resources/host-resources.js';
 import type { HostResources } from './resources/host-resources.js';
+import { isHostStopping } from './lifecycle/host-shutdown.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
 import { FileLogReading } from './output/log-reading.js';
 import { LongAttempts } from './output/long-attempts.js';
@@ -288,6 +289,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
   const app: AgentProcess = new AgentProcess(
     {
       onStop: options.onStop,
+      isHostStopping,
       stopTimeoutMs: options.stopTimeout,
       worker: { ...worker, labels, capacity, version: VERSION },
     },

@@ -15,9 +15,10 @@ export interface AgentProcessOptions {
    * - `drain`: they get `stopTimeoutMs` to finish, then they are stopped and run elsewhere. At-most-once attempts are
    * left to finish.
    * - `end`: they are stopped right away and run elsewhere.
-   * - `keep`: the guard keeps them running for the agent that replaces this one.
+   * - `keep`: the guard keeps them running for the agent that replaces this one, unless the host shuts down.
    */
   readonly onStop: 'drain' | 'end' | 'keep';
+  readonly isHostStopping?: () => boolean;
   readonly stopTimeoutMs: number;
   readonly worker: RegisteredWorker;
 }
@@ -126,11 +127,12 @@ export class AgentProcess {
 
   /** Shuts the agent down. The `onStop` option decides what happens to running attempts. Safe to call twice. */
   stop(): Promise<void> {
-    this.#stopping ??= this.#shutDown(() => (this.options.onStop === 'keep' ? this.#leave() : this.#end()));
+    const keeps = this.options.onStop === 'keep' && this.options.isHostStopping?.() !== true;
+    this.#stopping ??= this.#shutDown(() => (keeps ? this.#leave() : this.#end()), keeps);
     return this.#stopping;
   }
 
-  async #shutDown(how: () => Promise<void>): Promise<void> {
+  async #shutDown(how: () => Promise<void>, staysRegistered = this.options.onStop === 'keep'): Promise<void> {
     const { agent, heartbeats, logs, pruner, health, containers, discovery, close } = this.modules;
     health.stop();
     containers?.stop();
@@ -139,7 +141,7 @@ export class AgentProcess {
     heartbeats.stop();
     logs.stop();
     await pruner.stop();
-    await discovery.stop(this.options.worker, this.options.onStop !== 'keep');
+    await discovery.stop(this.options.worker, !staysRegistered);
     await close();
   }
 
