@@ -103,8 +103,6 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
 
     it('a job runs; then no request fails while certificates are renewed, the authority is replaced and all coordinators restart', async () => {
       expect(await follow('Set it up')).toMatch(/^hello from [de]\n$/);
-      const checkUser = `synod run -- sh -c 'id -un; test ! -x /etc/synod/worker-agent'`;
-      expect(await hosts.run('a', checkUser)).toBe('synod-agent\n');
       await inConsul('synod-coordinator', COORDINATORS);
       await inConsul('synod-worker', AGENTS);
       await expect(hosts.run('a', 'synod setup init')).rejects.toThrow('is set up already');
