@@ -110,6 +110,7 @@ async function* chunksOf(
   if (first !== null) yield first;
   for await (const { chunk } of rest) if (chunk !== null) yield chunk;
   // grpc-js first reports a broken stream as ended normally, and flags it as cancelled a moment later.
+  // The flag of a stream that the worker has cancelled may come later still, so readers also check the attempt.
   await new Promise((resolve) => setImmediate(resolve));
   if (call.cancelled) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
 }
