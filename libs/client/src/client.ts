@@ -723,7 +723,7 @@ export class SynodClient {
    * in which case the old leader continues.
    */
   async transferLeadership(to = '', options: CallOptions = {}): Promise<LeadershipTransfer> {
-    const response = await this.calls.withFailover(
+    const response = await this.calls.change(
       ({ cluster }, once) => callUnary(cluster, 'transferLeadership', { targetId: to }, once),
       options,
     );

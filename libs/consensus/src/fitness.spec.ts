@@ -135,6 +135,27 @@ describe('a slow leader', () => {
     expect(solo.status.role).toBe(role);
   });
 
+  it('hands over to a peer that is just as slow, and gives it more than the usual time', () => {
+    const solo = new Solo();
+    const own = solo.lead();
+    const following = { ballot: own, leader: own, happy: true, chosenThroughSlot: solo.status.chosenThroughSlot };
+    for (const peer of solo.peers) solo.reply(peer, { ...following, unfitReason: 'eventLoop', lagMs: 450 });
+    solo.tick(10, stalled);
+    solo.input({ type: 'transferLeadership', transferId: 1, to: 'c2' });
+    expect(solo.sent('handOver')).toHaveLength(1);
+    solo.tick(2_000, stalled);
+    expect(solo.take('transferEnded')).toEqual([]);
+  });
+
+  it('is succeeded by the peer that it names, although that peer has just stalled', () => {
+    const solo = new Solo();
+    solo.accept('c2', ballot(1, 'c2'), 1, ['x']);
+    solo.flush();
+    solo.tick(10, stalled);
+    solo.receive('c2', { type: 'handOver', ballot: ballot(1, 'c2') });
+    expect(solo.status.role).toBe('candidate');
+  });
+
   it.each([
     ['may be silent for a second if every member lags', 450, true],
     ['has only the usual time to reply if one member is quick', 0, false],

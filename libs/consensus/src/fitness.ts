@@ -68,10 +68,17 @@ export class Fitness {
     return this.reports.get(peer);
   }
 
-  /** True if `peer` recently reported two things: it is healthy, and it either leads or follows a working leader. */
+  /** Whether this node accepts leadership that is handed to it. Being slow is no obstacle if nobody is doing better. */
+  get takesHandOver(): boolean {
+    return this.fit || (this.health.isSlow === true && this.fitEnough);
+  }
+
+  /** True if `peer` recently reported that it leads or follows a working leader, and would take a hand-over. */
   isFit(peer: NodeId): boolean {
     const report = this.recentReportOf(peer);
-    return report?.unfitReason === '' && report.happy;
+    if (report?.happy !== true) return false;
+    // A member that reports no lag is older than 0.5, and refuses a hand-over after a stall.
+    return report.unfitReason === '' || (report.unfitReason === 'eventLoop' && report.lagMs > 0);
   }
 
   /**

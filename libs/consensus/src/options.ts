@@ -81,7 +81,7 @@ const MIB = 1024 * KIB;
  * - `maxClockSkewMs` 500 (at least 1): the leader's clock timestamps the log entries, so an error in that clock shifts
  *   all due times. The value must exceed a round trip, which limits how precisely clocks can be compared.
  * - `transferTimeoutMs` 1,000 (10 to 60,000): enough for the new leader to receive `maxOpenSlots` entries and win an
- *   election. It is also the longest that a leadership transfer delays callers.
+ *   election. It is also the longest that a leadership transfer delays callers, unless every member lags.
  */
 export const DEFAULT_REPLICA_OPTIONS: ReplicaOptions = Object.freeze({
   electionRoundMs: 200,

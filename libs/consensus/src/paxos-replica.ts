@@ -407,7 +407,7 @@ export class PaxosReplica implements Replica {
   /** Becomes a candidate at once when the current leader hands over. A repeated or late `handOver` is ignored. */
   private onHandOver({ ballot }: HandOverBody): void {
     const follows = this.role.kind === 'follower' && equalBallots(ballot, this.acceptor.promised);
-    if (!follows || !this.components.fitness.fit || !this.mayStand()) return;
+    if (!follows || !this.components.fitness.takesHandOver || !this.mayStand()) return;
     this.env.counters.handOversTaken += 1;
     this.stand();
   }

@@ -3,6 +3,7 @@ import { compareBallots, equalBallots } from '../ballot.js';
 import type { Environment } from '../environment.js';
 import type { Fitness } from '../fitness.js';
 import type { TransferOutcome } from '../io.js';
+import { TOLERATED_LAGS } from '../options.js';
 import type { Ballot, NodeId } from '../types.js';
 import type { Phase2 } from './phase2.js';
 import type { ProposalQueue } from './proposal-queue.js';
@@ -84,7 +85,9 @@ export class LeadershipTransfer {
 
   onTick(): void {
     const { current } = this;
-    if (current === undefined || this.env.nowMs - current.startedMs < this.env.options.transferTimeoutMs) return;
+    if (current === undefined) return;
+    const timeoutMs = Math.max(this.env.options.transferTimeoutMs, TOLERATED_LAGS * this.fitness.groupLagMs);
+    if (this.env.nowMs - current.startedMs < timeoutMs) return;
     this.env.counters.transfersTimedOut += 1;
     this.end('timedOut');
   }

@@ -46,6 +46,8 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
 
 /** How long another coordinator may take to report its status. */
 const PEER_DEADLINE_MS = 1_000;
+/** The same in a slow cluster. It stays below the five seconds after which clients try another coordinator. */
+const SLOW_PEER_DEADLINE_MS = 3_000;
 
 export function clusterRpcs(modules: ClusterRpcModules) {
   return defineRpcs({
@@ -217,7 +219,8 @@ async function peerStatus(
     return { id, member: { id, address, happy: false, problem }, backup: null };
   };
   try {
-    const options = { deadlineMs: PEER_DEADLINE_MS };
+    const { pollIntervalMs = 0 } = modules.own().replica?.peers.find(({ nodeId }) => nodeId === id) ?? {};
+    const options = { deadlineMs: pollIntervalMs > SLOW_PEER_DEADLINE_MS ? SLOW_PEER_DEADLINE_MS : PEER_DEADLINE_MS };
     const { clusterId, member, backup } = await callUnary(modules.client(id), 'getMemberStatus', { brief }, options);
     if (clusterId !== modules.clusterId) return unreachable('belongs to another cluster');
     return member === null ? unreachable('unreachable') : { id, member, backup };

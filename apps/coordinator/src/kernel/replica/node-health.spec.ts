@@ -67,6 +67,15 @@ describe('node health', () => {
     expect(tick().lagMs).toBeGreaterThan(20_000);
   });
 
+  it('a flush that outlasts a stall is held against the disk only for the time that the process ran', () => {
+    const { tick, disk } = setUp();
+    tick();
+    disk.flushMs = 3_000;
+    expect(tick(3_000).reason).toBe('eventLoop');
+    disk.flushMs = 4_001;
+    expect(tick().reason).toBe('disk');
+  });
+
   it('recurring stalls are logged once a minute, and a much longer one at once', () => {
     const { tick, warn } = setUp();
     for (let second = 0; second < 90; second += 1) tick(1_000);

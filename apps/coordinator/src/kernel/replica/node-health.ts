@@ -39,6 +39,8 @@ export interface NodeHealthModules {
 export class NodeHealth {
   private lastTickMs: number | undefined;
   private stalledAtMs = -Infinity;
+  /** How much of the oldest flush's age is due to stalls of this process, and not to the disk. */
+  private stalledInFlushMs = 0;
   private averageDelayMs = 0;
   private lastWarning = { atMs: -Infinity, gapMs: 0 };
   private isHung = false;
@@ -47,7 +49,7 @@ export class NodeHealth {
 
   /** True while a log flush is taking too long. */
   get diskIsSlow(): boolean {
-    return this.modules.oldestFlushMs() > MAX_FLUSH_AGE_MS;
+    return this.modules.oldestFlushMs() - this.stalledInFlushMs > MAX_FLUSH_AGE_MS;
   }
 
   check(): HostHealth {
@@ -56,8 +58,10 @@ export class NodeHealth {
     this.lastTickMs = now;
     if (gapMs > MAX_TICK_GAP_MS) {
       this.stalledAtMs = now;
+      this.stalledInFlushMs += gapMs;
       this.logStall(gapMs, now);
     }
+    this.stalledInFlushMs = Math.min(this.stalledInFlushMs, this.modules.oldestFlushMs());
     this.logDiskChange();
     return { ...this.verdict(now), lagMs: this.measureLag(gapMs, now) };
   }
