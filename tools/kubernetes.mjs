@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { installFromConda } from './lib/conda.mjs';
 
 const PACKAGES = ['kubernetes-helm=4.2', 'kubernetes-client=1.34', 'kubernetes-server=1.34', 'etcd=3.4'];
-const PROGRAMS = ['helm', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'etcd'];
+const PROGRAMS = ['helm', 'kubectl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
 
 /** Returns `{ path }`, or `{ reason }` if the programs are unavailable. */
 function findKubernetes() {

@@ -8,7 +8,7 @@ import { ROOT } from './processes.js';
 export const TARGETS = ['coordinator', 'worker-agent', 'registry', 'cli'] as const;
 export type Target = (typeof TARGETS)[number];
 
-const BASE_IMAGE = 'localhost/node:test';
+export const BASE_IMAGE = 'localhost/node:test';
 
 /** The programs whose exact behaviour Synod or its init relies on. Busybox provides all others. */
 const HOST_PROGRAMS = ['sh', 'env', 'flock', 'grep', 'prlimit', 'setpriv', 'setsid', 'sleep', 'stat', 'timeout'];
@@ -16,29 +16,33 @@ const HOST_PROGRAMS = ['sh', 'env', 'flock', 'grep', 'prlimit', 'setpriv', 'sets
 /** Parts of the C library that native modules link to, although Node itself may not. */
 const NATIVE_MODULE_LIBRARIES = ['libdl.so.2', 'libpthread.so.0', 'librt.so.1', 'libutil.so.1'];
 
-export function imageOf(target: Target): string {
-  return `localhost/synod-${target}:test`;
+export function imageOf(target: Target, tag = 'test'): string {
+  return `localhost/synod-${target}:${tag}`;
 }
 
 /**
- * Builds every target of deploy/Dockerfile without a network. Two things stand in: the base image is made of busybox
+ * Builds the targets of deploy/Dockerfile without a network. Two things stand in: the base image is made of busybox
  * and this host's Node, and its `npm` does nothing, because the checkout's `node_modules` is mounted instead.
  */
-export async function buildImages(podman: TestPodman): Promise<void> {
-  const build = (...args: string[]) => podman.podman('build', '--layers', '--pull-never', '--network=none', ...args);
+export async function buildImages(podman: TestPodman, targets: readonly Target[] = TARGETS): Promise<void> {
   const base = join(podman.directory, 'base');
   writeBaseContext(base);
-  await build('--tag', BASE_IMAGE, base);
-  for (const target of TARGETS) {
-    await build(
+  await buildImage(podman, ['--tag', BASE_IMAGE, base]);
+  for (const target of targets) {
+    await buildImage(podman, [
       `--file=${join(ROOT, 'deploy/Dockerfile')}`,
       `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
       `--volume=${join(ROOT, 'node_modules')}:/src/node_modules:ro`,
       `--target=${target}`,
       `--tag=${imageOf(target)}`,
       ROOT,
-    );
+    ]);
   }
+}
+
+/** Runs `podman build` with these arguments, and without a network. */
+export async function buildImage(podman: TestPodman, args: readonly string[]): Promise<void> {
+  await podman.podman('build', '--layers', '--pull-never', '--network=none', ...args);
 }
 
 function writeBaseContext(context: string): void {

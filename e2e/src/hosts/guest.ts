@@ -25,10 +25,14 @@ export interface GuestOptions {
   readonly packages?: readonly string[];
   /** Maps paths in the guest to the files or folders of this machine that are copied there. */
   readonly files?: Readonly<Record<string, string>>;
+  /** Changes the guest's file system while it is still a folder on this machine, where nothing is emulated. */
+  readonly prepare?: (tree: string) => Promise<void>;
   /** Default: 4. */
   readonly diskGiB?: number;
   /** Default: 2048. */
   readonly memoryMiB?: number;
+  /** The path of a Unix socket that qemu creates. It leads to the guest's `/dev/vport*`, of the module virtio_console. */
+  readonly channel?: string;
 }
 
 /** What tools/guest.mjs prints. */
@@ -144,6 +148,7 @@ export class Guest {
       mkdirSync(dirname(join(tree, path)), { recursive: true });
       await outputOf('cp', ['--recursive', '-H', '--no-target-directory', source, join(tree, path)]);
     }
+    await this.options.prepare?.(tree);
     await outputOf('mke2fs', ['-t', 'ext4', '-d', tree, join(this.directory, 'disk.img'), `${String(diskGiB)}G`]);
     rmSync(tree, { recursive: true });
 
@@ -164,6 +169,7 @@ export class Guest {
       ['-drive', 'file=transfer.img,format=raw,if=virtio,cache=unsafe'],
       ['-chardev', 'file,id=console,path=console.log,append=on', '-serial', 'chardev:console'],
       ['-serial', 'stdio'],
+      this.options.channel === undefined ? [] : channelOptions(this.options.channel),
     ].flat();
   }
 
@@ -186,6 +192,14 @@ export class Guest {
     if (qemu.killed) throw new Error(`the guest did not answer within ${String(GUEST_HANG_LIMIT_MS)} ms`);
     return next.done === true ? undefined : next.value;
   }
+}
+
+function channelOptions(socket: string): string[] {
+  return [
+    ['-chardev', `socket,id=channel,path=${socket},server=on,wait=off`],
+    ['-device', 'virtio-serial'],
+    ['-device', 'virtserialport,chardev=channel'],
+  ].flat();
 }
 
 function hasKvm(): boolean {

@@ -15,7 +15,7 @@ import { createWorkDirectory } from '../work-directory.js';
 
 const CONTROLLERS = 'statefulset,deployment,replicaset,job,serviceaccount,pvc-protection,garbagecollector';
 
-/** A real Kubernetes API server on loopback, with etcd and RBAC. It has no scheduler and no nodes. */
+/** A real Kubernetes API server on loopback, with etcd and RBAC. It starts without controllers, scheduler and nodes. */
 export class ControlPlane {
   readonly directory = createWorkDirectory('synod-kubernetes-');
   private readonly token = randomUUID();
@@ -27,7 +27,7 @@ export class ControlPlane {
   ) {}
 
   /** `programs` is the directory that `tools/kubernetes.mjs` prints. */
-  static async start(programs: string): Promise<ControlPlane> {
+  static async start(programs: string, apiServerFlags: readonly string[] = []): Promise<ControlPlane> {
     const [port = 0, etcdPort = 0, etcdPeerPort = 0] = await freePorts(3);
     const plane = new ControlPlane(programs, port);
     const etcd = `http://127.0.0.1:${etcdPort}`;
@@ -37,7 +37,7 @@ export class ControlPlane {
       `--advertise-client-urls=${etcd}`,
       `--listen-peer-urls=http://127.0.0.1:${etcdPeerPort}`,
     ]);
-    plane.launchApiServer(etcd);
+    plane.launchApiServer(etcd, apiServerFlags);
     await until('the API server', () => plane.call('GET', '/api/v1/namespaces/default'));
     // The controller manager exits if the API server isn't healthy within ten seconds of its start.
     await until('the API server to be healthy', async () => {
@@ -52,23 +52,33 @@ export class ControlPlane {
     return join(this.directory, 'apiserver.crt');
   }
 
+  /** The file with the API server's address and the admin's token. */
+  get kubeconfig(): string {
+    return join(this.directory, 'kubeconfig');
+  }
+
   /** The variables with which `helm` and `kubectl` are found, and act on this control plane as its admin. */
   get env(): NodeJS.ProcessEnv {
     return {
       PATH: `${this.programs}${delimiter}${process.env['PATH'] ?? ''}`,
       HOME: this.directory,
-      KUBECONFIG: join(this.directory, 'kubeconfig'),
+      KUBECONFIG: this.kubeconfig,
     };
   }
 
-  /** Starts the controllers that create the pods and claims of workloads. */
-  startControllers(): void {
+  /** Starts the controllers that create the pods and claims of workloads, and those in `others`. */
+  startControllers(others: readonly string[] = []): void {
     this.launch('kube-controller-manager', [
-      `--kubeconfig=${this.env['KUBECONFIG']}`,
-      `--controllers=${CONTROLLERS}`,
+      `--kubeconfig=${this.kubeconfig}`,
+      `--controllers=${[CONTROLLERS, ...others].join(',')}`,
+      `--root-ca-file=${this.caFile}`,
       '--leader-elect=false',
       '--secure-port=0',
     ]);
+  }
+
+  startScheduler(): void {
+    this.launch('kube-scheduler', [`--kubeconfig=${this.kubeconfig}`, '--leader-elect=false', '--secure-port=0']);
   }
 
   run(program: 'helm' | 'kubectl', args: readonly string[], stdin = ''): Promise<Finished> {
@@ -102,7 +112,7 @@ export class ControlPlane {
     await Promise.all(running.map((child) => once(child, 'exit')));
   }
 
-  private launchApiServer(etcd: string): void {
+  private launchApiServer(etcd: string, flags: readonly string[]): void {
     const { directory, port, token } = this;
     const write = (name: string, content: string | Buffer): string => {
       writeFileSync(join(directory, name), content, { mode: 0o600 });
@@ -133,6 +143,7 @@ export class ControlPlane {
       `--service-account-key-file=${signingKey}`,
       `--service-account-signing-key-file=${signingKey}`,
       '--service-cluster-ip-range=198.19.0.0/24',
+      ...flags,
     ]);
   }
 

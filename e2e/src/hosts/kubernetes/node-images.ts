@@ -1,0 +1,63 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { BASE_IMAGE, buildImage, buildImages, imageOf } from '../../harness/images.js';
+import { TestPodman } from '../../harness/podman.js';
+import { outputOf } from '../guest.js';
+
+/** The image whose process holds the namespaces of each pod. */
+export const PAUSE_IMAGE = 'localhost/pause:test';
+
+const CHART_TARGETS = ['coordinator', 'worker-agent', 'cli'] as const;
+
+/**
+ * Fills `directory` with the `deploy` folder of an earlier commit, and with a build context for its Dockerfile. The
+ * commit's programs are built already, so the context's bundler does nothing.
+ */
+export async function unpackRelease(commit: string, directory: string): Promise<void> {
+  const apps = await outputOf(process.execPath, ['tools/earlier.mjs', commit]);
+  cpSync(apps, join(directory, 'dist/apps'), { recursive: true });
+  await outputOf('sh', ['-c', 'git archive "$1" deploy LICENSE | tar -x -C "$2"', 'sh', commit, directory]);
+  mkdirSync(join(directory, 'tools'));
+  writeFileSync(join(directory, 'tools/bundle.mjs'), '');
+}
+
+/**
+ * Writes an uncompressed archive with the pause image and the chart's images. Those of this checkout have the tag
+ * `test`, and those of the release that {@link unpackRelease} has unpacked have the tag `released`.
+ */
+export async function saveImages(release: string, archive: string): Promise<void> {
+  const podman = await TestPodman.start();
+  try {
+    await podman.addImage(PAUSE_IMAGE, 'ENTRYPOINT ["sleep", "365d"]', 'USER 65535:65535');
+    await buildImages(podman, CHART_TARGETS);
+    for (const target of CHART_TARGETS) {
+      await buildImage(podman, [
+        `--file=${join(release, 'deploy/Dockerfile')}`,
+        `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
+        `--target=${target}`,
+        `--tag=${imageOf(target, 'released')}`,
+        release,
+      ]);
+    }
+    const images = CHART_TARGETS.flatMap((target) => [imageOf(target), imageOf(target, 'released')]);
+    await podman.podman('save', '--multi-image-archive', `--output=${archive}`, PAUSE_IMAGE, ...images);
+  } finally {
+    await podman.stop();
+  }
+}
+
+/**
+ * Unpacks an archive's images into a guest's file system, with the guest's own containerd. That runs no container here,
+ * and ends with its namespaces.
+ */
+export async function loadImages(archive: string, tree: string): Promise<void> {
+  const script = `
+    mount -t tmpfs tmpfs "$2/run"
+    mount -t proc proc "$2/proc"
+    printf 'version = 2\\ndisabled_plugins = ["io.containerd.grpc.v1.cri"]' > "$2/run/import.toml"
+    chroot "$2" containerd --config /run/import.toml &
+    chroot "$2" ctr --connect-timeout 2m --namespace k8s.io images import - < "$1"
+    kill $!
+    wait`;
+  await outputOf('unshare', ['--mount', '--net', '--pid', '--kill-child', 'sh', '-ec', script, 'sh', archive, tree]);
+}

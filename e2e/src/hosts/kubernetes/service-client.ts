@@ -1,0 +1,58 @@
+import { randomUUID } from 'node:crypto';
+import type { Guest } from '../guest.js';
+
+interface Job {
+  readonly state: string;
+  readonly attempts: readonly { readonly workerId: string; readonly message: string; readonly stdoutTail: string }[];
+}
+
+interface ClusterStatus {
+  readonly leaderId: string;
+  readonly members: readonly { readonly id: string }[];
+}
+
+/**
+ * Calls the HTTP API at the address of the chart's Service, with the files `ca.crt` and `token` in the guest. Under
+ * emulation, curl starts much faster than Synod's command line.
+ */
+export class ServiceClient {
+  constructor(
+    private readonly guest: Guest,
+    private readonly serviceIp: string,
+  ) {}
+
+  /** Submits a shell script without single quotes, and returns the job's id. */
+  async submit(script: string): Promise<string> {
+    const job = JSON.stringify({ exec: { command: 'sh', args: ['-c', script] } });
+    const answer = await this.guest.until(`${this.curl('jobs')} -H 'Idempotency-Key: ${randomUUID()}' --json '${job}'`);
+    return (JSON.parse(answer) as { jobId: string }).jobId;
+  }
+
+  /** Runs a shell script as a job that must succeed, and returns its stdout. */
+  async outputOf(script: string): Promise<string> {
+    const { attempts } = await this.untilState(await this.submit(script), 'succeeded');
+    return Buffer.from(attempts.at(-1)?.stdoutTail ?? '', 'base64').toString();
+  }
+
+  /** Rejects if the job finishes in another state. */
+  async untilState(jobId: string, state: string): Promise<Job> {
+    const job = await this.untilAnswer<Job>(`jobs/${jobId}`, `"state":"(${state}|succeeded|failed)"`);
+    if (job.state !== state) throw new Error(`the job is not ${state}: ${JSON.stringify(job)}`);
+    return job;
+  }
+
+  /** Waits until the cluster has a leader and two followers. */
+  untilHealthy(): Promise<ClusterStatus> {
+    return this.untilAnswer('cluster', '"leaderId":"synod(.*"role":"(leader|follower)"){3}');
+  }
+
+  /** Gets a path below `/v1` until the answer matches an extended regular expression. */
+  async untilAnswer<Answer>(path: string, pattern: string): Promise<Answer> {
+    return JSON.parse(await this.guest.until(`${this.curl(path)} | grep -E '${pattern}'`)) as Answer;
+  }
+
+  private curl(path: string): string {
+    const connection = `--cacert ca.crt --oauth2-bearer "$(< token)" --resolve synod:7501:${this.serviceIp}`;
+    return `curl -fsS --max-time 20 ${connection} https://synod:7501/v1/${path}`;
+  }
+}
