@@ -97,7 +97,7 @@ class LogTail {
     const { tailId, attempt, follow } = this.request;
     const reading = this.modules.read(this.request);
     try {
-      await this.#send({ tailId });
+      await this.#send({ tailId, marksEnd: true });
       while (reading !== undefined && !this.#over) {
         const mayGrow = follow && reading.isActive();
         const chunk = reading.next(CHUNK_BYTES);
@@ -105,6 +105,8 @@ class LogTail {
         else if (mayGrow) await this.#changed(reading);
         else break;
       }
+      // The empty message marks the end, because a cancelled stream can seem to end normally.
+      await this.#send({});
       if (!this.#over) this.#stream.end();
     } catch (error) {
       this.stop();

@@ -529,6 +529,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "PullPolicy.PULL_POLICY_MISSING",
   "PullPolicy.PULL_POLICY_NEVER",
   "PullPolicy.PULL_POLICY_UNSPECIFIED",
+  "PushLogsRequest.marksEnd",
   "Queue.fairShare",
   "Queue.jobsToReindex",
   "Queue.set",

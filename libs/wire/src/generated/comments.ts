@@ -852,6 +852,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Evictions": "Tells a worker that is being drained (taken out of service) to stop these attempts. The worker stops them as it would for a cancellation, and reports them as LOST with the message \"drained\". Their jobs then run again on another worker. An attempt that finishes by itself first is reported as usual.",
   "TailLogs.lossless": "If true, the job is slowed down rather than dropping output that was not read yet. See GetJobLogsRequest, which also describes `ends_only`.",
   "PushLogsRequest.tailId": "The id from the TailLogs request that this upload answers. Set only in the first message of the stream.",
+  "PushLogsRequest.marksEnd": "If set in the first message, the log is complete only if the stream ends with a further message that has no chunk. Use it with a gRPC library that half-closes a stream when it cancels it, as that of Node does.",
   "HeartbeatRequest.sequence": "The heartbeat's sequence number, which increases with each heartbeat. The coordinator's response names the highest sequence number that it acknowledges.",
   "HeartbeatRequest.clusterId": "The id of the cluster that the worker works for. If set, a coordinator of any other cluster doesn't acknowledge the heartbeat.",
   "HeartbeatResponse.leader": "The leader's ballot. Before acknowledging the heartbeat, the leader confirmed with a quorum that it still leads.",

@@ -6223,6 +6223,10 @@ const schema: unknown = {
                 "chunk": {
                   "type": "GetJobLogsResponse",
                   "id": 2
+                },
+                "marksEnd": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },

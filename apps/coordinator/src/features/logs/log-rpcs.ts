@@ -86,12 +86,12 @@ function pushLogsHandler(tails: LogTails): RpcHandlers['pushLogs'] {
     if (first.done === true || first.value.tailId === '') {
       throw invalidArgument([{ field: 'tail_id', description: 'the first message names the tail that was asked for' }]);
     }
-    const { tailId, chunk } = first.value;
+    const { tailId } = first.value;
     const complete = await new Promise<boolean>((release) => {
       call.signal.addEventListener('abort', () => {
         release(false);
       });
-      if (!tails.attach(tailId, { chunks: chunksOf(chunk, messages, call), release })) release(false);
+      if (!tails.attach(tailId, { chunks: chunksOf(first.value, messages, call), release })) release(false);
     });
     if (!complete) throw rpcError('CANCELLED', 'TAIL_UNKNOWN', 'nobody reads this log any more');
     return {};
@@ -103,14 +103,19 @@ function pushLogsHandler(tails: LogTails): RpcHandlers['pushLogs'] {
  * complete.
  */
 async function* chunksOf(
-  first: WirePushLogsRequest['chunk'],
+  first: WirePushLogsRequest,
   rest: AsyncIterable<WirePushLogsRequest>,
   call: CallContext,
 ): AsyncGenerator<WireGetJobLogsResponse> {
-  if (first !== null) yield first;
-  for await (const { chunk } of rest) if (chunk !== null) yield chunk;
+  if (first.chunk !== null) yield first.chunk;
+  let hasEndMark = false;
+  for await (const { chunk } of rest) {
+    hasEndMark = chunk === null;
+    if (chunk !== null) yield chunk;
+  }
   // grpc-js first reports a broken stream as ended normally, and flags it as cancelled a moment later.
-  // The flag of a stream that the worker has cancelled may come later still, so readers also check the attempt.
+  // The flag of a stream that the worker has cancelled may come later still, which is why workers mark the end.
   await new Promise((resolve) => setImmediate(resolve));
-  if (call.cancelled) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
+  const isCutOff = call.cancelled || (first.marksEnd && !hasEndMark);
+  if (isCutOff) throw unavailable('WORKER_GONE', 'the worker left in the middle of its log; try again');
 }

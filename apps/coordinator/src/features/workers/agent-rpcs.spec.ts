@@ -221,6 +221,21 @@ describe('services over gRPC', () => {
       expect(await answer).toBeNull();
     });
 
+    it.each([
+      ['is complete with that mark', [{}], true],
+      ['is cut off without that mark, although its stream ends normally', [], false],
+    ])('a log whose worker promises to mark its end %s', async (_claim, marks, isComplete) => {
+      const { first, chunks, tailId } = reader();
+      const { call } = push();
+      call.write({ tailId, marksEnd: true });
+      call.write({ chunk: aChunk } as never);
+      for (const mark of marks) call.write(mark);
+      call.end();
+      await first;
+      const [last] = await Promise.allSettled([chunks.next()]);
+      expect(last.status).toBe(isComplete ? 'fulfilled' : 'rejected');
+    });
+
     it('losing the worker mid-stream is not reported as the end of the log', async () => {
       const { first, chunks, tailId } = reader();
       const { call } = push();

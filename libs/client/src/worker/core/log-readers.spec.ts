@@ -88,7 +88,7 @@ describe('readers of a handler’s log', () => {
     await stream.wrote(3);
     log.close();
     await expect(stream.ended).resolves.toBe('ended');
-    expect(stream.sent[0]).toEqual({ tailId: 't' });
+    expect(stream.sent[0]).toEqual({ tailId: 't', marksEnd: true });
     expect(stream.text).toBe('before\nafter\n');
     expect(stream.sent[2]?.chunk).toMatchObject({ attempt: 1, position: 7, truncated: false });
   });
@@ -104,7 +104,7 @@ describe('readers of a handler’s log', () => {
   it('of an attempt that nobody knows get nothing, at once', async () => {
     const stream = bench({}).ask('j9');
     await expect(stream.ended).resolves.toBe('ended');
-    expect(stream.sent).toEqual([{ tailId: 't' }]);
+    expect(stream.sent).toEqual([{ tailId: 't', marksEnd: true }, {}]);
   });
 
   it('that are slow hold one piece up, and nobody else', async () => {

@@ -5,9 +5,11 @@ import type { GetJobLogsResponse as _synod_v1_GetJobLogsResponse, GetJobLogsResp
 export interface PushLogsRequest {
   'tailId'?: (string) | undefined;
   'chunk'?: (_synod_v1_GetJobLogsResponse | null) | undefined;
+  'marksEnd'?: (boolean) | undefined;
 }
 
 export interface PushLogsRequest__Output {
   'tailId': (string);
   'chunk': (_synod_v1_GetJobLogsResponse__Output | null);
+  'marksEnd': (boolean);
 }

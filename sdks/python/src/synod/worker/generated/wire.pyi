@@ -401,7 +401,8 @@ class PollPolicy(Message):
 class PushLogsRequest(Message):
     tail_id: str
     chunk: GetJobLogsResponse
-    def __init__(self, *, tail_id: str | None = ..., chunk: GetJobLogsResponse | None = ...) -> None: ...
+    marks_end: bool
+    def __init__(self, *, tail_id: str | None = ..., chunk: GetJobLogsResponse | None = ..., marks_end: bool | None = ...) -> None: ...
 
 class PushLogsResponse(Message): ...
 
