@@ -2,8 +2,8 @@ import { COMMAND_TYPES } from '@synod/jobs';
 import { allFeaturesWorld } from './all-features-world.js';
 import { IMPOSSIBLE_COMMANDS } from './coverage.js';
 
-/** Two seeds usually reach everything. The others are in reserve, because any change gives a seed a new run. */
-const SEEDS = [3, 6, 9, 12, 15, 18, 21, 24];
+/** Two or three seeds usually reach everything. The others are in reserve, because any change gives a seed a new run. */
+const SEEDS = [3, 6, 15, 9, 12, 18, 21, 24];
 
 it('all features work together under faults without real timers or I/O, and every command is applied unless it is listed as impossible', async () => {
   const world = allFeaturesWorld({ watchesRealWork: true });

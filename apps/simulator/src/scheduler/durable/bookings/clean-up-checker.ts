@@ -14,6 +14,8 @@ interface UnfinishedJob {
   hasActiveAttempt: boolean;
   /** The latest time at which the clean-up must end. Undefined until the job is cancelled. */
   deadlineMs?: number;
+  /** Whether the deadline's timer or a forced cancellation has stopped the clean-up. */
+  isTerminated?: boolean;
 }
 
 /**
@@ -40,7 +42,8 @@ export class CleanUpChecker {
     this.ends.check(entry.slot);
   }
 
-  private follow(event: Extract<JobEvent, { jobId: string }>, { specOf, earliestMs, timeMs }: LearnedEntry): void {
+  private follow(event: Extract<JobEvent, { jobId: string }>, entry: LearnedEntry): void {
+    const { specOf, earliestMs, timeMs, slot } = entry;
     const { jobId } = event;
     const { cleanUpTimeoutMs } = specOf(jobId);
     if (cleanUpTimeoutMs === undefined) return;
@@ -53,10 +56,16 @@ export class CleanUpChecker {
     switch (event.type) {
       case 'cancelRequested':
         job.deadlineMs ??= timeMs + cleanUpTimeoutMs;
+        if (event.terminate) {
+          job.isTerminated = true;
+          this.ends.remove(jobId);
+        }
         return;
       case 'attemptAssigned':
         expectThat(featuresOf(event.workerId).includes('journalsV2'), RULES.oldWorker, `${jobId} at ${event.workerId}`);
-        expectThat(earliestMs < (job.deadlineMs ?? Infinity), RULES.deadline, `${jobId} got another attempt`);
+        expectThat(!job.isTerminated, RULES.deadline, `${jobId} got another attempt`);
+        // An assignment may overtake the command that fires the deadline's timer, which must then stop it soon.
+        if (earliestMs >= (job.deadlineMs ?? Infinity)) this.ends.add(jobId, slot);
         job.hasActiveAttempt = true;
         return;
       case 'attemptFinished': {
