@@ -32,7 +32,7 @@ async def acknowledge_slowly(requests: AsyncIterator[bytes], _context: object) -
 
 @asynccontextmanager
 async def slow_coordinator() -> AsyncIterator[Connector]:
-    methods = {
+    methods: dict[str, grpc.RpcMethodHandler[bytes, bytes]] = {
         "Session": grpc.stream_stream_rpc_method_handler(welcome_only_the_patient),
         "Heartbeat": grpc.stream_stream_rpc_method_handler(acknowledge_slowly),
     }
