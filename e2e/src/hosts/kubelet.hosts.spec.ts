@@ -52,7 +52,7 @@ describe('the Helm chart on a real kubelet', () => {
     expect((await client.untilState(jobId, 'succeeded')).attempts).toHaveLength(1);
   }
 
-  /** A coordinator that had lost its data would have joined under a new id. */
+  /** Checks that the first job and the members' ids remain. A coordinator that loses its data rejoins under a new id. */
   async function expectDataKept(): Promise<void> {
     expect((await client.untilHealthy()).members.map(({ id }) => id)).toEqual(FOUNDERS);
     await client.untilState(firstJobId, 'succeeded');

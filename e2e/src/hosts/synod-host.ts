@@ -78,7 +78,7 @@ export class SynodHost {
     return printed;
   }
 
-  /** Restarts the agent with limits of jobs, as services.md describes them, and lets jobs outlive its restarts. */
+  /** Configures the agent to enforce resource limits (see services.md), and to keep jobs running when it restarts. */
   async enableLimits(): Promise<void> {
     await this.guest.write(`/etc/systemd/system/${AGENT}.service.d/override.conf`, '[Service]\nDelegate=yes\n');
     await this.guest.run(`

@@ -168,8 +168,8 @@ export class Election {
   }
 
   /**
-   * Lengthens the rounds so that a leader isn't deposed for a delay that is usual in its group. Returns how many times
-   * as long as configured they now are.
+   * Lengthens the rounds so that a leader isn't deposed for a delay that is usual in its group. Returns the ratio of
+   * their current length to the configured length.
    */
   adaptTo(groupLagMs: number): number {
     this.roundLength.raiseTo((TOLERATED_LAGS * groupLagMs) / LEADER_TIMEOUT_ROUNDS);

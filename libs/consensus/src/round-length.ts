@@ -70,7 +70,7 @@ export class RoundLength {
     return this.currentMs;
   }
 
-  /** How many times as long as configured a round currently is. */
+  /** The ratio of a round's current length to its configured length. */
   get stretch(): number {
     return this.currentMs / this.baseMs;
   }

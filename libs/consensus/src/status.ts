@@ -7,7 +7,7 @@ export interface PeerStatus {
   readonly nodeId: NodeId;
   /** When the peer last reported its status, by this node's monotonic clock. Undefined before the first report. */
   readonly heardAtMs: number | undefined;
-  /** About how often the peer is asked for its status. The interval grows while the group is slow. */
+  /** The approximate time between two requests for the peer's status. It grows while the group is slow. */
   readonly pollIntervalMs?: number;
   /**
    * How far the peer's wall clock was ahead of this node's when the peer last reported its status. Network delay is not

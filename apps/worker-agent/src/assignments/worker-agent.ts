@@ -551,7 +551,7 @@ export class WorkerAgent {
   async #endOrphans(orphans: readonly HeldAttempt[]): Promise<void> {
     this.modules.log.error({ attempts: orphans.map((it) => it.key) }, 'attempts have lost their guard: ending them');
     await this.modules.endOrphans(orphans.map(({ key }) => ({ key, process: this.modules.files.process(key) })));
-    // An attempt with a container waits for the engine. The other attempts must not wait with it.
+    // End the attempts concurrently, so that a slow container engine doesn't delay the attempts without a container.
     await Promise.all(orphans.map((held) => this.#endOrphan(held)));
   }
 

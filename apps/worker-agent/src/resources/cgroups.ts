@@ -13,7 +13,10 @@ const CPU_PERIOD_US = 100_000;
 export interface Containment {
   /** The directory of the attempt's control group. */
   readonly path: string;
-  /** Returns a note for the user if the kernel has killed a process for lack of memory. Ask before the group ends. */
+  /**
+   * Returns a note for the user if the kernel has killed a process for lack of memory. Call this before `end` or
+   * `release`, which remove the control group.
+   */
   memoryKill(): string | undefined;
   /** Sends SIGKILL to all processes in the group. */
   kill(): void;

@@ -1,6 +1,6 @@
 import type { PeerStatus, ReplicaStatus } from '@synod/consensus';
 
-/** A peer counts as unreachable after this long without a message, or after two polls if those take longer. */
+/** A peer counts as unreachable after this long without a message, or after two poll intervals if that is longer. */
 export const UNREACHABLE_AFTER_MS = 2_000;
 
 /** Human-readable text for each reason why a member may not lead (`unfitReason`). */

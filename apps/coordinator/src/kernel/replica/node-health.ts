@@ -15,7 +15,7 @@ const LAG_PERIOD_MS = 5_000;
 const MAX_COUNTED_STALL_MS = 2_000;
 /** A throttled host seems quick while it is idle. So for some minutes after a stall, its lag has a lower bound. */
 const LAG_AFTER_STALL = { atLeastMs: 25, forMs: 5 * 60_000 };
-/** For this long after a warning about a stall, only a stall of twice the length is logged. */
+/** The minimum time between two warnings about stalls, unless the second stall is at least twice as long. */
 const WARNING_INTERVAL_MS = 60_000;
 
 const HEALTHY: HostHealth = { happy: true, reason: '' };

@@ -23,7 +23,7 @@ export function slowDown(
 ): () => void {
   if (kind === 'slowDisks') {
     const { minFlushMs, maxFlushMs } = disk;
-    // No flush is quick, because a member whose only recent flush was quick does count as doing better.
+    // Every flush is slow. After a single quick flush, a follower could seem fast enough to replace the leader.
     Object.assign(disk, { minFlushMs: 900, maxFlushMs: 1_300 });
     return () => Object.assign(disk, { minFlushMs, maxFlushMs });
   }
