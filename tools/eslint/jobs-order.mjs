@@ -6,12 +6,15 @@ import { ROOT } from '../lib/workspace.mjs';
 
 const SOURCE = join(ROOT, 'libs/jobs/src');
 
+/** Records of different subjects refer to each other, so this folder's subfolders share its place in the order. */
+const RECORDS = 'model/records';
+
 /** Every folder, lowest first. A file imports only from its own folder and from folders that are listed before it. */
 const ORDER = [
   'collections',
   'record-declarations',
 
-  'model/records',
+  RECORDS,
   'model/commands',
   'model/rows',
   'model/storage',
@@ -72,7 +75,8 @@ const ORDER = [
 ];
 
 function folderOf(file) {
-  return relative(SOURCE, dirname(file)) || '.';
+  const folder = relative(SOURCE, dirname(file)) || '.';
+  return folder.startsWith(`${RECORDS}/`) ? RECORDS : folder;
 }
 
 function importedFile(importer, path) {
@@ -82,8 +86,8 @@ function importedFile(importer, path) {
 /** The files of its own folder that a file loads at run time. */
 function loadedSiblings(file) {
   if (!existsSync(file)) return [];
-  const imports = readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )[^;]*? from '(\.\/[^/']+)'/gm);
-  return [...imports].map(([, path]) => importedFile(file, path));
+  const imports = readFileSync(file, 'utf8').matchAll(/^(?:import|export) (?!type )[^;]*? from '(\.[^']+)'/gm);
+  return [...imports].map(([, path]) => importedFile(file, path)).filter((other) => folderOf(other) === folderOf(file));
 }
 
 /** Whether loading `file` also loads `wanted`. A cycle can't leave its folder without breaking the order. */
