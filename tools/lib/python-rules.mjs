@@ -8,12 +8,12 @@ import { loadSource } from './load-source.mjs';
 const SOURCES = `
   export * as contracts from '@synod/contracts';
   export { GPUS_MAX, MEMORY_MIN_BYTES, messageShape } from '@synod/wire';
-  export { AMOUNT_MAX, CORRECT_NAMES, CPUS_MAX, RESOURCE_NAME_RULE } from './libs/contracts/src/demands.ts';
-  export { OPTION_RULES } from './libs/contracts/src/option-rules.ts';
-  export { LABEL_NAME_RULE, LABEL_VALUE_RULE } from './libs/contracts/src/rules.ts';
-  export { Violations } from './libs/contracts/src/violations.ts';
-  export { NEEDED_ENDS } from './libs/contracts/src/workflow-task.ts';
-  export { METHODS } from './libs/contracts/src/http-task.ts';
+  export { AMOUNT_MAX, CORRECT_NAMES, CPUS_MAX, RESOURCE_NAME_RULE } from './libs/contracts/src/specs/demands.ts';
+  export { OPTION_RULES } from './libs/contracts/src/specs/option-rules.ts';
+  export { LABEL_NAME_RULE, LABEL_VALUE_RULE } from './libs/contracts/src/validation/rules.ts';
+  export { Violations } from './libs/contracts/src/validation/violations.ts';
+  export { NEEDED_ENDS } from './libs/contracts/src/workflows/workflow-task.ts';
+  export { METHODS } from './libs/contracts/src/specs/http-task.ts';
   export { CRON_FIELDS, MACROS } from './libs/cron/src/cron-fields.ts';
   export { MAX_INTERVAL_MS, MIN_INTERVAL_MS } from './libs/cron/src/nominal-times.ts';
   export { RESULT_PATH } from './libs/jobs/src/model/records/conditions.ts';

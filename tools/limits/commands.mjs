@@ -55,7 +55,7 @@ export const COMMANDS = [
       ['Entries in `retry.notRetriedExitCodes`', count(WIRE, 'NOT_RETRIED_EXIT_CODES_MAX')],
       ['Entries in `retry.notRetriedErrors`', count(WIRE, 'NOT_RETRIED_ERRORS_MAX')],
       ['Entries in `poll.notYet`', count(WIRE, 'POLL_STATUSES_MAX')],
-      ['Characters in `wait.prompt`', count('libs/contracts/src/signals.ts', 'PROMPT_RULE.maxCharacters')],
+      ['Characters in `wait.prompt`', count('libs/contracts/src/workflows/signals.ts', 'PROMPT_RULE.maxCharacters')],
       ["Characters in a parameter's `description` or `pattern`", count(WIRE, 'PARAMETER_TEXT_MAX_CHARACTERS')],
       ["A schedule's `window` or `late`", duration(WIRE, 'DELAY_MAX_MS')],
     ],

@@ -34,7 +34,10 @@ export const SCHEDULES = [
         count(`${COORDINATOR}/schedules/backfill-report.ts`, 'MAX_LISTED_RUNS'),
       ],
       ['Sets of working days in a cluster', count(`${RECORDS}/workdays.ts`, 'MAX_WORKDAY_SETS')],
-      ["Dates in a set's `except`, and in its `also`", count('libs/contracts/src/workdays.ts', 'MAX_LIST_ITEMS')],
+      [
+        "Dates in a set's `except`, and in its `also`",
+        count('libs/contracts/src/schedules/workdays.ts', 'MAX_LIST_ITEMS'),
+      ],
       // The limit of a gRPC message includes five bytes for a field's header.
       [
         'Definitions in one `synod apply`, without their files',
@@ -46,7 +49,7 @@ export const SCHEDULES = [
     title: 'Schedules that wait for each other',
     rows: [
       ['Times a day of a schedule that others wait for', count(`${RECORDS}/day-times.ts`, 'MAX_TIMES_A_DAY')],
-      ['`daysBefore`', count('libs/contracts/src/signals.ts', 'MAX_DAYS_BEFORE')],
+      ['`daysBefore`', count('libs/contracts/src/workflows/signals.ts', 'MAX_DAYS_BEFORE')],
       ['`timeout` of the wait', duration(WIRE, 'DELAY_MAX_MS')],
       [
         'Months for which a schedule remembers its days. Older days are unknown.',
@@ -134,7 +137,7 @@ export const SCHEDULES = [
     title: 'Notifications',
     rows: [
       ['Notifications in a cluster', count(`${NOTIFICATIONS}/handlers.ts`, 'MAX_NOTIFICATIONS')],
-      ['Recipients of a notification', count('libs/contracts/src/notifications.ts', 'MAX_RECEIVERS')],
+      ['Recipients of a notification', count('libs/contracts/src/cluster/notifications.ts', 'MAX_RECEIVERS')],
       ['Tries to deliver a message before it becomes a dead letter', count(`${NOTIFICATIONS}/outbox.ts`, 'MAX_TRIES')],
       [
         'Failed runs that an incident follows. The rest are counted.',

@@ -21,7 +21,7 @@ export const WORKFLOWS = [
       ["A schedule's workflow, with what each step inherits", bytes(WIRE, 'REPLY_ITEM_MAX_BYTES')],
       [
         'A workflow whose reply has the specs of its steps. Beyond that, fetch each step as `ID.STEP`.',
-        count('libs/contracts/src/job-records.ts', 'MAX_SHOWN_STEPS'),
+        count('libs/contracts/src/jobs/job-records.ts', 'MAX_SHOWN_STEPS'),
         ' steps and ',
         bytes(WIRE, 'REPLY_ITEM_MAX_BYTES'),
       ],

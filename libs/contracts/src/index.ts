@@ -8,22 +8,22 @@ export {
   triesLeft,
   workerHeardFromWire,
   workerHeardToWire,
-} from './attempts.js';
-export type { AssignedAttempt, WorkerHeard, WorkerLoad } from './attempts.js';
-export { compareEventPositions, cursorFromWire, cursorToWire } from './cursor.js';
-export type { EventPosition } from './cursor.js';
+} from './workers/attempts.js';
+export type { AssignedAttempt, WorkerHeard, WorkerLoad } from './workers/attempts.js';
+export { compareEventPositions, cursorFromWire, cursorToWire } from './jobs/cursor.js';
+export type { EventPosition } from './jobs/cursor.js';
 export { MAX_ITEMS, MAX_TIMES_A_DAY, upstreamsFirst } from '@synod/jobs';
-export { conditionDoubts, stepsReadBy } from './condition-doubts.js';
-export type { DeclaredParameter } from './condition-doubts.js';
-export { conflictText } from './definition-conflicts.js';
+export { conditionDoubts, stepsReadBy } from './workflows/condition-doubts.js';
+export type { DeclaredParameter } from './workflows/condition-doubts.js';
+export { conflictText } from './errors/definition-conflicts.js';
 export {
   applyDefinitionFromWire,
   deletionOf,
   planDefinitionsFromWire,
   pruneDefinitionFromWire,
-} from './definitions.js';
-export type { GivenDefinition } from './definitions.js';
-export { describeError } from './describe-error.js';
+} from './cluster/definitions.js';
+export type { GivenDefinition } from './cluster/definitions.js';
+export { describeError } from './errors/describe-error.js';
 export {
   attemptStates,
   firingOutcomes,
@@ -35,18 +35,18 @@ export {
 } from './enums.js';
 export type { DiskState, MemberRole, PlacementVerdict } from './enums.js';
 export type { EnumCodec } from './enums.js';
-export { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
-export type { ContractFacts, RequestRefusal } from './errors.js';
-export { EVENT_TYPES, eventToWire } from './events.js';
-export { checkFenceFromWire, fenceCheckToWire } from './fence.js';
+export { CommandRefusedError, ContractError, RequestRefusedError } from './errors/errors.js';
+export type { ContractFacts, RequestRefusal } from './errors/errors.js';
+export { EVENT_TYPES, eventToWire } from './jobs/events.js';
+export { checkFenceFromWire, fenceCheckToWire } from './workers/fence.js';
 export {
   decodeStateRecord,
   encodeStateChange,
   encodeStateRecord,
   isReleasedCheckpointRecord,
   recordHasSecrets,
-} from './checkpoint-codec.js';
-export type { EncodedRecord } from './checkpoint-codec.js';
+} from './formats/checkpoint-codec.js';
+export type { EncodedRecord } from './formats/checkpoint-codec.js';
 export {
   compareFencingTokens,
   fencingTokenFromString,
@@ -55,11 +55,17 @@ export {
   integerFromWire,
   unsignedFromWire,
 } from './integers.js';
-export { addJournalPlaceholders, journalRefs, outputRefs, payloadAndResultRefs, payloadRefs } from './shown-values.js';
-export { outdatedToWire } from './outdated.js';
-export { jobToWire, summaryOf } from './job-records.js';
-export type { ShownJob } from './job-records.js';
-export { estimateShownJob, leadingPage, PAGE_MAX_BYTES } from './reply-sizes.js';
+export {
+  addJournalPlaceholders,
+  journalRefs,
+  outputRefs,
+  payloadAndResultRefs,
+  payloadRefs,
+} from './jobs/shown-values.js';
+export { outdatedToWire } from './schedules/outdated.js';
+export { jobToWire, summaryOf } from './jobs/job-records.js';
+export type { ShownJob } from './jobs/job-records.js';
+export { estimateShownJob, leadingPage, PAGE_MAX_BYTES } from './jobs/reply-sizes.js';
 export {
   cancelJobFromWire,
   changeJobFromWire,
@@ -75,8 +81,8 @@ export {
   submitJobFromWire,
   submitJobsFromWire,
   watchEventsFromWire,
-} from './job-requests.js';
-export type { JobLogsQuery, ListJobsQuery, WatchEventsQuery, WireSubmissionChunk } from './job-requests.js';
+} from './jobs/job-requests.js';
+export type { JobLogsQuery, ListJobsQuery, WatchEventsQuery, WireSubmissionChunk } from './jobs/job-requests.js';
 export {
   backfillScheduleFromWire,
   calendarFromWire,
@@ -89,24 +95,24 @@ export {
   scheduleToWire,
   setScheduleFromWire,
   triggerScheduleFromWire,
-} from './schedules.js';
-export { listScheduleRunsFromWire, recentRunsFromWire, runParamsToWire, runToWire } from './schedule-runs.js';
-export type { ScheduleRunsQuery } from './schedule-runs.js';
-export type { BackfillQuery, CalendarQuery, PreviewQuery } from './schedules.js';
-export { isOnRequest } from './schedule-timing.js';
-export type { TimingFields, TimingQuery } from './schedule-timing.js';
-export { scheduleTimingFromWire } from './schedule-timing.js';
-export { isMaskViolation } from './secrets.js';
-export { bundleIdFromWire } from './bundles.js';
-export { describeBundleRefusal } from './describe-bundle-refusal.js';
-export { newWebhookKey, standardKeyBytes } from './webhook.js';
-export { factsOfValue, secretNameFromWire, secretUpdateFromWire } from './named-secrets.js';
-export type { SecretUpdate } from './named-secrets.js';
-export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
-export { hasMasks, withKeptSecrets } from './kept-secrets.js';
-export { jobSpecFromWire, jobSpecToWire, specSizeProblem } from './job-spec.js';
-export type { SpecDefaults } from './job-spec.js';
-export { specBytes, boundOf, specBytesBound } from './spec-bytes.js';
+} from './schedules/schedules.js';
+export { listScheduleRunsFromWire, recentRunsFromWire, runParamsToWire, runToWire } from './schedules/schedule-runs.js';
+export type { ScheduleRunsQuery } from './schedules/schedule-runs.js';
+export type { BackfillQuery, CalendarQuery, PreviewQuery } from './schedules/schedules.js';
+export { isOnRequest } from './schedules/schedule-timing.js';
+export type { TimingFields, TimingQuery } from './schedules/schedule-timing.js';
+export { scheduleTimingFromWire } from './schedules/schedule-timing.js';
+export { isMaskViolation } from './secrets/secrets.js';
+export { bundleIdFromWire } from './specs/bundles.js';
+export { describeBundleRefusal } from './errors/describe-bundle-refusal.js';
+export { newWebhookKey, standardKeyBytes } from './schedules/webhook.js';
+export { factsOfValue, secretNameFromWire, secretUpdateFromWire } from './secrets/named-secrets.js';
+export type { SecretUpdate } from './secrets/named-secrets.js';
+export { setWorkdaysFromWire, workdaysNameFromWire } from './schedules/workdays.js';
+export { hasMasks, withKeptSecrets } from './secrets/kept-secrets.js';
+export { jobSpecFromWire, jobSpecToWire, specSizeProblem } from './specs/job-spec.js';
+export type { SpecDefaults } from './specs/job-spec.js';
+export { specBytes, boundOf, specBytesBound } from './formats/spec-bytes.js';
 export {
   CAPACITY_MAX,
   IDEMPOTENCY_KEY_MAX_CHARACTERS,
@@ -123,8 +129,8 @@ export {
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
 export { LOG_ENTRY_MAX_BYTES, SPEC_MAX_BYTES, SUBMIT_MAX_BYTES } from './limits.js';
-export { decodeJobRecords, encodeJobRecords, encodeJobRecordsWithin } from './job-blocks.js';
-export { decodeJobJson, encodeJobJson } from './job-json.js';
+export { decodeJobRecords, encodeJobRecords, encodeJobRecordsWithin } from './formats/job-blocks.js';
+export { decodeJobJson, encodeJobJson } from './formats/job-json.js';
 export {
   decodeCommand,
   decodeCommands,
@@ -135,8 +141,8 @@ export {
   mayBeReports,
   mayBeSubmission,
   stampCommand,
-} from './log-codec.js';
-export { decodeJobRecord } from './job-record-codec.js';
+} from './formats/log-codec.js';
+export { decodeJobRecord } from './formats/job-record-codec.js';
 export {
   ballotFromWire,
   ballotToWire,
@@ -144,9 +150,9 @@ export {
   encodePaxosMessage,
   memberSetFromWire,
   memberSetToWire,
-} from './paxos.js';
-export { showPlacementFromWire, simulatePlacementFromWire } from './placement-requests.js';
-export type { ShowPlacementQuery, SimulatePlacementQuery } from './placement-requests.js';
+} from './cluster/paxos.js';
+export { showPlacementFromWire, simulatePlacementFromWire } from './workers/placement-requests.js';
+export type { ShowPlacementQuery, SimulatePlacementQuery } from './workers/placement-requests.js';
 export {
   heldFromHello,
   nodeFromWire,
@@ -155,7 +161,7 @@ export {
   setWorkerSchedulingFromWire,
   workerDescriptionFromHello,
   workerToWire,
-} from './workers.js';
+} from './workers/workers.js';
 export {
   pauseQueueFromWire,
   queueNameFromWire,
@@ -165,7 +171,7 @@ export {
   resetQueueFromWire,
   resumeQueueFromWire,
   setQueueFromWire,
-} from './queues.js';
+} from './jobs/queues.js';
 export {
   accessModeFromWire,
   accessModes,
@@ -174,10 +180,10 @@ export {
   listAuditFromWire,
   tokenIdFromWire,
   tokenToWire,
-} from './access.js';
-export type { AuditQuery, TokenRequest } from './access.js';
-export { jobLinesFromWire } from './job-lines.js';
-export type { LinesQuery, StreamName } from './job-lines.js';
+} from './cluster/access.js';
+export type { AuditQuery, TokenRequest } from './cluster/access.js';
+export { jobLinesFromWire } from './jobs/job-lines.js';
+export type { LinesQuery, StreamName } from './jobs/job-lines.js';
 export {
   cancelJobsFromWire,
   changeJobsFromWire,
@@ -185,20 +191,25 @@ export {
   deleteJobsFromWire,
   retryJobsFromWire,
   statsFromWire,
-} from './job-sets.js';
-export type { CountQuery, Selection, StatsQuery } from './job-sets.js';
-export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, shownReceiver } from './notifications.js';
-export type { ChatKind } from './notifications.js';
-export { resourceProblem } from './demands.js';
-export { readStepsAhead } from './job-spec.js';
-export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './parameter-values.js';
-export { sendMessageFromWire } from './messages.js';
-export type { JournalSupport } from './attempts.js';
-export { checkSignalName, signalRequestFromWire } from './signals.js';
-export type { SignalRequest } from './signals.js';
-export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';
+} from './jobs/job-sets.js';
+export type { CountQuery, Selection, StatsQuery } from './jobs/job-sets.js';
+export {
+  notificationNameFromWire,
+  notificationSpecFromWire,
+  parseReceiver,
+  shownReceiver,
+} from './cluster/notifications.js';
+export type { ChatKind } from './cluster/notifications.js';
+export { resourceProblem } from './specs/demands.js';
+export { readStepsAhead } from './specs/job-spec.js';
+export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './workflows/parameter-values.js';
+export { sendMessageFromWire } from './durable-steps/messages.js';
+export type { JournalSupport } from './workers/attempts.js';
+export { checkSignalName, signalRequestFromWire } from './workflows/signals.js';
+export type { SignalRequest } from './workflows/signals.js';
+export { memoryLimitText, moreMemoryAdvice } from './errors/describe-backlog-refusal.js';
 export { parameterVariable } from '@synod/jobs';
-export { journalWriteBytesBound, journalWritesFromWire } from './journal-writes.js';
-export type { ReadJournalWrite } from './journal-writes.js';
-export { journalAnswerToWire, journalEntryToWire } from './journals.js';
-export { wholeDayNotice } from './awaited-runs.js';
+export { journalWriteBytesBound, journalWritesFromWire } from './durable-steps/journal-writes.js';
+export type { ReadJournalWrite } from './durable-steps/journal-writes.js';
+export { journalAnswerToWire, journalEntryToWire } from './durable-steps/journals.js';
+export { wholeDayNotice } from './schedules/awaited-runs.js';

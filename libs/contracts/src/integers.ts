@@ -1,5 +1,5 @@
 import type { FencingToken } from '@synod/jobs';
-import { ContractError } from './errors.js';
+import { ContractError } from './errors/errors.js';
 
 // All conversion of 64-bit numbers happens here. They arrive as decimal text and must fit a safe integer.
 

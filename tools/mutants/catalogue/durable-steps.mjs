@@ -18,7 +18,7 @@ export const DURABLE_STEP_MUTANTS = [
     quietBecause: 'a suspended job’s journal ends with a wait',
     edits: [
       edit(
-        'libs/contracts/src/journals.ts',
+        'libs/contracts/src/durable-steps/journals.ts',
         "entries.filter(({ state }) => state !== 'interrupted')",
         "entries.filter(({ state, kind }, at) => state !== 'interrupted' && (kind !== 'step' || at < entries.length - 1))",
       ),

@@ -1,0 +1,27 @@
+import type { WireJobSpecInput } from '@synod/wire';
+import { violatedFields, wireSpec } from '../contracts.spec-support.js';
+import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
+
+const read = (spec: WireJobSpecInput) => jobSpecFromWire(wireSpec(spec));
+const exec = { command: 'true' };
+const unique = { exec, uniqueKey: 'k' };
+const debounced = { ...unique, onDuplicate: 'DUPLICATE_POLICY_REPLACE', delayMs: 10, maxDelayMs: 50 } as const;
+
+describe('a unique job', () => {
+  it('survives the way to a client and back', () => {
+    const spec = read(debounced);
+    expect(spec).toMatchObject({ uniqueKey: 'k', onDuplicate: 'replace', maxDelayMs: 50 });
+    expect(read(jobSpecToWire(spec))).toEqual(spec);
+  });
+
+  it.each<[string, WireJobSpecInput]>([
+    ['unique_key', { exec, uniqueKey: 'k'.repeat(257) }],
+    ['on_duplicate', { ...debounced, uniqueKey: '' }],
+    ['max_delay_ms', { ...unique, maxDelayMs: 50 }],
+    ['max_delay_ms', { ...debounced, delayMs: 51 }],
+    ['on_failure.unique_key', { exec, onFailure: unique }],
+    ['workflow.steps[0].job.unique_key', { workflow: { steps: [{ name: 'a', job: unique }] } }],
+  ])('is refused for its %s', (field, spec) => {
+    expect(violatedFields(() => read(spec))).toEqual([`spec.${field}`]);
+  });
+});
