@@ -16,7 +16,7 @@ const SOURCES = `
   export { METHODS } from './libs/contracts/src/specs/http-task.ts';
   export { CRON_FIELDS, MACROS } from './libs/cron/src/cron-fields.ts';
   export { MAX_INTERVAL_MS, MIN_INTERVAL_MS } from './libs/cron/src/nominal-times.ts';
-  export { RESULT_PATH } from './libs/jobs/src/model/records/conditions.ts';
+  export { RESULT_PATH } from './libs/jobs/src/model/records/workflows/conditions.ts';
 `;
 const READERS = {
   SubmitJobRequest: 'submitJobFromWire',

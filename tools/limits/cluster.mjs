@@ -4,7 +4,7 @@ export const CLUSTER = [
   {
     title: 'Access',
     rows: [
-      ['Valid access tokens', count('libs/jobs/src/model/records/tokens.ts', 'MAX_TOKENS')],
+      ['Valid access tokens', count('libs/jobs/src/model/records/cluster/tokens.ts', 'MAX_TOKENS')],
       ['Queues that one token names', count(WIRE, 'TOKEN_MAX_QUEUES')],
       ['`--ttl` of an access token', duration(WIRE, 'TOKEN_TTL_MAX_MS')],
       [
@@ -14,7 +14,7 @@ export const CLUSTER = [
       ['Uses of one join token', count('libs/base/src/join-token.ts', 'MAX_JOIN_TOKEN_USES')],
       [
         'Uploaders that a bundle remembers',
-        count('libs/jobs/src/model/records/bundle.ts', 'MAX_UPLOADERS'),
+        count('libs/jobs/src/model/records/values/bundle.ts', 'MAX_UPLOADERS'),
         '; an earlier one must upload it again',
       ],
       [

@@ -1,7 +1,7 @@
 import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const BUNDLES = 'libs/bundles/src/limits.ts';
-const NAMED_SECRETS = 'libs/jobs/src/model/records/named-secret.ts';
+const NAMED_SECRETS = 'libs/jobs/src/model/records/secrets/named-secret.ts';
 
 export const COMMANDS = [
   {

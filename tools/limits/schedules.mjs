@@ -1,7 +1,7 @@
 import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const RECORDS = 'libs/jobs/src/model/records';
-const SCHEDULE = `${RECORDS}/schedule.ts`;
+const SCHEDULE = `${RECORDS}/schedules/schedule.ts`;
 const RUN_USES = 'libs/jobs/src/model/tables/schedules/run-uses.ts';
 const DELIVERIES = 'libs/jobs/src/model/tables/delivery-table.ts';
 const NOTIFICATIONS = 'libs/jobs/src/features/notifications';
@@ -33,7 +33,7 @@ export const SCHEDULES = [
         "Runs of each schedule that a backfill's `--dry-run` lists",
         count(`${COORDINATOR}/schedules/backfill-report.ts`, 'MAX_LISTED_RUNS'),
       ],
-      ['Sets of working days in a cluster', count(`${RECORDS}/workdays.ts`, 'MAX_WORKDAY_SETS')],
+      ['Sets of working days in a cluster', count(`${RECORDS}/schedules/workdays.ts`, 'MAX_WORKDAY_SETS')],
       [
         "Dates in a set's `except`, and in its `also`",
         count('libs/contracts/src/schedules/workdays.ts', 'MAX_LIST_ITEMS'),
@@ -48,18 +48,18 @@ export const SCHEDULES = [
   {
     title: 'Schedules that wait for each other',
     rows: [
-      ['Times a day of a schedule that others wait for', count(`${RECORDS}/day-times.ts`, 'MAX_TIMES_A_DAY')],
+      ['Times a day of a schedule that others wait for', count(`${RECORDS}/schedules/day-times.ts`, 'MAX_TIMES_A_DAY')],
       ['`daysBefore`', count('libs/contracts/src/workflows/signals.ts', 'MAX_DAYS_BEFORE')],
       ['`timeout` of the wait', duration(WIRE, 'DELAY_MAX_MS')],
       [
         'Months for which a schedule remembers its days. Older days are unknown.',
-        count(`${RECORDS}/run-days.ts`, 'MAX_KEPT_MONTHS'),
+        count(`${RECORDS}/schedules/run-days.ts`, 'MAX_KEPT_MONTHS'),
       ],
       [
         'Incomplete days with several times that a schedule remembers. Older ones are unknown.',
-        count(`${RECORDS}/open-times.ts`, 'MAX_OPEN_DAYS'),
+        count(`${RECORDS}/schedules/open-times.ts`, 'MAX_OPEN_DAYS'),
         ' days that lack at most ',
-        count(`${RECORDS}/open-times.ts`, 'MAX_OPEN_TIMES'),
+        count(`${RECORDS}/schedules/open-times.ts`, 'MAX_OPEN_TIMES'),
         ' times together',
       ],
       [
@@ -129,7 +129,7 @@ export const SCHEDULES = [
       ],
       [
         'Refused deliveries that a schedule lists. The rest are counted.',
-        count(`${RECORDS}/refused-deliveries.ts`, 'MAX_REFUSED_DELIVERIES'),
+        count(`${RECORDS}/schedules/refused-deliveries.ts`, 'MAX_REFUSED_DELIVERIES'),
       ],
     ],
   },

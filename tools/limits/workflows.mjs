@@ -2,10 +2,10 @@ import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const CONTRACTS = 'libs/contracts/src/limits.ts';
 const RECORDS = 'libs/jobs/src/model/records';
-const WORKFLOW = `${RECORDS}/workflow.ts`;
+const WORKFLOW = `${RECORDS}/workflows/workflow.ts`;
 const CONDITION = 'libs/jobs/src/features/workflows/parse-condition.ts';
 const REMEMBERED_RUN = 'libs/jobs/src/life-cycle/remember-run.ts';
-const JOURNAL_SIGNALS = `${RECORDS}/journal-signals.ts`;
+const JOURNAL_SIGNALS = `${RECORDS}/journals/journal-signals.ts`;
 
 export const WORKFLOWS = [
   {
@@ -41,13 +41,13 @@ export const WORKFLOWS = [
         'Results that a workflow keeps for later steps',
         count(WORKFLOW, 'MAX_RESULT_UNITS'),
         ' characters; more fail the step. A stored result or an output counts as ',
-        count(`${RECORDS}/kept-values.ts`, 'REFERENCE_UNITS'),
+        count(`${RECORDS}/values/kept-values.ts`, 'REFERENCE_UNITS'),
         ', so with a value store about 13,000 results fit',
       ],
       [
         'Steps upstream of its dependencies whose results a step gets',
         'the nearest ',
-        count(`${RECORDS}/step-graph.ts`, 'MAX_EARLIER_STEPS'),
+        count(`${RECORDS}/workflows/step-graph.ts`, 'MAX_EARLIER_STEPS'),
       ],
       [
         'The header `Synod-Results` or `Synod-Item`',
@@ -120,11 +120,11 @@ export const WORKFLOWS = [
       [
         'What a received message takes of the journal',
         'at most its topic, its data and ',
-        bytes(`${RECORDS}/journal-sizes.ts`, 'RECEIVED_MESSAGE_BYTES'),
+        bytes(`${RECORDS}/journals/journal-sizes.ts`, 'RECEIVED_MESSAGE_BYTES'),
       ],
       [
         'Journals that a workflow or array keeps for a retry',
-        bytes(`${RECORDS}/kept-journals.ts`, 'MAX_KEPT_JOURNAL_BYTES'),
+        bytes(`${RECORDS}/journals/kept-journals.ts`, 'MAX_KEPT_JOURNAL_BYTES'),
       ],
       [
         "A job's unread messages",
@@ -153,7 +153,7 @@ export const WORKFLOWS = [
         ' jobs, ',
         count(WIRE, 'CALL_DEPTH_MAX'),
         ' levels deep, and ',
-        bytes(`${RECORDS}/call-limits.ts`, 'MAX_CALL_BYTES'),
+        bytes(`${RECORDS}/journals/call-limits.ts`, 'MAX_CALL_BYTES'),
         ' in one call',
       ],
     ],

@@ -426,10 +426,10 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
   },
   {
     name: 'a record of jobs imports a type from a later folder',
-    as: 'libs/jobs/src/model/records/job.ts',
+    as: 'libs/jobs/src/model/records/jobs/job.ts',
     rule: JOBS_ORDER,
     message: /comes before/,
-    code: `import type { JobsState } from '../jobs-state.js';\nexport type X = JobsState;\n`,
+    code: `import type { JobsState } from '../../jobs-state.js';\nexport type X = JobsState;\n`,
   },
   {
     name: 'a folder of jobs has no place in the order',
@@ -440,10 +440,10 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
   },
   {
     name: 'two record declarations load each other',
-    as: 'libs/jobs/src/model/records/workflow.ts',
+    as: 'libs/jobs/src/model/records/workflows/workflow.ts',
     rule: JOBS_ORDER,
     message: /cycle/,
-    code: `import * as it from './job.js';\nexport const x = it;\n`,
+    code: `import * as it from '../jobs/job.js';\nexport const x = it;\n`,
   },
 ];
 
@@ -497,7 +497,7 @@ export const PASSING = [
   },
   {
     name: 'two records of jobs name the types of each other',
-    as: 'libs/jobs/src/model/records/workflow.ts',
-    code: `import type { JobSpec } from './job.js';\nexport type X = JobSpec;\n`,
+    as: 'libs/jobs/src/model/records/workflows/workflow.ts',
+    code: `import type { JobSpec } from '../jobs/job.js';\nexport type X = JobSpec;\n`,
   },
 ];

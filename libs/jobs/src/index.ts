@@ -88,11 +88,11 @@ export { refusalToEndWait } from './features/jobs/unskippable-waits.js';
 export { checkFence } from './features/jobs/fence.js';
 export type { FenceCheck } from './features/jobs/fence.js';
 export type { StateChange, StateRecord } from './model/rows/state-record.js';
-export { mintJobId, parseJobId } from './model/records/job-id.js';
-export { FINAL_JOB_STATES, jobRecord } from './model/records/job.js';
-export { laneOf, maxRunningOf } from './model/records/run-lanes.js';
+export { mintJobId, parseJobId } from './model/records/jobs/job-id.js';
+export { FINAL_JOB_STATES, jobRecord } from './model/records/jobs/job.js';
+export { laneOf, maxRunningOf } from './model/records/schedules/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
-export { estimateSpecsBytes } from './model/records/specs-bytes.js';
+export { estimateSpecsBytes } from './model/records/jobs/specs-bytes.js';
 export { specCharge } from './model/storage/charges.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
 export { readAll, readOne, writeOne } from './record-declarations/shape.js';
@@ -124,9 +124,15 @@ export type {
   Task,
   Ulimit,
   UlimitName,
-} from './model/records/job.js';
-export { notYetStatuses } from './model/records/poll.js';
-export { awaitedEntry, EMPTY_JOURNAL, findEntry, hasEntries, isEmptyJournal } from './model/records/journal.js';
+} from './model/records/jobs/job.js';
+export { notYetStatuses } from './model/records/jobs/poll.js';
+export {
+  awaitedEntry,
+  EMPTY_JOURNAL,
+  findEntry,
+  hasEntries,
+  isEmptyJournal,
+} from './model/records/journals/journal.js';
 export type {
   CalledBy,
   CalledJob,
@@ -137,11 +143,11 @@ export type {
   JournalEntry,
   JournalError,
   KeptSignal,
-} from './model/records/journal.js';
-export { lacksSecretResults, withoutSecretResults } from './model/records/secret-results.js';
-export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
+} from './model/records/journals/journal.js';
+export { lacksSecretResults, withoutSecretResults } from './model/records/secrets/secret-results.js';
+export { hidesJournal, journalWithoutValues } from './model/records/journals/hidden-journals.js';
 export { hasItems } from './model/storage/children-entry.js';
-export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
+export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journals/journal-signals.js';
 export { awaitsAfterRetry, findCalledJobs } from './features/durable-steps/retry/called-jobs.js';
 export { cutsJournal } from './features/durable-steps/retry/cut-journal.js';
 export { hasHandlers } from './features/durable-steps/retry/has-handlers.js';
@@ -150,10 +156,10 @@ export {
   refusalOfCalledJobs,
   retryRefusal,
 } from './features/durable-steps/retry/plan-journal-retry.js';
-export { MAX_EARLIER_RESULT_BYTES } from './model/records/kept-values.js';
+export { MAX_EARLIER_RESULT_BYTES } from './model/records/values/kept-values.js';
 export { withStoredData } from './features/durable-steps/messages/message-keys.js';
-export { hasStoredMessages, specToPlace, VALUES_LABEL } from './model/records/journal-needs.js';
-export { freeJournalBytes } from './model/records/journal-limits.js';
+export { hasStoredMessages, specToPlace, VALUES_LABEL } from './model/records/journals/journal-needs.js';
+export { freeJournalBytes } from './model/records/journals/journal-limits.js';
 export type {
   CallWrite,
   CancelledWrite,
@@ -163,23 +169,23 @@ export type {
   SignalWrite,
   StepWrite,
 } from './model/commands/journal-commands.js';
-export type { PollPolicy } from './model/records/poll.js';
-export { waitProperties } from './model/records/wait-reasons.js';
-export { expiryMs, notBeforeMs } from './model/records/job-times.js';
+export type { PollPolicy } from './model/records/jobs/poll.js';
+export { waitProperties } from './model/records/jobs/wait-reasons.js';
+export { expiryMs, notBeforeMs } from './model/records/jobs/job-times.js';
 export { JobsError } from './record-declarations/jobs-error.js';
 export { CLIENT_SESSION_WINDOW, DEFAULT_JOBS_OPTIONS, MAX_KEPT_ATTEMPTS } from './model/records/options.js';
 export type { JobsOptions } from './model/records/options.js';
 export { MAX_REFILLING_KEYS } from './model/tables/queues/key-rates.js';
 export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables/queues/sharing.js';
-export { NO_QUEUE_SETTINGS } from './model/records/queue.js';
-export type { QueueRecord, QueueSettings, RateLimit } from './model/records/queue.js';
-export { countAllowedFailures } from './model/records/allowed-failures.js';
-export { retainedAs, retainedUntilMs, retentionMs } from './model/records/retention.js';
-export type { QueueRetention } from './model/records/retention.js';
-export { isCoveredBy } from './model/records/deletion.js';
-export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/records/deletion.js';
-export { DEFAULT_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
-export type { RunRef } from './model/records/kept-runs.js';
+export { NO_QUEUE_SETTINGS } from './model/records/queues/queue.js';
+export type { QueueRecord, QueueSettings, RateLimit } from './model/records/queues/queue.js';
+export { countAllowedFailures } from './model/records/workflows/allowed-failures.js';
+export { retainedAs, retainedUntilMs, retentionMs } from './model/records/queues/retention.js';
+export type { QueueRetention } from './model/records/queues/retention.js';
+export { isCoveredBy } from './model/records/jobs/deletion.js';
+export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/records/jobs/deletion.js';
+export { DEFAULT_KEEP_RUNS, runRefOf } from './model/records/schedules/kept-runs.js';
+export type { RunRef } from './model/records/schedules/kept-runs.js';
 export { firingTimeMs } from './features/schedules/schedule-times.js';
 export {
   MAX_FIRINGS_PER_COMMAND,
@@ -188,7 +194,7 @@ export {
   MAX_WAITING_FIRINGS,
   ON_TIME_MS,
   ON_REQUEST_TIMING,
-} from './model/records/schedule.js';
+} from './model/records/schedules/schedule.js';
 export type {
   CatchUpPolicy,
   FiringDecision,
@@ -198,36 +204,41 @@ export type {
   ScheduleJobs,
   ScheduleRecord,
   ScheduleSpec,
-} from './model/records/schedule.js';
-export { NO_REFUSED_DELIVERIES, withRefusedDeliveries } from './model/records/refused-deliveries.js';
-export type { RefusedDeliveries, RefusedDelivery } from './model/records/refused-deliveries.js';
-export { withoutWebhookKey } from './model/records/webhook-keys.js';
-export type { DeliverWebhook, WebhookSpec, WebhookVerification } from './model/records/webhook.js';
+} from './model/records/schedules/schedule.js';
+export { NO_REFUSED_DELIVERIES, withRefusedDeliveries } from './model/records/schedules/refused-deliveries.js';
+export type { RefusedDeliveries, RefusedDelivery } from './model/records/schedules/refused-deliveries.js';
+export { withoutWebhookKey } from './model/records/schedules/webhook-keys.js';
+export type { DeliverWebhook, WebhookSpec, WebhookVerification } from './model/records/schedules/webhook.js';
 export { definitionIdOf, isDeletion } from './features/definitions/definition-commands.js';
 export type { DefinitionCommand, DeleteDefinition, SetDefinition } from './features/definitions/definition-commands.js';
 export type { DefinitionAction, Judgement } from './features/definitions/judge.js';
-export { DEFINITION_KINDS, definitionKey } from './model/records/definition.js';
-export type { ApplyTerms, DefinitionConflict, DefinitionId, DefinitionKind } from './model/records/definition.js';
+export { DEFINITION_KINDS, definitionKey } from './model/records/cluster/definition.js';
+export type {
+  ApplyTerms,
+  DefinitionConflict,
+  DefinitionId,
+  DefinitionKind,
+} from './model/records/cluster/definition.js';
 export { workdaysUnknown } from './features/schedules/workdays-unknown.js';
-export { bundlesOf } from './model/records/bundles-of-spec.js';
-export type { CommitBundle } from './model/records/bundle.js';
-export type { Output, ValueRef } from './model/records/value-ref.js';
+export { bundlesOf } from './model/records/values/bundles-of-spec.js';
+export type { CommitBundle } from './model/records/values/bundle.js';
+export type { Output, ValueRef } from './model/records/values/value-ref.js';
 export {
   VALUE_RETENTION_LEVEL,
   RESULT_COPIES_LEVEL,
   STORED_MESSAGES_LEVEL,
   VALUES_LEVEL,
 } from './model/records/feature-levels.js';
-export { valuesOf, valuesOfJob, valuesOfJournal } from './model/records/named-values.js';
-export { MAX_ADOPTED_FOLDERS, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from './model/records/value-store.js';
-export type { SetValueStore, StoreTraces } from './model/records/value-store.js';
+export { valuesOf, valuesOfJob, valuesOfJournal } from './model/records/values/named-values.js';
+export { MAX_ADOPTED_FOLDERS, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from './model/records/values/value-store.js';
+export type { SetValueStore, StoreTraces } from './model/records/values/value-store.js';
 export type { StoredValue, ValueStoreSettings, ValuesView } from './features/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
-export { workerHold } from './model/records/worker-hold.js';
+export { workerHold } from './model/records/workers/worker-hold.js';
 export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';
 export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
-export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/idempotency-key.js';
-export type { KeyDrops, KeyKind } from './model/records/idempotency-key.js';
+export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/jobs/idempotency-key.js';
+export type { KeyDrops, KeyKind } from './model/records/jobs/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';
 export type {
   AttemptReserve,
@@ -236,10 +247,10 @@ export type {
   MemoryLimit,
   SetBacklogBudget,
   SetMemoryLimits,
-} from './model/records/backlog.js';
-export type { SetWorkerHolds, WorkerHold } from './model/records/worker-hold.js';
+} from './model/records/queues/backlog.js';
+export type { SetWorkerHolds, WorkerHold } from './model/records/workers/worker-hold.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
-export type { SetWorkdays, WorkdaySet } from './model/records/workdays.js';
+export type { SetWorkdays, WorkdaySet } from './model/records/schedules/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './model/rows/state-hash.js';
 export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
@@ -247,12 +258,17 @@ export { StateCheck } from './checkpoints/state-check.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
 export { BUDGET_SHARES } from './model/entry-budget.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';
-export { PLACEMENT_POLICIES, placementOf } from './model/records/placement.js';
-export type { Placement, PlacementOptions, PlacementPolicy, PlacementRequest } from './model/records/placement.js';
+export { PLACEMENT_POLICIES, placementOf } from './model/records/workers/placement.js';
+export type {
+  Placement,
+  PlacementOptions,
+  PlacementPolicy,
+  PlacementRequest,
+} from './model/records/workers/placement.js';
 export type { AppliedEntry, Interruption, JobsStateMachine, JobsView } from './state-machine/state-machine-port.js';
 export type { ActiveAttempt } from './model/storage/attempt-entry.js';
 export type { FoundJobs } from './model/tables/jobs/job-index.js';
-export type { JobFilter } from './model/records/job-filter.js';
+export type { JobFilter } from './model/records/jobs/job-filter.js';
 export type { KeyPlace, ReadyBefore, ReadyClass, ReadyJob, ReadyPlace } from './model/tables/queues/ready-view.js';
 export type {
   NodeRecord,
@@ -260,12 +276,12 @@ export type {
   WorkerRecord,
   WorkerScheduling,
   WorkerState,
-} from './model/records/worker.js';
-export { isSchedulable } from './model/records/worker.js';
-export { matchesFilter, scheduleIdOf } from './model/records/job-filter.js';
+} from './model/records/workers/worker.js';
+export { isSchedulable } from './model/records/workers/worker.js';
+export { matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
-export { ALERTS } from './model/records/notification.js';
+export { ALERTS } from './model/records/cluster/notification.js';
 export type {
   EndedRun,
   FailedJob,
@@ -276,8 +292,8 @@ export type {
   RunFacts,
   Subject,
   Alert,
-} from './model/records/notification.js';
-export { successOwedAfterMs } from './model/records/schedule.js';
+} from './model/records/cluster/notification.js';
+export { successOwedAfterMs } from './model/records/schedules/schedule.js';
 export { LONG_LIST_ITEMS } from './record-declarations/records.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
@@ -292,10 +308,10 @@ export {
   SECRETS_LABELS,
   secretValues,
   withoutSecrets,
-} from './model/records/secrets.js';
-export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secret-references.js';
-export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/named-secret.js';
-export { MAX_TASK_SECRETS_BYTES } from './model/records/named-secret.js';
+} from './model/records/secrets/secrets.js';
+export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secrets/secret-references.js';
+export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/secrets/named-secret.js';
+export { MAX_TASK_SECRETS_BYTES } from './model/records/secrets/named-secret.js';
 export { NAMED_SECRETS_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './features/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
@@ -313,19 +329,19 @@ export type { WorkerFeature } from './features/placement/worker-features.js';
 export { workerFits } from './features/placement/worker-fit.js';
 export type { WorkerNeeds } from './features/placement/worker-fit.js';
 export type { AccessView } from './features/access/access-view.js';
-export type { AuditRecord, AuditSubject } from './model/records/audit.js';
-export { coversQueue, tokenState } from './model/records/tokens.js';
-export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './model/records/tokens.js';
-export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/records/constraints.js';
-export type { InnerSpec, Step, WorkflowTask } from './model/records/job.js';
+export type { AuditRecord, AuditSubject } from './model/records/cluster/audit.js';
+export { coversQueue, tokenState } from './model/records/cluster/tokens.js';
+export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './model/records/cluster/tokens.js';
+export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/records/workers/constraints.js';
+export type { InnerSpec, Step, WorkflowTask } from './model/records/jobs/job.js';
 export type { DayUser, HeldStep, Outdated } from './features/outdated-runs/outdated.js';
-export { rangeOfWait, resultOfWait } from './model/records/awaited-run.js';
-export type { AwaitedRun } from './model/records/awaited-run.js';
-export { DAY_LETTERS } from './model/records/day-uses.js';
-export { addDays, datesFrom, utcDateAt } from './model/records/dates.js';
-export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/upstreams.js';
-export { MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from './model/records/day-times.js';
-export type { Frequency } from './model/records/run-days.js';
+export { rangeOfWait, resultOfWait } from './model/records/schedules/awaited-run.js';
+export type { AwaitedRun } from './model/records/schedules/awaited-run.js';
+export { DAY_LETTERS } from './model/records/schedules/day-uses.js';
+export { addDays, datesFrom, utcDateAt } from './model/records/schedules/dates.js';
+export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/schedules/upstreams.js';
+export { MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from './model/records/schedules/day-times.js';
+export type { Frequency } from './model/records/schedules/run-days.js';
 export type { DayStatus, OpenTime, ScheduleDay } from './features/run-days/schedule-day.js';
 export type { OpenWait } from './features/run-waits/open-waits.js';
 export {
@@ -334,26 +350,26 @@ export {
   MAX_NAMED_SCHEDULES,
   upstreamInUse,
 } from './features/run-waits/check-upstreams.js';
-export { isSameSignal, signalText } from './model/records/signal.js';
-export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records/signal.js';
+export { isSameSignal, signalText } from './model/records/workflows/signal.js';
+export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records/workflows/signal.js';
 export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
-export { timeoutText } from './model/records/timeout-text.js';
+export { timeoutText } from './model/records/jobs/timeout-text.js';
 export { resultWarning } from './features/workflows/altered-results.js';
-export { comparisonsOf, parseResultPath } from './model/records/conditions.js';
+export { comparisonsOf, parseResultPath } from './model/records/workflows/conditions.js';
 export { sendsInputsAsBody } from './features/workflows/inline-readers.js';
 export { MAX_INLINE_RESULT_BYTES } from './features/workflows/result-shares.js';
 export { conditionWarnings } from './features/workflows/condition-warnings.js';
 export { comparisonHolds, truthOf } from './features/workflows/evaluate-condition.js';
 export { nearMiss } from './features/workflows/near-misses.js';
-export type { Comparison, Condition, ResultPath } from './model/records/conditions.js';
-export { isDecimal } from './model/records/decimals.js';
-export { isOrdering } from './model/records/comparison.js';
+export type { Comparison, Condition, ResultPath } from './model/records/workflows/conditions.js';
+export { isDecimal } from './model/records/workflows/decimals.js';
+export { isOrdering } from './model/records/workflows/comparison.js';
 export { MAX_CONDITION_CHARACTERS, parseCondition } from './features/workflows/parse-condition.js';
 export type { PartInput } from './features/workflows/child-input.js';
-export { arrayTaskSpec, stepSpec } from './model/records/child-specs.js';
+export { arrayTaskSpec, stepSpec } from './model/records/workflows/child-specs.js';
 export { describeFailedJob } from './features/notifications/alerts.js';
-export { hasEnded, ChildStates } from './model/records/child-states.js';
-export type { PartState } from './model/records/child-states.js';
+export { hasEnded, ChildStates } from './model/records/workflows/child-states.js';
+export type { PartState } from './model/records/workflows/child-states.js';
 export { changeOfShape, haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
 export {
   missingInputOf,
@@ -362,18 +378,25 @@ export {
   toleratesFailureOf,
 } from './features/workflows/mark-steps.js';
 export type { MarkProblem } from './features/workflows/mark-steps.js';
-export { isMarkedSucceeded } from './model/records/marked-steps.js';
+export { isMarkedSucceeded } from './model/records/workflows/marked-steps.js';
 export { staysOnWorkersOf } from './life-cycle/on-failure-environment.js';
 export { FAILED_JOB_LABEL } from './life-cycle/on-failure.js';
 export { resetChildren, retriedSteps, retriesAllItems } from './life-cycle/retry-children.js';
 export { decideStep, readUnitsOf } from './features/workflows/decide-step.js';
 export { ChildrenEntry } from './model/storage/children-entry.js';
-export { isParent } from './model/records/is-parent.js';
-export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflow.js';
-export type { ArraySpec, ChildPlace, ChildrenRecord } from './model/records/workflow.js';
-export { asJson, isJson, membersOf } from './model/records/result-values.js';
-export { earlierSteps, graphOf, queuesOfSpec, reachable, stagesOf, stepsOf } from './model/records/step-graph.js';
-export type { WorkerChoice } from './model/records/placement.js';
+export { isParent } from './model/records/jobs/is-parent.js';
+export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflows/workflow.js';
+export type { ArraySpec, ChildPlace, ChildrenRecord } from './model/records/workflows/workflow.js';
+export { asJson, isJson, membersOf } from './model/records/workflows/result-values.js';
+export {
+  earlierSteps,
+  graphOf,
+  queuesOfSpec,
+  reachable,
+  stagesOf,
+  stepsOf,
+} from './model/records/workflows/step-graph.js';
+export type { WorkerChoice } from './model/records/workers/placement.js';
 export {
   freeAmount,
   hasResources,
@@ -381,17 +404,17 @@ export {
   offerLabels,
   visibleLabels,
   withResources,
-} from './model/records/resources.js';
-export type { Resources } from './model/records/resources.js';
-export { jobSpec, stepList, workflowStep } from './model/records/job.js';
-export { SpecsHasher } from './model/records/specs-hash.js';
-export type { SpecsHash } from './model/records/specs-hash.js';
-export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/records/rounds.js';
-export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/run-times.js';
-export type { RunTimes } from './model/records/run-times.js';
-export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/trace-context.js';
+} from './model/records/workers/resources.js';
+export type { Resources } from './model/records/workers/resources.js';
+export { jobSpec, stepList, workflowStep } from './model/records/jobs/job.js';
+export { SpecsHasher } from './model/records/jobs/specs-hash.js';
+export type { SpecsHash } from './model/records/jobs/specs-hash.js';
+export { hasLaterPayload, keepsHandlerInput, submittedSpec } from './model/records/jobs/rounds.js';
+export { dueAtMs, durationMs, runTimesOf, startedAtMs } from './model/records/schedules/run-times.js';
+export type { RunTimes } from './model/records/schedules/run-times.js';
+export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/jobs/trace-context.js';
 export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
-export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/parameter.js';
+export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/workflows/parameter.js';
 export {
   carriedInputs,
   inputsOf,

@@ -148,7 +148,7 @@ export const DURABLE_STEP_MUTANTS = [
     id: 'p32-old-worker-gets-journal',
     title: 'a worker without the feature journals gets a job that has one',
     quietBecause: 'all workers are new',
-    edits: [edit(jobs('model/records/journal-needs.ts'), 'return entries.length > 0 ?', 'return false ?')],
+    edits: [edit(jobs('model/records/journals/journal-needs.ts'), 'return entries.length > 0 ?', 'return false ?')],
     dies: [DURABLE_STEPS],
     quiet: JOBS_QUIET,
   }),

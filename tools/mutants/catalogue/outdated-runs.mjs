@@ -66,7 +66,7 @@ export const OUTDATED_RUN_MUTANTS = [
     quietBecause: 'no run of a schedule with several times fails',
     edits: [
       edit(
-        jobs('model/records/open-times.ts'),
+        jobs('model/records/schedules/open-times.ts'),
         'withOpenDay(days, withoutTime(day, nominalMs));',
         'withOpenDay(days, { ...withoutTime(day, nominalMs), failures: [] });',
       ),

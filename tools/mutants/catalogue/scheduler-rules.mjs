@@ -88,7 +88,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     id: 'p21-jitter-beyond-the-longest-wait',
     title: 'jitter is added to a backoff instead of subtracted, which exceeds the maximum delay',
     quietBecause: 'ordinary tests do not measure delays that precisely',
-    edits: [edit(jobs('model/records/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
+    edits: [edit(jobs('model/records/jobs/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
     ...TIME,
   }),
   mutant({

@@ -2,7 +2,7 @@ import { checkpointOf, CheckpointedReplica, recordsOf, viewOf } from '../testing
 import { aNode, anEnd, aSpec, aWorker, DriverWithoutCheckpoints, START_MS } from '../testing/machine.spec-support.js';
 import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import type { JobsOptions } from '../model/records/options.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
 import { readOne } from '../record-declarations/shape.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from '../state-machine/state-machine.js';

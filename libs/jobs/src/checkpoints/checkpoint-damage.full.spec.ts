@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { asRows, checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
 import type { StateRecord } from '../model/rows/state-record.js';
-import type { AttemptRecord, ExecTask } from '../model/records/job.js';
+import type { AttemptRecord, ExecTask } from '../model/records/jobs/job.js';
 import { JobsError } from '../record-declarations/jobs-error.js';
 import {
   aNode,
@@ -15,7 +15,7 @@ import {
   someLimits,
   START_MS,
 } from '../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
 import { readAll } from '../record-declarations/shape.js';
 import { beginJobsRestore, restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { SESSION_ROWS } from '../model/tables/client-sessions.js';

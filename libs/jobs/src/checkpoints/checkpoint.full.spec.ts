@@ -5,8 +5,8 @@ import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/rand
 import type { Choice } from '../testing/random-log.spec-support.js';
 import type { Command, CommandEnvelope } from '../model/commands/commands.js';
 import type { StateRecord } from '../model/rows/state-record.js';
-import type { JobRecord, JobSpec } from '../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import type { JobRecord, JobSpec } from '../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
 import { FEATURE_LEVELS, LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';

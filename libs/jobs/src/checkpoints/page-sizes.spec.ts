@@ -1,4 +1,4 @@
-import type { JobSpec } from '../model/records/job.js';
+import type { JobSpec } from '../model/records/jobs/job.js';
 import { anArray, aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { encoded, recordsOf } from '../testing/checkpoint-replicas.spec-support.js';

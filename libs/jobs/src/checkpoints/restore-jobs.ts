@@ -1,8 +1,8 @@
 import type { JobsState } from '../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
-import { isSuspensionConsistent } from '../model/records/journal.js';
-import { waitProperties } from '../model/records/wait-reasons.js';
+import { isSuspensionConsistent } from '../model/records/journals/journal.js';
+import { waitProperties } from '../model/records/jobs/wait-reasons.js';
 import { readPage } from '../model/rows/page-records.js';
 import { isPackable, JOB_ROWS } from '../model/storage/job-entry.js';
 import type { JobEntry, JobRow } from '../model/storage/job-entry.js';

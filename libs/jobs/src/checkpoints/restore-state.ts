@@ -1,12 +1,12 @@
 import { assert } from '@synod/base';
 import { scheduleCharge } from '../model/tables/backlog/memory-charges.js';
-import { parseJobId } from '../model/records/job-id.js';
+import { parseJobId } from '../model/records/jobs/job-id.js';
 import { JobsError, levelUnsupported } from '../record-declarations/jobs-error.js';
-import { sweepKey } from '../model/records/sweep.js';
+import { sweepKey } from '../model/records/jobs/sweep.js';
 import { KeyBucket } from '../model/tables/queues/key-rates.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 import type { JobsOptions } from '../model/records/options.js';
-import { MAX_KEPT_DECISIONS } from '../model/records/schedule.js';
+import { MAX_KEPT_DECISIONS } from '../model/records/schedules/schedule.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
 import { areDifferentStates } from '../model/rows/state-hash.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';

@@ -1,5 +1,5 @@
-import { namedSecret } from '../model/records/named-secret.js';
-import type { NamedSecret } from '../model/records/named-secret.js';
+import { namedSecret } from '../model/records/secrets/named-secret.js';
+import type { NamedSecret } from '../model/records/secrets/named-secret.js';
 import { readPage } from '../model/rows/page-records.js';
 import { checkpointDamaged } from './restore-state.js';
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { JobRecord } from '../model/records/job.js';
+import type { JobRecord } from '../model/records/jobs/job.js';
 import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 import { isStoredPack, readStoredPack } from '../model/storage/stored-pack.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Base64, JobId, JobSpec } from '../model/records/job.js';
+import type { Base64, JobId, JobSpec } from '../model/records/jobs/job.js';
 import { STORED_PACKS_LEVEL } from '../model/records/feature-levels.js';
 import { STATE_HASH_VERSION } from '../model/rows/state-hash.js';
 import type { StateRecord } from '../model/rows/state-record.js';

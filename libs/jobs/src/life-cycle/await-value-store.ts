@@ -1,6 +1,6 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import type { AttemptEnd } from '../model/records/job.js';
+import type { AttemptEnd } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { closeActiveAttempt, finishAttempt, waitUntil } from './transitions.js';
 

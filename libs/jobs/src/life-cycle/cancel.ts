@@ -14,7 +14,7 @@ import {
 } from './clean-up-journal.js';
 import { wakeJob } from './journal-waits.js';
 import { endWait, finishJob } from './transitions.js';
-import { isStoppingCall } from '../model/records/journal.js';
+import { isStoppingCall } from '../model/records/journals/journal.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,

@@ -1,6 +1,6 @@
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from '../testing/machine.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import type { JobSpec } from '../model/records/job.js';
+import type { JobSpec } from '../model/records/jobs/job.js';
 
 const HOUR = 3_600_000;
 

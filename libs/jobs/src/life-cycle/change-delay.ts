@@ -5,7 +5,7 @@ import { moveSleep } from './journal-waits.js';
 import { redefineJob } from './redefine-job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { endWait, waitUntil } from './transitions.js';
-import { waitProperties } from '../model/records/wait-reasons.js';
+import { waitProperties } from '../model/records/jobs/wait-reasons.js';
 
 /**
  * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay, its sleep or the wait for its

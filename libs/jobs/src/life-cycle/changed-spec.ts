@@ -1,4 +1,4 @@
-import type { JobSpec } from '../model/records/job.js';
+import type { JobSpec } from '../model/records/jobs/job.js';
 
 /** A new priority, a new queue, or both. An undefined field stays as it is. */
 export interface SpecChange {

@@ -1,5 +1,5 @@
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import type { JobId, JobSpec } from '../model/records/job.js';
+import type { JobId, JobSpec } from '../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec } from '../testing/machine.spec-support.js';
 
 /** Returns the id of the job that a worker runs: the job itself, or its first child. */

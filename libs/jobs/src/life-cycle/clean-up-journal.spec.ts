@@ -1,7 +1,7 @@
 import { aHandlerJob, handlerJobs } from '../features/durable-steps/calls/calls.spec-support.js';
 import { aSleep } from '../features/durable-steps/journals.spec-support.js';
 import { causeOf, RetryDriver, step } from '../features/durable-steps/retry/journal-retry.spec-support.js';
-import { MAX_JOURNAL_BYTES } from '../model/records/journal-sizes.js';
+import { MAX_JOURNAL_BYTES } from '../model/records/journals/journal-sizes.js';
 import { anEnd } from '../testing/machine.spec-support.js';
 
 const BOOKING = aHandlerJob({ cleanUpTimeoutMs: 1_000, maxLostAttempts: 1 });

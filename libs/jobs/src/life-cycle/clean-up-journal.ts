@@ -2,10 +2,10 @@
 // and `transitions.ts`.
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { mayHideStep } from '../model/records/inferred-catches.js';
-import type { AttemptEnd, JobState } from '../model/records/job.js';
-import type { CleanUp, CleanUpState, Journal, JournalEntry, JournalError } from '../model/records/journal.js';
-import { EMPTY_JOURNAL, hasEntries, isOpenCall, isStoppingCall } from '../model/records/journal.js';
+import { mayHideStep } from '../model/records/journals/inferred-catches.js';
+import type { AttemptEnd, JobState } from '../model/records/jobs/job.js';
+import type { CleanUp, CleanUpState, Journal, JournalEntry, JournalError } from '../model/records/journals/journal.js';
+import { EMPTY_JOURNAL, hasEntries, isOpenCall, isStoppingCall } from '../model/records/journals/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal, resetTries } from './replace-journal.js';
 import { emitJobEvent } from '../model/entry-context.js';

@@ -1,7 +1,7 @@
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import { ChildrenEntry } from '../model/storage/children-entry.js';
-import { isParent } from '../model/records/is-parent.js';
+import { isParent } from '../model/records/jobs/is-parent.js';
 import { JobEntry } from '../model/storage/job-entry.js';
 import type { JobOrigin } from '../model/storage/job-origins.js';
 import type { JobsState } from '../model/jobs-state.js';

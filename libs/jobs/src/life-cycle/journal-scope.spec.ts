@@ -1,7 +1,7 @@
 import { aHandlerJob, returning } from '../features/durable-steps/calls/calls.spec-support.js';
 import { RetryDriver } from '../features/durable-steps/retry/journal-retry.spec-support.js';
 import { anArray, aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
-import type { InnerSpec, JobId, JobSpec, Step } from '../model/records/job.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../model/records/jobs/job.js';
 import { aSpec } from '../testing/machine.spec-support.js';
 
 /** The first log slot of a restored cluster. All jobs that it creates have other ids than before. */

@@ -3,10 +3,10 @@
 // the id of the job that was submitted, and the path from that job to them.
 import type { JobsState } from '../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../model/records/feature-levels.js';
-import type { JobId } from '../model/records/job.js';
-import { EMPTY_JOURNAL } from '../model/records/journal.js';
-import type { Journal } from '../model/records/journal.js';
-import type { ChildPlace } from '../model/records/workflow.js';
+import type { JobId } from '../model/records/jobs/job.js';
+import { EMPTY_JOURNAL } from '../model/records/journals/journal.js';
+import type { Journal } from '../model/records/journals/journal.js';
+import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { Parents } from '../model/tables/jobs/parents.js';
 import { formatLanes, HashLanes } from '../record-declarations/hash-lanes.js';

@@ -1,8 +1,8 @@
 // Recognizes the answer "not yet" in what every released agent reports (ADR 0076). These rules decide what a log command
 // does, so changing one needs a new feature level.
-import type { AttemptEnd, Base64, JobSpec } from '../model/records/job.js';
-import { notYetStatuses } from '../model/records/poll.js';
-import { resultText } from '../model/records/result-values.js';
+import type { AttemptEnd, Base64, JobSpec } from '../model/records/jobs/job.js';
+import { notYetStatuses } from '../model/records/jobs/poll.js';
+import { resultText } from '../model/records/workflows/result-values.js';
 
 /** An agent may start a command through these programs, which exit with status 1 if they can't do their part. */
 const LAUNCHER_ERROR = /^(prlimit|setpriv): /;

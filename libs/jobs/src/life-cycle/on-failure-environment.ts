@@ -1,9 +1,9 @@
 import { featureLabels, neededFeatures } from '../features/placement/worker-features.js';
-import type { ExecTask, JobSpec, Task } from '../model/records/job.js';
-import { visibleLabels } from '../model/records/resources.js';
-import { filterSecrets, secretNamesIn } from '../model/records/secret-references.js';
-import { labelsForSecrets, namedSecretsOf, SECRETS_LABELS } from '../model/records/secrets.js';
-import { stepsOf } from '../model/records/step-graph.js';
+import type { ExecTask, JobSpec, Task } from '../model/records/jobs/job.js';
+import { visibleLabels } from '../model/records/workers/resources.js';
+import { filterSecrets, secretNamesIn } from '../model/records/secrets/secret-references.js';
+import { labelsForSecrets, namedSecretsOf, SECRETS_LABELS } from '../model/records/secrets/secrets.js';
+import { stepsOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 
 // An `onFailure` command gets the environment of the failed command only when that command fails. So a stored schedule

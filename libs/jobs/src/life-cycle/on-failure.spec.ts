@@ -1,7 +1,7 @@
 import { inputsOf } from '../features/parameters/run-inputs.js';
 import { featureLabels } from '../features/placement/worker-features.js';
-import type { ExecTask, JobRecord, JobSpec } from '../model/records/job.js';
-import { SECRETS_LABELS, withoutSecrets } from '../model/records/secrets.js';
+import type { ExecTask, JobRecord, JobSpec } from '../model/records/jobs/job.js';
+import { SECRETS_LABELS, withoutSecrets } from '../model/records/secrets/secrets.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
 import { inheritableTask, withEnvironmentOf } from './on-failure-environment.js';

@@ -3,7 +3,7 @@ import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js'
 import { isGranted } from '../features/secrets/grants.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { CARRIED_INPUTS_LEVEL, LOST_SECRETS_LEVEL } from '../model/records/feature-levels.js';
-import type { JobId, JobSpec, Task } from '../model/records/job.js';
+import type { JobId, JobSpec, Task } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { inheritableTask, withEnvironmentOf, withoutLostSecrets } from './on-failure-environment.js';
 

@@ -1,8 +1,8 @@
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
 import { neededFeatureLevel } from '../model/commands/commands.js';
-import type { AttemptEnd, InnerSpec, JobSpec, RetryPolicy } from '../model/records/job.js';
+import type { AttemptEnd, InnerSpec, JobSpec, RetryPolicy } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
-import type { PollPolicy } from '../model/records/poll.js';
+import type { PollPolicy } from '../model/records/jobs/poll.js';
 import { anEnd, anHttpTask, aSpec, reported } from '../testing/machine.spec-support.js';
 
 const POLL: PollPolicy = { everyMs: 60_000, timeoutMs: 150_000, notYet: [] };

@@ -1,8 +1,8 @@
 import { assert } from '@synod/base';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import type { AttemptEnd } from '../model/records/job.js';
-import { timeoutText } from '../model/records/timeout-text.js';
+import type { AttemptEnd } from '../model/records/jobs/job.js';
+import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { beginSnooze } from './snooze.js';
 import { closeActiveAttempt, finishAttempt, finishJob } from './transitions.js';

@@ -1,5 +1,5 @@
 import type { JobsState } from '../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { Redefinition } from '../model/tables/jobs/job-table.js';
 

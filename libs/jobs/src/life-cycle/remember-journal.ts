@@ -1,9 +1,13 @@
-import type { JobState } from '../model/records/job.js';
-import { hasEntries, isEmptyJournal, withoutWaitsFor } from '../model/records/journal.js';
-import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../model/records/kept-journals.js';
-import { onlyMailbox } from '../model/records/mailbox.js';
-import { withoutBeginning } from '../model/records/rounds.js';
-import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
+import type { JobState } from '../model/records/jobs/job.js';
+import { hasEntries, isEmptyJournal, withoutWaitsFor } from '../model/records/journals/journal.js';
+import {
+  journalBytesOfNote,
+  keptJournalBytes,
+  MAX_KEPT_JOURNAL_BYTES,
+} from '../model/records/journals/kept-journals.js';
+import { onlyMailbox } from '../model/records/journals/mailbox.js';
+import { withoutBeginning } from '../model/records/jobs/rounds.js';
+import type { MissingJournal, TasksRecord } from '../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { Parents } from '../model/tables/jobs/parents.js';

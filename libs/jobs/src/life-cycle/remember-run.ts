@@ -1,9 +1,9 @@
-import { withoutListedResults } from '../model/records/allowed-failures.js';
-import type { JobState } from '../model/records/job.js';
+import { withoutListedResults } from '../model/records/workflows/allowed-failures.js';
+import type { JobState } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { unitsOfTasks } from '../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
-import { MAX_RESULT_UNITS } from '../model/records/workflow.js';
+import { MAX_RESULT_UNITS } from '../model/records/workflows/workflow.js';
 
 // A child job leaves the state when it finishes, and a retry creates a new one. The parent therefore remembers what the
 // new job needs of the old one. The limits below affect what log commands do, so changing one needs a new feature level.

@@ -3,13 +3,13 @@ import { refusedWrite, WRITE_ACCEPTED } from '../model/commands/journal-commands
 import type { JournalWriteResult } from '../model/commands/journal-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { JOURNALS_V2_LEVEL, VALUES_LEVEL } from '../model/records/feature-levels.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
-import { featuresOfJournal } from '../model/records/journal-needs.js';
-import { journalBytes } from '../model/records/journal-sizes.js';
-import { withEntry } from '../model/records/journal.js';
-import type { Journal, JournalEntry } from '../model/records/journal.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
+import { featuresOfJournal } from '../model/records/journals/journal-needs.js';
+import { journalBytes } from '../model/records/journals/journal-sizes.js';
+import { withEntry } from '../model/records/journals/journal.js';
+import type { Journal, JournalEntry } from '../model/records/journals/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { journalLimits } from '../model/records/journal-limits.js';
+import { journalLimits } from '../model/records/journals/journal-limits.js';
 
 /**
  * Gives an unfinished job another journal, or none, and updates the job's charges, class and revision. It checks no

@@ -1,5 +1,5 @@
 import { aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
-import type { JobId } from '../model/records/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
 

@@ -4,7 +4,7 @@ import { beginNextRuns } from './transitions.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { REPLACED_RUNS_LEVEL } from '../model/records/feature-levels.js';
-import type { Firing } from '../model/records/job.js';
+import type { Firing } from '../model/records/jobs/job.js';
 import { runWaitKey } from '../model/tables/jobs/run-waits.js';
 import { wakeSteps } from '../features/run-days/record-days.js';
 

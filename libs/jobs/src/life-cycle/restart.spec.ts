@@ -2,9 +2,9 @@ import { aHandlerJob, base64, handlerJobs } from '../features/durable-steps/call
 import { RetryDriver } from '../features/durable-steps/retry/journal-retry.spec-support.js';
 import type { AttemptRef } from '../model/commands/commands.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
-import { submittedSpec } from '../model/records/rounds.js';
-import { runTimesOf } from '../model/records/run-times.js';
-import { jobWithoutSecrets } from '../model/records/secrets.js';
+import { submittedSpec } from '../model/records/jobs/rounds.js';
+import { runTimesOf } from '../model/records/schedules/run-times.js';
+import { jobWithoutSecrets } from '../model/records/secrets/secrets.js';
 import { anEnd } from '../testing/machine.spec-support.js';
 
 let driver: RetryDriver;

@@ -1,7 +1,7 @@
 import { RETRY_ADVICE_LEVEL } from '../model/records/feature-levels.js';
 import { anEnd, reported } from '../testing/machine.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import type { JobSpec, RetryAdvice, RetryPolicy } from '../model/records/job.js';
+import type { JobSpec, RetryAdvice, RetryPolicy } from '../model/records/jobs/job.js';
 
 const TWO_TRIES: RetryPolicy = {
   maxAttempts: 2,

@@ -1,15 +1,15 @@
 import type { RetryJob } from '../model/commands/commands.js';
-import { keptTasksOf } from '../model/records/allowed-failures.js';
-import type { JobSpec, Step } from '../model/records/job.js';
-import { hasEntries } from '../model/records/journal.js';
-import { journalsOfNote } from '../model/records/kept-journals.js';
-import { onlyMailbox } from '../model/records/mailbox.js';
-import { waitsForRun } from '../model/records/marked-steps.js';
-import { stepSpec } from '../model/records/child-specs.js';
-import type { ChildStates, PartState } from '../model/records/child-states.js';
+import { keptTasksOf } from '../model/records/workflows/allowed-failures.js';
+import type { JobSpec, Step } from '../model/records/jobs/job.js';
+import { hasEntries } from '../model/records/journals/journal.js';
+import { journalsOfNote } from '../model/records/journals/kept-journals.js';
+import { onlyMailbox } from '../model/records/journals/mailbox.js';
+import { waitsForRun } from '../model/records/workflows/marked-steps.js';
+import { stepSpec } from '../model/records/workflows/child-specs.js';
+import type { ChildStates, PartState } from '../model/records/workflows/child-states.js';
 import { ChildrenEntry } from '../model/storage/children-entry.js';
-import type { TasksRecord } from '../model/records/workflow.js';
-import { graphOf, reachable } from '../model/records/step-graph.js';
+import type { TasksRecord } from '../model/records/workflows/workflow.js';
+import { graphOf, reachable } from '../model/records/workflows/step-graph.js';
 
 /** The fields of a retry command that choose which child jobs run again. */
 export type ChildSelection = Pick<RetryJob, 'part' | 'item' | 'failedItemsOnly' | 'extraSteps' | 'markedSteps'>;

@@ -1,6 +1,6 @@
 import { CONSUMER, ConsumerDriver, receive } from '../features/durable-steps/messages/consumers.spec-support.js';
 import { causeOf } from '../features/durable-steps/retry/journal-retry.spec-support.js';
-import type { JobId } from '../model/records/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 
 let driver: ConsumerDriver;
 /** A consumer that has failed on the message 1, and has the unread message 2. */

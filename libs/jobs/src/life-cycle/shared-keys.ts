@@ -3,10 +3,10 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../model/records/feature-levels.js';
-import type { JobRecord } from '../model/records/job.js';
-import { EMPTY_JOURNAL } from '../model/records/journal.js';
-import type { Journal } from '../model/records/journal.js';
-import { hasReceivedInRound, obstacleToMessages, summarizeReceives } from '../model/records/mailbox.js';
+import type { JobRecord } from '../model/records/jobs/job.js';
+import { EMPTY_JOURNAL } from '../model/records/journals/journal.js';
+import type { Journal } from '../model/records/journals/journal.js';
+import { hasReceivedInRound, obstacleToMessages, summarizeReceives } from '../model/records/journals/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
 import { endWait, waitForUniqueKey } from './transitions.js';

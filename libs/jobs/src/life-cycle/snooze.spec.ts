@@ -1,9 +1,9 @@
 import { neededFeatureLevel } from '../model/commands/commands.js';
 import { SHARING_LEVEL } from '../model/records/feature-levels.js';
 import { anEnd, anHttpTask, aScheduleSpec, aSpec, reported } from '../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import type { InnerSpec, JobSpec, RetryPolicy } from '../model/records/job.js';
+import type { InnerSpec, JobSpec, RetryPolicy } from '../model/records/jobs/job.js';
 
 const TWO_TRIES: RetryPolicy = {
   maxAttempts: 2,

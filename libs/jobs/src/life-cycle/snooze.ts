@@ -1,7 +1,7 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { timeoutText } from '../model/records/timeout-text.js';
-import type { AttemptEnd } from '../model/records/job.js';
+import { timeoutText } from '../model/records/jobs/timeout-text.js';
+import type { AttemptEnd } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { closeActiveAttempt, endWait, finishAttempt, waitUntil } from './transitions.js';
 

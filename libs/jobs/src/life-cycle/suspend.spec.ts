@@ -9,9 +9,9 @@ import {
   write,
 } from '../features/durable-steps/journals.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import type { InnerSpec, JobId, JobSpec } from '../model/records/job.js';
+import type { InnerSpec, JobId, JobSpec } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
 import { anEnd, aScheduleSpec, aSpec, Driver, refused, reported } from '../testing/machine.spec-support.js';
 
 const NAP = aSleep('nap', 1_000);

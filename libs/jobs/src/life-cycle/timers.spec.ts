@@ -1,5 +1,5 @@
 import { aSpec, anEnd, aWorker, Driver, START_MS } from '../testing/machine.spec-support.js';
-import type { JobSpec, RetryPolicy } from '../model/records/job.js';
+import type { JobSpec, RetryPolicy } from '../model/records/jobs/job.js';
 
 function begun(): Driver {
   const driver = new Driver();

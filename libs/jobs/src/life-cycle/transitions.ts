@@ -2,9 +2,9 @@ import { assert, InvariantViolation, unreachable } from '@synod/base';
 import { supportsFeature } from '../features/placement/worker-features.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
-import { withInferredCatches } from '../model/records/inferred-catches.js';
-import type { AttemptEnd, AttemptOutcome, JobState, RetryAdvice, RetryPolicy } from '../model/records/job.js';
-import type { WaitReason } from '../model/records/wait-reasons.js';
+import { withInferredCatches } from '../model/records/journals/inferred-catches.js';
+import type { AttemptEnd, AttemptOutcome, JobState, RetryAdvice, RetryPolicy } from '../model/records/jobs/job.js';
+import type { WaitReason } from '../model/records/jobs/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
@@ -15,7 +15,7 @@ import {
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
-import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/job-times.js';
+import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/jobs/job-times.js';
 import {
   cancelWaitingEntries,
   closeCleanUp,
@@ -34,7 +34,7 @@ import { onFailureSpec } from './on-failure.js';
 import { resetTries } from './replace-journal.js';
 import { mustAwaitTurn, nextInTurn, restartStartTimeout, suspendStartTimeout } from './turns.js';
 import { budgetFor } from '../model/entry-budget.js';
-import { timeoutText } from '../model/records/timeout-text.js';
+import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
 import { rememberJournal } from './remember-journal.js';
@@ -42,15 +42,15 @@ import { rememberRun } from './remember-run.js';
 import { redefineJob } from './redefine-job.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
-import type { WorkerChoice } from '../model/records/placement.js';
+import type { WorkerChoice } from '../model/records/workers/placement.js';
 import { prefetchLimit } from '../features/placement/prefetch.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
-import { waitProperties } from '../model/records/wait-reasons.js';
-import type { AwaitedRun } from '../model/records/awaited-run.js';
+import { waitProperties } from '../model/records/jobs/wait-reasons.js';
+import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
 import { checkWait } from '../features/run-days/day-ranges.js';
 import { timeOutHeldSteps } from '../features/used-days/held-steps.js';
 import { recordFailedWait } from '../features/used-days/take-uses.js';
@@ -61,8 +61,8 @@ import {
   isBackfilled,
   timeoutReason,
 } from '../features/run-days/wait-timeouts.js';
-import type { WaitTask } from '../model/records/signal.js';
-import type { ChildPlace } from '../model/records/workflow.js';
+import type { WaitTask } from '../model/records/workflows/signal.js';
+import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.

@@ -1,10 +1,10 @@
 import { anArray, aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
 import type { BackfillSchedule } from '../model/commands/commands.js';
-import type { ExecTask, JobId } from '../model/records/job.js';
+import type { ExecTask, JobId } from '../model/records/jobs/job.js';
 import type { JobsOptions } from '../model/records/options.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
-import { MAX_WAITING_FIRINGS } from '../model/records/schedule.js';
-import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../model/records/schedule.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
+import { MAX_WAITING_FIRINGS } from '../model/records/schedules/schedule.js';
+import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../model/records/schedules/schedule.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver } from '../testing/machine.spec-support.js';
 

@@ -5,8 +5,8 @@
 import { isReplaced } from '../features/sweeps/replaced-jobs.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
-import { laneOf, maxRunningOf } from '../model/records/run-lanes.js';
-import type { RunLane } from '../model/records/run-lanes.js';
+import { laneOf, maxRunningOf } from '../model/records/schedules/run-lanes.js';
+import type { RunLane } from '../model/records/schedules/run-lanes.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { isOlder } from '../model/storage/ordered-jobs.js';
 

@@ -1,7 +1,7 @@
 import type { ProposedWorker } from './commands/commands.js';
 import type { JobEvent } from './commands/events.js';
-import type { Journal } from './records/journal.js';
-import type { ChildPlace } from './records/workflow.js';
+import type { Journal } from './records/journals/journal.js';
+import type { ChildPlace } from './records/workflows/workflow.js';
 import type { JobEntry } from './storage/job-entry.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
 

@@ -6,9 +6,9 @@ import {
   VALUE_RETENTION_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from './records/feature-levels.js';
-import { MAX_AGING_STEP_MS } from './records/value-store.js';
+import { MAX_AGING_STEP_MS } from './records/values/value-store.js';
 import type { StateChange, StateRecord } from './rows/state-record.js';
-import type { FencingToken, JobState } from './records/job.js';
+import type { FencingToken, JobState } from './records/jobs/job.js';
 import {
   incidentRecord,
   notificationRecord,
@@ -16,8 +16,8 @@ import {
   placeOfIncident,
   userOfIncident,
   userOfMessage,
-} from './records/notification.js';
-import { namedSecret } from './records/named-secret.js';
+} from './records/cluster/notification.js';
+import { namedSecret } from './records/secrets/named-secret.js';
 import type { JobsOptions } from './records/options.js';
 import { Parents } from './tables/jobs/parents.js';
 import { added, count } from '../record-declarations/cells.js';
@@ -25,7 +25,7 @@ import { record } from '../record-declarations/records.js';
 import { writeOne } from '../record-declarations/shape.js';
 import type { ValueOf } from '../record-declarations/shape.js';
 import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from './tables/access-table.js';
-import { appliedRecord, definitionKey } from './records/definition.js';
+import { appliedRecord, definitionKey } from './records/cluster/definition.js';
 import { ActiveByQueue } from './tables/workers/active-by-queue.js';
 import { AUDIT_ROWS, AuditTable } from './tables/audit-table.js';
 import { BACKLOG_ROWS, BacklogAccount } from './tables/backlog/backlog-account.js';
@@ -34,7 +34,7 @@ import { ClientSessions, SESSION_ROWS } from './tables/client-sessions.js';
 import { IncidentTable } from './tables/incident-table.js';
 import { HOLD_ROWS, HoldRow } from './tables/hold-row.js';
 import type { Hold } from './tables/hold-row.js';
-import { keyDrops, keyDropsId } from './records/idempotency-key.js';
+import { keyDrops, keyDropsId } from './records/jobs/idempotency-key.js';
 import { KEY_ROWS } from './tables/keys/earlier-keys.js';
 import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
 import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
@@ -53,7 +53,7 @@ import { ReadyLists } from './tables/queues/ready-list.js';
 import { HashSum } from './rows/hash-sum.js';
 import { RowTable } from './rows/rows.js';
 import type { CheckpointedRows } from './rows/rows.js';
-import { dayRevisions, rememberedDay } from './records/day-uses.js';
+import { dayRevisions, rememberedDay } from './records/schedules/day-uses.js';
 import { RunUses } from './tables/schedules/run-uses.js';
 import { SCHEDULE_ROWS } from './tables/schedules/schedule-entry.js';
 import { ScheduleTable } from './tables/schedules/schedule-table.js';
@@ -64,11 +64,11 @@ import { compareText } from '../collections/compare.js';
 import { TimerIndex } from '../collections/timer-index.js';
 import { DELIVERY_ROWS, DeliveryTable } from './tables/delivery-table.js';
 import { DELETION_ROWS, DeletionTable, PURGE_ROWS } from './tables/deletion-table.js';
-import { workdaySet } from './records/workdays.js';
+import { workdaySet } from './records/schedules/workdays.js';
 import { WORKER_ROWS } from './tables/workers/worker-entry.js';
 import { WorkerTable } from './tables/workers/worker-table.js';
-import { timeReset } from './records/time-reset.js';
-import { sweepKey, sweepRecord } from './records/sweep.js';
+import { timeReset } from './records/cluster/time-reset.js';
+import { sweepKey, sweepRecord } from './records/jobs/sweep.js';
 import { ValueUses } from './storage/value-uses.js';
 import { RUN_VALUES_ROWS, RunValues } from './tables/values/run-values.js';
 import { VALUE_STORE_ROWS, ValueStoreRow } from './tables/values/value-store-row.js';

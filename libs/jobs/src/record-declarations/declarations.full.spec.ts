@@ -4,7 +4,7 @@ import type * as Records from './records.js';
 import type * as Since from './since.js';
 import type * as Arbitraries from './arbitraries.spec-support.js';
 import { unstampedEnvelope } from '../model/commands/commands.js';
-import { jobRecord } from '../model/records/job.js';
+import { jobRecord } from '../model/records/jobs/job.js';
 import { JobsError } from './jobs-error.js';
 import { storedReply } from '../model/commands/replies.js';
 import { JOB_ROWS } from '../model/storage/job-entry.js';

@@ -1,6 +1,6 @@
 import { aHandlerJob, CallDriver, handlerJobs, returning } from '../features/durable-steps/calls/calls.spec-support.js';
 import type { AttemptReport } from '../model/commands/commands.js';
-import type { JobId } from '../model/records/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 
 const JOURNAL_BYTES = 60_000;
 

@@ -4,7 +4,7 @@
 import { recipientOf } from '../features/durable-steps/messages/send-message.js';
 import type { AttemptReport, Command } from '../model/commands/commands.js';
 import type { JobsState } from '../model/jobs-state.js';
-import type { JobId } from '../model/records/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 import { journalCharge } from '../model/storage/charges.js';
 import { rowsLength } from '../model/storage/job-pack.js';
 import type { JobPack } from '../model/storage/job-pack.js';

@@ -2,7 +2,7 @@ import { MAX_INCIDENTS } from '../features/notifications/incidents.js';
 import { MAX_OUTBOX_MESSAGES } from '../features/notifications/outbox.js';
 import { aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
 import type { Command } from '../model/commands/commands.js';
-import type { InnerSpec, JobId } from '../model/records/job.js';
+import type { InnerSpec, JobId } from '../model/records/jobs/job.js';
 import { MAX_AUDIT_RECORDS } from '../model/tables/audit-table.js';
 import { aScheduleSpec, aSpec } from '../testing/machine.spec-support.js';
 import type { Driver } from '../testing/machine.spec-support.js';

@@ -1,5 +1,5 @@
 import type { Command } from '../model/commands/commands.js';
-import type { JobId } from '../model/records/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import type { Driver } from '../testing/machine.spec-support.js';
 import { LEVEL_BEFORE, PoolDriver, times } from './fair-pools.spec-support.js';

@@ -9,7 +9,7 @@ import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
 import { budgetFor } from '../model/entry-budget.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { ENTRY_BUDGET_LEVEL, LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import type { DueQueue } from '../model/tables/jobs/job-timers.js';

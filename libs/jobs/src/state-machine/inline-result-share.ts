@@ -1,6 +1,6 @@
 import type { JobsState } from '../model/jobs-state.js';
-import type { CalledBy } from '../model/records/journal.js';
-import type { ChildPlace } from '../model/records/workflow.js';
+import type { CalledBy } from '../model/records/journals/journal.js';
+import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { shareOfJournal } from '../features/durable-steps/calls/inline-results.js';
 import { shareOfWorkflow } from '../features/workflows/result-shares.js';
 

@@ -1,13 +1,13 @@
 import { assert } from '@synod/base';
 import { checkBundles } from '../features/bundles/bundle-invariants.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import { prefetchLimit } from '../features/placement/prefetch.js';
-import type { JobState } from '../model/records/job.js';
+import type { JobState } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
-import { scheduleIdOf } from '../model/records/job-filter.js';
+import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
 import { isIndexed } from '../model/tables/jobs/job-index.js';
 import { isAssignedFirst } from '../model/storage/ordered-jobs.js';
 import type { JobList } from '../model/storage/job-list.js';

@@ -3,13 +3,13 @@ import type { AttemptReport, Command } from '../model/commands/commands.js';
 import { MEMORY_LIMITS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { CommandRefusal } from '../model/commands/replies.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
-import type { JobId } from '../model/records/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
+import type { JobId } from '../model/records/jobs/job.js';
 import { isKnownTrigger } from '../features/schedules/trigger-keys.js';
 import { specCharge, specsCharge, valueBytes } from '../model/storage/charges.js';
 import { bundleGrowth, reopeningGrowth, scheduleGrowth, submissionGrowth } from '../features/backlog/limits.js';
 import { attemptReserve, refuseDefinition, refuseOverMemory } from '../features/backlog/memory-limits.js';
-import type { AttemptReserve, MemoryLimit } from '../model/records/backlog.js';
+import type { AttemptReserve, MemoryLimit } from '../model/records/queues/backlog.js';
 import { decodedBytesOf, splitByDecodedBytes } from './decoding-work.js';
 
 /** What a coordinator needs to check a command against the voters' memory before it proposes the command. */

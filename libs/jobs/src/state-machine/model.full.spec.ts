@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { AttemptRef, Command, CommandEnvelope } from '../model/commands/commands.js';
 import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import type { CommandReply } from '../model/commands/replies.js';
-import type { AttemptOutcome, JobSpec } from '../model/records/job.js';
+import type { AttemptOutcome, JobSpec } from '../model/records/jobs/job.js';
 import { aNode, anEnd, anHttpTask, aSpec, aWorker, Driver, START_MS } from '../testing/machine.spec-support.js';
 import { Model } from './model.spec-support.js';
 import { createJobsStateMachine } from './state-machine.js';

@@ -1,9 +1,9 @@
 import type { AttemptRef, Command } from '../model/commands/commands.js';
 import type { CommandReply } from '../model/commands/replies.js';
-import type { AttemptEnd, ExecutionMode, JobSpec, JobState } from '../model/records/job.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
+import type { AttemptEnd, ExecutionMode, JobSpec, JobState } from '../model/records/jobs/job.js';
+import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import { FIRST_FEATURE_LEVEL, LOSS_BACK_OFF_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from '../model/records/feature-levels.js';
-import type { WorkerScheduling } from '../model/records/worker.js';
+import type { WorkerScheduling } from '../model/records/workers/worker.js';
 
 interface ModelAttempt {
   readonly number: number;

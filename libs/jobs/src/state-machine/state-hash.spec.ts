@@ -1,5 +1,5 @@
 import type { Command } from '../model/commands/commands.js';
-import type { WorkerScheduling } from '../model/records/worker.js';
+import type { WorkerScheduling } from '../model/records/workers/worker.js';
 import {
   aNode,
   aSpec,

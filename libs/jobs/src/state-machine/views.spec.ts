@@ -1,6 +1,6 @@
-import type { JobFilter } from '../model/records/job-filter.js';
+import type { JobFilter } from '../model/records/jobs/job-filter.js';
 import type { ReadyClass } from '../model/tables/queues/ready-view.js';
-import { matchesFilter } from '../model/records/job-filter.js';
+import { matchesFilter } from '../model/records/jobs/job-filter.js';
 import { aScheduleSpec, aSpec, aWorker, anEnd, Driver, START_MS } from '../testing/machine.spec-support.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 

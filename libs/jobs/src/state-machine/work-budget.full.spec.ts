@@ -1,6 +1,6 @@
-import type { ExecTask, InnerSpec, JobId, JobSpec } from '../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
-import type { OverlapPolicy } from '../model/records/schedule.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queues/queue.js';
+import type { OverlapPolicy } from '../model/records/schedules/schedule.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
 import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
 import { LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';

@@ -17,13 +17,13 @@ import type {
   JobId,
   JobRecord,
   JobSpec,
-} from '../model/records/job.js';
+} from '../model/records/jobs/job.js';
 import type { JobsOptions } from '../model/records/options.js';
-import type { ScheduleSpec } from '../model/records/schedule.js';
+import type { ScheduleSpec } from '../model/records/schedules/schedule.js';
 import type { AppliedEntry } from '../state-machine/state-machine-port.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
-import type { NodeRecord, WorkerDescription, WorkerScheduling } from '../model/records/worker.js';
+import type { NodeRecord, WorkerDescription, WorkerScheduling } from '../model/records/workers/worker.js';
 
 export const START_MS = 1_700_000_000_000;
 

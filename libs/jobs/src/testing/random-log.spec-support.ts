@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import type { JobRecord, JobSpec } from '../model/records/job.js';
+import type { JobRecord, JobSpec } from '../model/records/jobs/job.js';
 import { COMMAND_TYPES } from '../model/commands/commands.js';
 import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../model/commands/commands.js';
 import { ACCESS_LEVEL, TIME_RESET_LEVEL } from '../model/records/feature-levels.js';

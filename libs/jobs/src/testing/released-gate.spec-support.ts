@@ -2,11 +2,11 @@
 // declare today have to give the same answers. Don't change this file.
 import type { Command } from '../model/commands/commands.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
-import type { JobSpec, Step } from '../model/records/job.js';
-import { isParent } from '../model/records/is-parent.js';
-import { isSimpleCondition } from '../model/records/conditions.js';
-import { ON_REQUEST_TIMING } from '../model/records/schedule.js';
-import { usesSecrets } from '../model/records/secrets.js';
+import type { JobSpec, Step } from '../model/records/jobs/job.js';
+import { isParent } from '../model/records/jobs/is-parent.js';
+import { isSimpleCondition } from '../model/records/workflows/conditions.js';
+import { ON_REQUEST_TIMING } from '../model/records/schedules/schedule.js';
+import { usesSecrets } from '../model/records/secrets/secrets.js';
 import { hasUniqueKey } from '../model/tables/jobs/unique-keys.js';
 
 const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([

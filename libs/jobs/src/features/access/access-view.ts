@@ -1,9 +1,9 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { AuditRecord } from '../../model/records/audit.js';
+import type { AuditRecord } from '../../model/records/cluster/audit.js';
 import { checkCaller } from './check-caller.js';
-import type { AccessMode, CommandCaller, TokenRecord } from '../../model/records/tokens.js';
+import type { AccessMode, CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
 
 /** Read-only queries for access control: whether tokens are required, which tokens exist, and the audit log. */
 export interface AccessView {

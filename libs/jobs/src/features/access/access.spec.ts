@@ -3,9 +3,9 @@ import { MAX_FEATURE_LEVEL } from '../../model/records/feature-levels.js';
 import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { MAX_AUDIT_RECORDS } from '../../model/tables/audit-table.js';
-import type { NewToken } from '../../model/records/tokens.js';
+import type { NewToken } from '../../model/records/cluster/tokens.js';
 import { afterWaits, aRunWait } from '../run-waits/run-waits.spec-support.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 
 const submit = (...specs: Parameters<typeof aSpec>[0][]): Command => ({
   type: 'submitJobs',

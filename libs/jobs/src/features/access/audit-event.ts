@@ -1,8 +1,8 @@
 import { unreachable } from '@synod/base';
 import type { CancelJob, Command, RetryJob, TriggerSchedule } from '../../model/commands/commands.js';
-import type { AuditEvent, AuditSubject } from '../../model/records/audit.js';
-import { excerpt } from '../../model/records/result-values.js';
-import { DELIVERY_AUDIT_ACTION } from '../../model/records/webhook.js';
+import type { AuditEvent, AuditSubject } from '../../model/records/cluster/audit.js';
+import { excerpt } from '../../model/records/workflows/result-values.js';
+import { DELIVERY_AUDIT_ACTION } from '../../model/records/schedules/webhook.js';
 
 /** Describes a user's command for the audit log. Returns undefined for commands from coordinators and workers. */
 export function auditEventOf(command: Command): AuditEvent | undefined {

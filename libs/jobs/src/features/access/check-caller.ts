@@ -1,13 +1,13 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { queuesOfSpec, stepsOf } from '../../model/records/step-graph.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { queuesOfSpec, stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { auditEventOf } from './audit-event.js';
-import { coversQueue, tokenState } from '../../model/records/tokens.js';
-import type { CommandCaller, TokenRecord } from '../../model/records/tokens.js';
+import { coversQueue, tokenState } from '../../model/records/cluster/tokens.js';
+import type { CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 
 /**
  * Returns why this caller may not run this command, or undefined if it may.

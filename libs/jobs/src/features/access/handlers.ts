@@ -1,4 +1,4 @@
-import { MAX_TOKENS, tokenState } from '../../model/records/tokens.js';
+import { MAX_TOKENS, tokenState } from '../../model/records/cluster/tokens.js';
 import type { CommandEnvelope, CreateToken, RevokeToken, SetAccess } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';

@@ -1,13 +1,13 @@
 import type { Command, CommandEnvelope } from '../../model/commands/commands.js';
 import { FAIR_POOLS_LEVEL, TIME_RESET_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { withoutSecrets } from '../../model/records/secrets.js';
+import { withoutSecrets } from '../../model/records/secrets/secrets.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { withoutWebhookKey } from '../../model/records/webhook-keys.js';
+import { withoutWebhookKey } from '../../model/records/schedules/webhook-keys.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { auditEventOf } from './audit-event.js';
-import type { AuditRecord, AuditSubject } from '../../model/records/audit.js';
+import type { AuditRecord, AuditSubject } from '../../model/records/cluster/audit.js';
 
 /** Applies a command, and writes an audit record if the command came from a user and changed something. */
 export function recordAuditEvent(

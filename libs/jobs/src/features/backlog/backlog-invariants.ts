@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { LARGE_BACKLOG_LEVEL, RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { jobCharge, specsCharge } from '../../model/storage/charges.js';
 import { MemoryAccount } from '../../model/tables/backlog/memory-account.js';
 import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';

@@ -6,15 +6,15 @@ import type { SetSchedule } from '../../model/commands/commands.js';
 import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { chargedBytes } from '../../model/records/bundle.js';
-import type { StageBundle } from '../../model/records/bundle.js';
-import type { JobRecord, JobSpec } from '../../model/records/job.js';
-import { journalBytesOfNote } from '../../model/records/kept-journals.js';
+import { chargedBytes } from '../../model/records/values/bundle.js';
+import type { StageBundle } from '../../model/records/values/bundle.js';
+import type { JobRecord, JobSpec } from '../../model/records/jobs/job.js';
+import { journalBytesOfNote } from '../../model/records/journals/kept-journals.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
-import type { BacklogUsage } from '../../model/records/backlog.js';
+import type { BacklogUsage } from '../../model/records/queues/backlog.js';
 
 /** The limit of unfinished jobs below feature level 12. */
 const EARLIER_MAX_JOBS = 2_000_000;

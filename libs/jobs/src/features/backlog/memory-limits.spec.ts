@@ -1,7 +1,7 @@
 import type { Command } from '../../model/commands/commands.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { JobSpec, RetryPolicy } from '../../model/records/job.js';
+import type { JobSpec, RetryPolicy } from '../../model/records/jobs/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import { specCharge } from '../../model/storage/charges.js';
 import { REPORT_RESERVE_BYTES } from '../../model/tables/backlog/memory-charges.js';

@@ -4,7 +4,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { bundlesCharge, DAY_REVISIONS_BYTES, RUN_VALUES_BYTES } from '../../model/tables/backlog/memory-charges.js';
-import type { AttemptReserve, MemoryKind, MemoryLimit } from '../../model/records/backlog.js';
+import type { AttemptReserve, MemoryKind, MemoryLimit } from '../../model/records/queues/backlog.js';
 
 /** A packed job counts against the heap with this fraction of its charge, for its page and its places in indexes. */
 const PACKED_HEAP_SHARE = 1 / 4;

@@ -1,9 +1,9 @@
 import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { raiseFeatureLevel } from '../feature-levels/set-feature-level.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { Recovery } from '../../model/tables/hold-row.js';
 
 /** What a recovery before a slot has found out about the entries that it leaves out. */

@@ -1,6 +1,6 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { failJob } from '../../life-cycle/transitions.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';

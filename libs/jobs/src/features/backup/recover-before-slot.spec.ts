@@ -2,7 +2,7 @@ import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-
 import { aScheduleSpec, aSpec, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
 import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
-import type { InnerSpec } from '../../model/records/job.js';
+import type { InnerSpec } from '../../model/records/jobs/job.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import type { OmittedAssignments } from '../../model/tables/hold-row.js';
 

@@ -1,7 +1,7 @@
 import type { CommandType, Release } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobSpec } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
@@ -13,7 +13,7 @@ import { endSlice } from '../jobs/staged-jobs.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
 import { sliceSize } from '../sweeps/progress.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';
 import type { Hold, Recovery, ReleaseProgress } from '../../model/tables/hold-row.js';

@@ -1,6 +1,6 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aScheduleSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import type { AttemptRecord } from '../../model/records/job.js';
+import type { AttemptRecord } from '../../model/records/jobs/job.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 const HOUR = 3_600_000;

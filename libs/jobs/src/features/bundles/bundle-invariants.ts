@@ -1,9 +1,9 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { bundlesOf } from '../../model/records/bundles-of-spec.js';
-import { chargedBytes } from '../../model/records/bundle.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { bundlesOf } from '../../model/records/values/bundles-of-spec.js';
+import { chargedBytes } from '../../model/records/values/bundle.js';
 
 /** Checks invariant J14: the bundles of unfinished jobs and of schedules are stored whole, and counted as in use. */
 export function checkBundles({ bundles, jobs, schedules, staged }: JobsState): void {

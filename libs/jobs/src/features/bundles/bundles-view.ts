@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { refuseExpiredBundles } from './check-bundles.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 
 /** Read access to the stored bundles. */
 export interface BundlesView {

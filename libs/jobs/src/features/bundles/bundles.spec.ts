@@ -1,9 +1,9 @@
 import type { Command } from '../../model/commands/commands.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { UNCLAIMED_SLICE_LIFETIME_MS } from '../../model/tables/jobs/staged-jobs.js';
-import { MAX_UPLOADERS, MIN_CHARGED_BYTES, UPLOAD_LIFETIME_MS } from '../../model/records/bundle.js';
+import { MAX_UPLOADERS, MIN_CHARGED_BYTES, UPLOAD_LIFETIME_MS } from '../../model/records/values/bundle.js';
 
 const RETENTION_MS = 10_000;
 /** The two chunks of every archive in these tests, of three and two bytes. */

@@ -1,8 +1,8 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import type { CommandCaller } from '../../model/records/tokens.js';
-import type { BundleRef, JobSpec } from '../../model/records/job.js';
-import { bundlesOf } from '../../model/records/bundles-of-spec.js';
+import type { CommandCaller } from '../../model/records/cluster/tokens.js';
+import type { BundleRef, JobSpec } from '../../model/records/jobs/job.js';
+import { bundlesOf } from '../../model/records/values/bundles-of-spec.js';
 
 interface Sender {
   readonly caller?: CommandCaller | undefined;

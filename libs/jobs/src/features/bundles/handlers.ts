@@ -3,8 +3,14 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { bundleGrowth } from '../backlog/limits.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
-import { chargedBytes, chunkBytes, MAX_UPLOADERS, notSpare, UPLOAD_LIFETIME_MS } from '../../model/records/bundle.js';
-import type { ArchiveRecord, CommitBundle, StageBundle } from '../../model/records/bundle.js';
+import {
+  chargedBytes,
+  chunkBytes,
+  MAX_UPLOADERS,
+  notSpare,
+  UPLOAD_LIFETIME_MS,
+} from '../../model/records/values/bundle.js';
+import type { ArchiveRecord, CommitBundle, StageBundle } from '../../model/records/values/bundle.js';
 import { trimSpareBundles } from './spare-bundles.js';
 
 const UPLOAD_LOST: StoredReply = { type: 'refused', refusal: { code: 'bundleUploadLost' } };

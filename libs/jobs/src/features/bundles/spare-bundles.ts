@@ -2,8 +2,8 @@
 // bundles count against no limit that refuses anything. They are dropped when their room is needed.
 import { compareText } from '../../collections/compare.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { chargedBytes } from '../../model/records/bundle.js';
-import type { ArchiveRecord } from '../../model/records/bundle.js';
+import { chargedBytes } from '../../model/records/values/bundle.js';
+import type { ArchiveRecord } from '../../model/records/values/bundle.js';
 import { bundlesCharge } from '../../model/tables/backlog/memory-charges.js';
 
 /** Spare bundles may take this share of the lowest memory limit. Changing it needs a new feature level. */

@@ -1,11 +1,11 @@
 import type { Command } from '../../model/commands/commands.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
-import { successOwedAfterMs } from '../../model/records/schedule.js';
-import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
+import { successOwedAfterMs } from '../../model/records/schedules/schedule.js';
+import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;

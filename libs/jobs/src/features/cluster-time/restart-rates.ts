@@ -1,8 +1,8 @@
 import { compareText } from '../../collections/compare.js';
 import { SHARDS } from '../../collections/sharded-map.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { NO_JOBS, sweepKey } from '../../model/records/sweep.js';
-import type { Sweep } from '../../model/records/sweep.js';
+import { NO_JOBS, sweepKey } from '../../model/records/jobs/sweep.js';
+import type { Sweep } from '../../model/records/jobs/sweep.js';
 
 /**
  * Fills the token buckets that were last used after the state machine's time. A queue can have a million buckets for

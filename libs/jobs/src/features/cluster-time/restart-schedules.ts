@@ -1,6 +1,6 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { ScheduleResults } from '../../model/records/schedule.js';
+import type { ScheduleResults } from '../../model/records/schedules/schedule.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /**

@@ -2,7 +2,7 @@
 import { budgetFor } from '../../model/entry-budget.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { NO_JOBS } from '../../model/records/sweep.js';
+import { NO_JOBS } from '../../model/records/jobs/sweep.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import { saveProgress } from '../sweeps/progress.js';
 import { RETRY_INTERVAL_MS } from '../workflows/create-children.js';

@@ -1,13 +1,13 @@
 import { unreachable } from '@synod/base';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { jobSpec } from '../../model/records/job.js';
-import { notificationSpec } from '../../model/records/notification.js';
-import { queueSettings } from '../../model/records/queue.js';
-import { scheduleRules } from '../../model/records/schedule.js';
-import { workdaysSpec } from '../../model/records/workdays.js';
+import { jobSpec } from '../../model/records/jobs/job.js';
+import { notificationSpec } from '../../model/records/cluster/notification.js';
+import { queueSettings } from '../../model/records/queues/queue.js';
+import { scheduleRules } from '../../model/records/schedules/schedule.js';
+import { workdaysSpec } from '../../model/records/schedules/workdays.js';
 import { settingsOf } from './definition-commands.js';
-import type { DefinitionId } from '../../model/records/definition.js';
+import type { DefinitionId } from '../../model/records/cluster/definition.js';
 
 /**
  * Stands in for the revision of a definition that was never applied, and so has no record. It is a hash of the stored

@@ -2,11 +2,11 @@ import { unreachable } from '@synod/base';
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { isSameNotification } from '../notifications/handlers.js';
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queues/queue.js';
 import { isSameSchedule } from '../schedules/handlers.js';
-import { workdaysSpec } from '../../model/records/workdays.js';
-import { definitionKey } from '../../model/records/definition.js';
-import type { DefinitionId } from '../../model/records/definition.js';
+import { workdaysSpec } from '../../model/records/schedules/workdays.js';
+import { definitionKey } from '../../model/records/cluster/definition.js';
+import type { DefinitionId } from '../../model/records/cluster/definition.js';
 
 const SETTERS = ['setWorkdays', 'setQueue', 'setNotification', 'setSchedule'] as const;
 const DELETERS = ['deleteWorkdays', 'resetQueue', 'deleteNotification', 'deleteSchedule'] as const;

@@ -1,12 +1,12 @@
 import { unreachable } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
 import { MAX_NOTIFICATIONS } from '../notifications/handlers.js';
-import { MAX_WORKDAY_SETS } from '../../model/records/workdays.js';
+import { MAX_WORKDAY_SETS } from '../../model/records/schedules/workdays.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { judgeDefinition } from './judge.js';
 import type { Judgement } from './judge.js';
-import { definitionKey } from '../../model/records/definition.js';
-import type { DefinitionId, DefinitionKind } from '../../model/records/definition.js';
+import { definitionKey } from '../../model/records/cluster/definition.js';
+import type { DefinitionId, DefinitionKind } from '../../model/records/cluster/definition.js';
 
 /** How many definitions of one kind the cluster has, and how many it may have. */
 export interface DefinitionCapacity {

@@ -1,10 +1,10 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, Driver } from '../../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { WebhookSpec } from '../../model/records/webhook.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { WebhookSpec } from '../../model/records/schedules/webhook.js';
 import type { DeleteDefinition, SetDefinition } from './definition-commands.js';
-import { DEFINITION_KINDS } from '../../model/records/definition.js';
-import type { ApplyTerms, DefinitionKind } from '../../model/records/definition.js';
+import { DEFINITION_KINDS } from '../../model/records/cluster/definition.js';
+import type { ApplyTerms, DefinitionKind } from '../../model/records/cluster/definition.js';
 
 const CALLER = { address: '127.0.0.1', tokenId: '', trusted: true };
 

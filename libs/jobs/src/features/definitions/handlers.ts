@@ -1,13 +1,13 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { changesAtMostKey, definitionIdOf, isDeletion } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { judgeDefinition } from './judge.js';
 import type { Judgement } from './judge.js';
-import { definitionKey } from '../../model/records/definition.js';
-import type { ApplyTerms } from '../../model/records/definition.js';
+import { definitionKey } from '../../model/records/cluster/definition.js';
+import type { ApplyTerms } from '../../model/records/cluster/definition.js';
 
 /** Runs a command's ordinary handler. */
 type Handle = (command: Command) => StoredReply;

@@ -2,8 +2,8 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { contentRevision } from './content-revision.js';
 import { definitionIdOf, isDefined, isDeletion, isInPlace } from './definition-commands.js';
 import type { DefinitionCommand } from './definition-commands.js';
-import { definitionKey } from '../../model/records/definition.js';
-import type { AppliedRecord, DefinitionConflict } from '../../model/records/definition.js';
+import { definitionKey } from '../../model/records/cluster/definition.js';
+import type { AppliedRecord, DefinitionConflict } from '../../model/records/cluster/definition.js';
 
 /**
  * What a command of an apply does. `move` changes only the definition's set. `adopt` changes neither the definition nor

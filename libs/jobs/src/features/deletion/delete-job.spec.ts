@@ -1,5 +1,5 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { deletionOf } from '../../testing/generators/deletions.spec-support.js';
 import { anEnd, aScheduleSpec, aSpec, refused, reported } from '../../testing/machine.spec-support.js';

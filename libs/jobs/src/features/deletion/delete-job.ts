@@ -2,8 +2,8 @@ import { compareText } from '../../collections/compare.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { DeletedJob, DeleteJob } from '../../model/records/deletion.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { DeletedJob, DeleteJob } from '../../model/records/jobs/deletion.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { forgetRun } from '../schedules/keep-runs.js';
 import { forgetFailedRun } from '../run-days/record-days.js';
 

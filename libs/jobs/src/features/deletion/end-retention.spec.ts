@@ -1,6 +1,6 @@
-import type { JobId } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import { MIN_RETENTION_MS } from '../../model/records/retention.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import { MIN_RETENTION_MS } from '../../model/records/queues/retention.js';
 import { anEnd } from '../../testing/machine.spec-support.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
 

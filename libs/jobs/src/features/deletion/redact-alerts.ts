@@ -1,5 +1,5 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { Facts, IncidentRecord } from '../../model/records/notification.js';
+import type { Facts, IncidentRecord } from '../../model/records/cluster/notification.js';
 
 /** Removes the texts of deleted jobs from incidents and unsent messages. The alerts themselves stay, and are still sent. */
 export function redactAlerts(state: JobsState): void {

@@ -4,9 +4,9 @@ import { replacePayload } from '../../life-cycle/restart.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { ROUNDS_LEVEL } from '../../model/records/feature-levels.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import { EMPTY_JOURNAL, isOpenCall } from '../../model/records/journal.js';
-import { onlyPayload } from '../../model/records/rounds.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import { EMPTY_JOURNAL, isOpenCall } from '../../model/records/journals/journal.js';
+import { onlyPayload } from '../../model/records/jobs/rounds.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 

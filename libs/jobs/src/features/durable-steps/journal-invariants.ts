@@ -1,18 +1,18 @@
 import { assert } from '@synod/base';
 import { hasCancelledEntry } from '../../life-cycle/clean-up-journal.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import {
   keptSignalBytes,
   MAX_HANDLER_SIGNAL_KEYS,
   MAX_KEPT_SIGNAL_BYTES,
   MAX_KEPT_SIGNALS,
-} from '../../model/records/journal-signals.js';
-import { awaitedEntry, isStoppingCall, isSuspensionConsistent } from '../../model/records/journal.js';
-import type { Journal } from '../../model/records/journal.js';
-import { hasMessageFor } from '../../model/records/mailbox.js';
+} from '../../model/records/journals/journal-signals.js';
+import { awaitedEntry, isStoppingCall, isSuspensionConsistent } from '../../model/records/journals/journal.js';
+import type { Journal } from '../../model/records/journals/journal.js';
+import { hasMessageFor } from '../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { CLEAN_UP_LIMITS, journalLimits } from '../../model/records/journal-limits.js';
+import { CLEAN_UP_LIMITS, journalLimits } from '../../model/records/journals/journal-limits.js';
 
 /**
  * Checks the invariants of durable steps:

@@ -1,8 +1,8 @@
 import type { AttemptRef } from '../../model/commands/commands.js';
 import type { JournalWrite, JournalWriteResult } from '../../model/commands/journal-commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { anEnd, aWorker } from '../../testing/machine.spec-support.js';
 import type { Driver } from '../../testing/machine.spec-support.js';
 import { featureLabels } from '../placement/worker-features.js';

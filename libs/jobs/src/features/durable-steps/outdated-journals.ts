@@ -1,8 +1,8 @@
-import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
-import { journalsOfNote, withoutJournalFields } from '../../model/records/kept-journals.js';
-import { onlyMailbox } from '../../model/records/mailbox.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import type { ChildNote } from '../../model/records/workflow.js';
+import type { JobRecord, JobSpec, Step } from '../../model/records/jobs/job.js';
+import { journalsOfNote, withoutJournalFields } from '../../model/records/journals/kept-journals.js';
+import { onlyMailbox } from '../../model/records/journals/mailbox.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import type { ChildNote } from '../../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 

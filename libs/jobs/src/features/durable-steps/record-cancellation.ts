@@ -4,9 +4,9 @@ import type { CancelledWrite, JournalWriteResult } from '../../model/commands/jo
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_JOURNAL_ENTRIES } from '../../model/records/journal-sizes.js';
-import type { JournalEntry } from '../../model/records/journal.js';
-import { withEntry } from '../../model/records/journal.js';
+import { MAX_JOURNAL_ENTRIES } from '../../model/records/journals/journal-sizes.js';
+import type { JournalEntry } from '../../model/records/journals/journal.js';
+import { withEntry } from '../../model/records/journals/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 
 /** Records that the job's cancellation has hit a step or wait. Such entries have their own limit, so they fit a full journal. */

@@ -3,8 +3,8 @@ import type { JournalWrite, JournalWriteResult, StepWrite } from '../../model/co
 import { WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JournalEntry } from '../../model/records/journal.js';
-import { findEntry } from '../../model/records/journal.js';
+import type { JournalEntry } from '../../model/records/journals/journal.js';
+import { findEntry } from '../../model/records/journals/journal.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 

@@ -1,7 +1,7 @@
-import { jobWithoutSecrets } from '../../model/records/secrets.js';
-import { matchesFilter } from '../../model/records/job-filter.js';
-import type { JobSpec, RetryPolicy } from '../../model/records/job.js';
-import { MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../../model/records/journal-sizes.js';
+import { jobWithoutSecrets } from '../../model/records/secrets/secrets.js';
+import { matchesFilter } from '../../model/records/jobs/job-filter.js';
+import type { JobSpec, RetryPolicy } from '../../model/records/jobs/job.js';
+import { MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../../model/records/journals/journal-sizes.js';
 import { anEnd, aSpec, aWorker, refused, reported } from '../../testing/machine.spec-support.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';

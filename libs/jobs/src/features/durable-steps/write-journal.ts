@@ -14,8 +14,8 @@ import type {
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { findEntry, withEntry } from '../../model/records/journal.js';
-import type { JournalEntry, JournalEntryKind } from '../../model/records/journal.js';
+import { findEntry, withEntry } from '../../model/records/journals/journal.js';
+import type { JournalEntry, JournalEntryKind } from '../../model/records/journals/journal.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { beginCall } from './calls/begin-call.js';

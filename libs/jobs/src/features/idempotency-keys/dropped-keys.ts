@@ -1,8 +1,8 @@
 // All replicas must use the same values for the constants in this file, so a change needs a new feature level.
 import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import { keyDropsId } from '../../model/records/idempotency-key.js';
-import type { DroppedKey, KeyDrops, KeyKind } from '../../model/records/idempotency-key.js';
+import { keyDropsId } from '../../model/records/jobs/idempotency-key.js';
+import type { DroppedKey, KeyDrops, KeyKind } from '../../model/records/jobs/idempotency-key.js';
 import { noteKeyLost } from '../notifications/alerts.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { Command, SubmitJobs } from '../../model/commands/commands.js';
-import { GENERATED_KEY_PREFIX } from '../../model/records/idempotency-key.js';
+import { GENERATED_KEY_PREFIX } from '../../model/records/jobs/idempotency-key.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 

@@ -1,6 +1,6 @@
 // All replicas must use the same values for the constants in this file, so a change needs a new feature level.
 import type { JobsState } from '../../model/jobs-state.js';
-import type { KeyPoolKind } from '../../model/records/idempotency-key.js';
+import type { KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
 
 /** Users' keys may take this share of the backlog's budget, or of the voters' memory limit, in addition to the jobs. */
 export const USER_KEYS_SHARE = 1 / 8;

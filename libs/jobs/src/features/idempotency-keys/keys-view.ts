@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import type { KeyDrops, KeyPoolKind } from '../../model/records/idempotency-key.js';
+import type { KeyDrops, KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
 import { keyCapacity } from './key-capacity.js';
 
 export interface KeyPoolUsage {

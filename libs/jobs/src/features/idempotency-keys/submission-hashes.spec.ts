@@ -1,4 +1,4 @@
-import type { InnerSpec, JobSpec } from '../../model/records/job.js';
+import type { InnerSpec, JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, refused } from '../../testing/machine.spec-support.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 

@@ -1,8 +1,8 @@
 import type { SubmitJobs } from '../../model/commands/commands.js';
 import { SETTLED_JOBS_LEAVE_LEVEL, UNTRACED_KEYS_LEVEL } from '../../model/records/feature-levels.js';
-import { SpecsHasher } from '../../model/records/specs-hash.js';
-import type { SpecsHash } from '../../model/records/specs-hash.js';
-import { hasTraceContext, withoutTraceContext } from '../../model/records/trace-context.js';
+import { SpecsHasher } from '../../model/records/jobs/specs-hash.js';
+import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
+import { hasTraceContext, withoutTraceContext } from '../../model/records/jobs/trace-context.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 
 /** The hashes by which a repeated submission is recognized. They are equal if the jobs have no trace context. */

@@ -1,7 +1,7 @@
 import type { Command, SubmitJobs } from '../../model/commands/commands.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
 
 const MAIL = { task: { kind: 'handler', handler: 'mail', payload: '' } } as const;

@@ -1,10 +1,10 @@
 import type { ProposedWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { mintJobId } from '../../model/records/job-id.js';
-import { VALUES_LABEL } from '../../model/records/journal-needs.js';
-import { placementOf } from '../../model/records/placement.js';
-import type { WorkerDescription } from '../../model/records/worker.js';
+import { mintJobId } from '../../model/records/jobs/job-id.js';
+import { VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
+import { placementOf } from '../../model/records/workers/placement.js';
+import type { WorkerDescription } from '../../model/records/workers/worker.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { refusalOfTask } from '../secrets/grants.js';

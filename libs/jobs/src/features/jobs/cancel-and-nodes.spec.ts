@@ -1,5 +1,5 @@
 import { aNode, aWorker, anEnd, Driver, refused } from '../../testing/machine.spec-support.js';
-import type { AttemptOutcome, JobState } from '../../model/records/job.js';
+import type { AttemptOutcome, JobState } from '../../model/records/jobs/job.js';
 
 const cancel = (driver: Driver, jobId: string, reason = 'enough') =>
   driver.command({ type: 'cancelJob', jobId, reason });

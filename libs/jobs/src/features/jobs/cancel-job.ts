@@ -1,9 +1,9 @@
 import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { CancelJob } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
-import { hasEnded } from '../../model/records/child-states.js';
+import { hasEnded } from '../../model/records/workflows/child-states.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';

@@ -6,8 +6,8 @@ import { refuseExpiredBundles, refuseForeignBundles } from '../bundles/check-bun
 import { refuseOverCap, refuseOverCaps } from '../queues/unfinished-cap.js';
 import { changeDelay } from '../../life-cycle/change-delay.js';
 import { moveSleep } from '../../life-cycle/journal-waits.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobId, JobRecord, JobSpec } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobId, JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
@@ -31,8 +31,8 @@ import { reopenWithJournals, retryStamp } from '../durable-steps/retry/reopen-wi
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import { waitProperties } from '../../model/records/wait-reasons.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../used-days/take-uses.js';
 import { refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';

@@ -1,4 +1,4 @@
-import type { AttemptEnd, Task } from '../../model/records/job.js';
+import type { AttemptEnd, Task } from '../../model/records/jobs/job.js';
 
 /** Returns the end of a successful attempt, or a failure in its place unless it has exactly the task's outputs. */
 export function withCheckedOutputs(task: Task, end: AttemptEnd): AttemptEnd {

@@ -1,4 +1,4 @@
-import type { FencingToken, JobRecord, JobState } from '../../model/records/job.js';
+import type { FencingToken, JobRecord, JobState } from '../../model/records/jobs/job.js';
 
 /** Says whether the holder of a fencing token may still write. */
 export interface FenceCheck {

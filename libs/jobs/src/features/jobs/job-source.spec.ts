@@ -1,6 +1,6 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import type { SubmitJobs } from '../../model/commands/commands.js';
-import type { JobId } from '../../model/records/job.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 

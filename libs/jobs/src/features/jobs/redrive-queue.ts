@@ -1,9 +1,9 @@
-import { coversQueue } from '../../model/records/tokens.js';
+import { coversQueue } from '../../model/records/cluster/tokens.js';
 import { refuseExpiredBundles } from '../bundles/check-bundles.js';
-import { queuesOfSpec } from '../../model/records/step-graph.js';
+import { queuesOfSpec } from '../../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { isInOpenCall } from '../durable-steps/calls/record-outcomes.js';
 import { needsOwnRetry, prepareRetry } from '../durable-steps/retry/prepare-retry.js';
 import { reopenWithJournals } from '../durable-steps/retry/reopen-with-journals.js';
@@ -14,7 +14,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { mayShareKey } from '../../life-cycle/shared-keys.js';
-import { obstacleToMessages } from '../../model/records/mailbox.js';
+import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
 import { budgetFor } from '../../model/entry-budget.js';
 
 /**

@@ -1,5 +1,5 @@
 import type { AttemptReport, ProposedAssignment } from '../../model/commands/commands.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';

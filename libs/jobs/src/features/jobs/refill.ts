@@ -6,7 +6,7 @@ import type { AttemptReport, ProposedAssignment, Refill } from '../../model/comm
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { REFILL_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobId } from '../../model/records/job.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hashRivals } from '../placement/hash-rivals.js';
 import { assign } from './assign-jobs.js';

@@ -1,5 +1,5 @@
 import { aWorker, anEnd, Driver, reported, START_MS } from '../../testing/machine.spec-support.js';
-import type { AttemptOutcome, JobSpec, JobState } from '../../model/records/job.js';
+import type { AttemptOutcome, JobSpec, JobState } from '../../model/records/jobs/job.js';
 
 function running(changes: Partial<JobSpec> = {}) {
   const driver = new Driver();

@@ -4,8 +4,8 @@ import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitInQueue } from '../../model/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
-import { parseJobId } from '../../model/records/job-id.js';
-import type { AttemptEnd } from '../../model/records/job.js';
+import { parseJobId } from '../../model/records/jobs/job-id.js';
+import type { AttemptEnd } from '../../model/records/jobs/job.js';
 import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';

@@ -2,7 +2,7 @@ import { MAX_KEPT_ATTEMPTS } from '../../model/records/options.js';
 import { anEnd } from '../../testing/machine.spec-support.js';
 import { aDurableWorker, aSleep, HANDLER, runUntil } from '../durable-steps/journals.spec-support.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import { runTimesOf } from '../../model/records/run-times.js';
+import { runTimesOf } from '../../model/records/schedules/run-times.js';
 
 const SLEEP_MS = 100;
 

@@ -1,5 +1,5 @@
 import { anEnd, aWorker, Driver, refused, reported, START_MS } from '../../testing/machine.spec-support.js';
-import type { JobRecord } from '../../model/records/job.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 

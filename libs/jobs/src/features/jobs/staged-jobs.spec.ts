@@ -1,9 +1,9 @@
 import type { SubmitJobs } from '../../model/commands/commands.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import type { CommandReply } from '../../model/commands/replies.js';
-import { SpecsHasher } from '../../model/records/specs-hash.js';
+import { SpecsHasher } from '../../model/records/jobs/specs-hash.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { UNCLAIMED_SLICE_LIFETIME_MS } from '../../model/tables/jobs/staged-jobs.js';
 

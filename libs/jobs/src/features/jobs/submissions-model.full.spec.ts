@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, anEnd, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import { FAILED_JOB_LABEL } from '../../life-cycle/on-failure.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';

@@ -1,5 +1,5 @@
 import { aSpec, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import { parseJobId } from '../../model/records/job-id.js';
+import { parseJobId } from '../../model/records/jobs/job-id.js';
 import type { SubmitJobs } from '../../model/commands/commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';

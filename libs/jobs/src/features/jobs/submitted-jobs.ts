@@ -1,6 +1,6 @@
 import type { CommandReply, StoredReply } from '../../model/commands/replies.js';
-import { mintJobId } from '../../model/records/job-id.js';
-import type { JobId } from '../../model/records/job.js';
+import { mintJobId } from '../../model/records/jobs/job-id.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 
 /** Expands the stored reply to a submission into one job id for each of its specs. */
 export function submittedJobs(

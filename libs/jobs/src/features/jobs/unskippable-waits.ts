@@ -1,5 +1,5 @@
 import type { CommandRefusal } from '../../model/commands/replies.js';
-import type { JobRecord } from '../../model/records/job.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 
 /** Returns why neither a retry nor a new delay may end the job's wait. Undefined if they may, or if it doesn't wait. */

@@ -1,11 +1,11 @@
 import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL, RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
-import type { KeyKind } from '../../model/records/idempotency-key.js';
-import { scheduleIdOf } from '../../model/records/job-filter.js';
-import type { JournalEntry } from '../../model/records/journal.js';
-import { signalText } from '../../model/records/signal.js';
-import { successOwedAfterMs } from '../../model/records/schedule.js';
-import type { ScheduleResults } from '../../model/records/schedule.js';
+import type { JobRecord, JobSpec, JobState } from '../../model/records/jobs/job.js';
+import type { KeyKind } from '../../model/records/jobs/idempotency-key.js';
+import { scheduleIdOf } from '../../model/records/jobs/job-filter.js';
+import type { JournalEntry } from '../../model/records/journals/journal.js';
+import { signalText } from '../../model/records/workflows/signal.js';
+import { successOwedAfterMs } from '../../model/records/schedules/schedule.js';
+import type { ScheduleResults } from '../../model/records/schedules/schedule.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
@@ -32,7 +32,7 @@ import type {
   NotificationSpec,
   Subject,
   Alert,
-} from '../../model/records/notification.js';
+} from '../../model/records/cluster/notification.js';
 
 // Decides what raises an alert and what clears it. An alert is recorded by the same log entry that causes it, so a
 // change of leader can't lose it.

@@ -1,4 +1,4 @@
-import type { EndedRun, FailedRuns } from '../../model/records/notification.js';
+import type { EndedRun, FailedRuns } from '../../model/records/cluster/notification.js';
 
 // Decides which failed runs of a schedule a success settles (ADR 0057). The constants affect the replicated state, so
 // changing one needs a new feature level.

@@ -1,7 +1,7 @@
 import type { NotificationCommand, SetNotification } from '../../model/commands/notification-commands.js';
 import { messagesOf, reportMessage, resend } from './outbox.js';
-import { notificationSpec } from '../../model/records/notification.js';
-import type { NotificationRecord, NotificationSpec } from '../../model/records/notification.js';
+import { notificationSpec } from '../../model/records/cluster/notification.js';
+import type { NotificationRecord, NotificationSpec } from '../../model/records/cluster/notification.js';
 import { reviewIncidents } from './alerts.js';
 import type { ScheduleChange, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';

@@ -1,8 +1,8 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { post } from './outbox.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import { placeOfIncident, userOfIncident } from '../../model/records/notification.js';
-import type { Ending, Facts, IncidentRecord, Subject } from '../../model/records/notification.js';
+import { placeOfIncident, userOfIncident } from '../../model/records/cluster/notification.js';
+import type { Ending, Facts, IncidentRecord, Subject } from '../../model/records/cluster/notification.js';
 
 // An incident groups repeated alerts about the same problem. It sends one message when it starts, at most one summary
 // per hour, and one message when it ends. The constants below affect the replicated state, so all coordinators must use

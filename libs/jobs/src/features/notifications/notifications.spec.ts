@@ -1,10 +1,10 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import type { ReviewIncidents } from '../../model/commands/notification-commands.js';
 import { MAX_OUTBOX_MESSAGES, MAX_TRIES } from './outbox.js';
-import type { NotificationSpec } from '../../model/records/notification.js';
+import type { NotificationSpec } from '../../model/records/cluster/notification.js';
 
 const MINUTE_MS = 60_000;
 const SPEC: NotificationSpec = {

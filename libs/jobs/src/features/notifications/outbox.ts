@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ReportMessage } from '../../model/commands/notification-commands.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import type { IncidentRecord, OutboxMessage } from '../../model/records/notification.js';
+import type { IncidentRecord, OutboxMessage } from '../../model/records/cluster/notification.js';
 
 // All replicas must use the same values for these constants, or their states would diverge. So a change needs a new
 // feature level (the cluster-wide version number that switches on new behaviour).

@@ -1,9 +1,9 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Firing } from '../../model/records/job.js';
-import type { EndedRun, Facts, RunFacts } from '../../model/records/notification.js';
-import type { ParameterValue } from '../../model/records/parameter.js';
-import type { ScheduleRules } from '../../model/records/schedule.js';
+import type { Firing } from '../../model/records/jobs/job.js';
+import type { EndedRun, Facts, RunFacts } from '../../model/records/cluster/notification.js';
+import type { ParameterValue } from '../../model/records/workflows/parameter.js';
+import type { ScheduleRules } from '../../model/records/schedules/schedule.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { formatLanes, HashLanes } from '../../record-declarations/hash-lanes.js';
 import { inputsOf } from '../parameters/run-inputs.js';

@@ -1,8 +1,8 @@
 import type { TriggerSchedule } from '../../model/commands/commands.js';
-import type { JobId } from '../../model/records/job.js';
-import type { Alert } from '../../model/records/notification.js';
-import { ON_REQUEST_TIMING, successOwedAfterMs } from '../../model/records/schedule.js';
-import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import type { Alert } from '../../model/records/cluster/notification.js';
+import { ON_REQUEST_TIMING, successOwedAfterMs } from '../../model/records/schedules/schedule.js';
+import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aScheduleSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';

@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { Firing } from '../../model/records/job.js';
-import type { Facts, FailedRuns, IncidentRecord } from '../../model/records/notification.js';
-import { ON_REQUEST_TIMING, successOwedAfterMs } from '../../model/records/schedule.js';
+import type { Firing } from '../../model/records/jobs/job.js';
+import type { Facts, FailedRuns, IncidentRecord } from '../../model/records/cluster/notification.js';
+import { ON_REQUEST_TIMING, successOwedAfterMs } from '../../model/records/schedules/schedule.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { NO_FAILED_RUNS, withFailure, withSuccess } from './failed-runs.js';

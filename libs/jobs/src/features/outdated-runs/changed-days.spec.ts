@@ -1,4 +1,4 @@
-import { datesFrom } from '../../model/records/dates.js';
+import { datesFrom } from '../../model/records/schedules/dates.js';
 import { RunUses } from '../../model/tables/schedules/run-uses.js';
 import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';
 import { Reports } from '../used-days/used-days.spec-support.js';

@@ -1,8 +1,8 @@
 // Compares what runs have used with how those days stand now (ADR 0092). Nothing here affects what a command does.
 import type { JobsState } from '../../model/jobs-state.js';
-import { datesFrom, endOfMonth, nextDate } from '../../model/records/dates.js';
-import { DAY_LETTERS, revisionOf } from '../../model/records/day-uses.js';
-import type { DayUse } from '../../model/records/day-uses.js';
+import { datesFrom, endOfMonth, nextDate } from '../../model/records/schedules/dates.js';
+import { DAY_LETTERS, revisionOf } from '../../model/records/schedules/day-uses.js';
+import type { DayUse } from '../../model/records/schedules/day-uses.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { statusOfDay } from '../run-days/schedule-day.js';
 import type { DayStatus } from '../run-days/schedule-day.js';

@@ -1,5 +1,5 @@
-import type { JobRecord, Step } from '../../model/records/job.js';
-import { graphOf, reachable, stepsOf } from '../../model/records/step-graph.js';
+import type { JobRecord, Step } from '../../model/records/jobs/job.js';
+import { graphOf, reachable, stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { HeldStep } from './outdated.js';
 
 /** Returns why the step at `index` is held back, or by default the run's first such step. */

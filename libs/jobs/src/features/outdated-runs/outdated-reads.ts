@@ -1,10 +1,10 @@
 import { compareText } from '../../collections/compare.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { DayUse, RememberedRun } from '../../model/records/day-uses.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { Firing, JobId, JobRecord } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import { usesOfRun } from '../../model/records/uses-of-run.js';
+import type { DayUse, RememberedRun } from '../../model/records/schedules/day-uses.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { Firing, JobId, JobRecord } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import { usesOfRun } from '../../model/records/schedules/uses-of-run.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { isSameTime, timeOfRun } from '../run-days/remember-uses.js';

@@ -1,4 +1,4 @@
-import { addDays, datesFrom } from '../../model/records/dates.js';
+import { addDays, datesFrom } from '../../model/records/schedules/dates.js';
 import { MAX_REMEMBERED_DAYS } from '../../model/tables/schedules/run-uses.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import { aRunWait, day } from '../run-waits/run-waits.spec-support.js';

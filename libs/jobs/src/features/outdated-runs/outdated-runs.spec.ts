@@ -1,5 +1,5 @@
 import type { RetryJob } from '../../model/commands/commands.js';
-import type { InnerSpec, Step } from '../../model/records/job.js';
+import type { InnerSpec, Step } from '../../model/records/jobs/job.js';
 import { aScheduleSpec, aSpec, aWorker } from '../../testing/machine.spec-support.js';
 import { RetryDriver, step } from '../durable-steps/retry/journal-retry.spec-support.js';
 import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';

@@ -1,4 +1,4 @@
-import type { JobId, JobState } from '../../model/records/job.js';
+import type { JobId, JobState } from '../../model/records/jobs/job.js';
 
 export type OutdatedCause =
   /** A day that the run has used has an unfinished run. */

@@ -1,13 +1,13 @@
 import type { Command, TriggerSchedule } from '../../model/commands/commands.js';
 import { aScheduleSpec, aSpec, aWorker, anEnd, Driver, refused } from '../../testing/machine.spec-support.js';
-import type { JobId, JobSpec, Step } from '../../model/records/job.js';
+import type { JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
 import { featureLabels } from '../placement/worker-features.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import type { Parameter, ParameterType } from '../../model/records/parameter.js';
+import type { Parameter, ParameterType } from '../../model/records/workflows/parameter.js';
 import { inputsOf, parameterVariable, withInputs } from './run-inputs.js';
 
 const PARAMS: readonly Parameter[] = [

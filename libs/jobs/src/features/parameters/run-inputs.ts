@@ -1,9 +1,9 @@
 import { CARRIED_INPUTS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Firing, JobId, JobSpec } from '../../model/records/job.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
+import type { Firing, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { featureLabels } from '../placement/worker-features.js';
 import type { WorkerFeature } from '../placement/worker-features.js';
-import type { Parameter, ParameterValue, RunInputs } from '../../model/records/parameter.js';
+import type { Parameter, ParameterValue, RunInputs } from '../../model/records/workflows/parameter.js';
 
 /**
  * Returns the spec of one run with these inputs. The spec requires a worker that can pass the inputs on, and child jobs

@@ -1,6 +1,6 @@
 import type { ProposedAssignment } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobId } from '../../model/records/job.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
 import { hashPlace } from '../../model/tables/queues/ready-list.js';

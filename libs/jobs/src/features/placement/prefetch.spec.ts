@@ -1,11 +1,11 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
 import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
-import { offerLabels } from '../../model/records/resources.js';
+import type { InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
+import { offerLabels } from '../../model/records/workers/resources.js';
 import { featureLabels } from './worker-features.js';
 
 const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });

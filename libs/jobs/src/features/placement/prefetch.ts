@@ -1,8 +1,8 @@
 import { HANDLER_PREFETCH_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import type { WorkerDescription } from '../../model/records/worker.js';
-import { placementOf } from '../../model/records/placement.js';
+import type { WorkerDescription } from '../../model/records/workers/worker.js';
+import { placementOf } from '../../model/records/workers/placement.js';
 import { supportsFeature } from './worker-features.js';
 
 // A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.

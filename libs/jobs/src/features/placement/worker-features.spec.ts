@@ -1,6 +1,6 @@
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import { aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
-import type { ExecTask } from '../../model/records/job.js';
+import type { ExecTask } from '../../model/records/jobs/job.js';
 import { featureLabels, neededFeatures } from './worker-features.js';
 
 const task: ExecTask = { kind: 'exec', command: '', args: [], env: {}, cwd: '', stdin: '', user: '', script: 'true' };

@@ -1,6 +1,6 @@
 import { LONGEST_TIMER_MS } from '@synod/base';
-import type { Task } from '../../model/records/job.js';
-import { FEATURE_LABEL_PREFIX } from '../../model/records/journal-needs.js';
+import type { Task } from '../../model/records/jobs/job.js';
+import { FEATURE_LABEL_PREFIX } from '../../model/records/journals/journal-needs.js';
 
 // A worker lists the features that it supports when it connects, and a job that needs a feature runs only on such a
 // worker. Both sides are stored as internal labels, which users can neither set nor see. Labels exist at every feature

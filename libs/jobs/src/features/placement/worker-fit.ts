@@ -1,9 +1,9 @@
 import { unreachable } from '@synod/base';
-import { coversQueue } from '../../model/records/tokens.js';
-import { meetsConstraint } from '../../model/records/constraints.js';
-import { hasResources } from '../../model/records/resources.js';
+import { coversQueue } from '../../model/records/cluster/tokens.js';
+import { meetsConstraint } from '../../model/records/workers/constraints.js';
+import { hasResources } from '../../model/records/workers/resources.js';
 import type { ReadyClass } from '../../model/tables/queues/ready-view.js';
-import type { WorkerDescription } from '../../model/records/worker.js';
+import type { WorkerDescription } from '../../model/records/workers/worker.js';
 
 /** A job's requirements for a worker. Both `ReadyClass` and `JobSpec` satisfy this interface. */
 export interface WorkerNeeds extends Pick<ReadyClass, 'resources' | 'constraints'> {

@@ -1,11 +1,11 @@
 import type { PauseQueue, ResetQueue, SetQueue } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import type { Placement } from '../../model/records/placement.js';
-import type { QueueSettings, RateLimit } from '../../model/records/queue.js';
+import type { Placement } from '../../model/records/workers/placement.js';
+import type { QueueSettings, RateLimit } from '../../model/records/queues/queue.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { reindexIfNeeded } from './reindex.js';
 
 export function setQueue(state: JobsState, entry: EntryContext, command: SetQueue): StoredReply {

@@ -1,7 +1,7 @@
 import { aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { JobId } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
 
 export class RateDriver extends Driver {
   constructor(level?: number) {

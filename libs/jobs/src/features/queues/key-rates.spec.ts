@@ -1,4 +1,4 @@
-import type { QueueSettings } from '../../model/records/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { RateDriver } from './key-rates.spec-support.js';
 
 const TWO_A_SECOND = { tokens: 2, perMs: 1_000, burst: 2 };

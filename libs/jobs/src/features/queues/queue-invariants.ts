@@ -5,7 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 import { isReadyOrActive, stateInQueue } from '../../model/tables/queues/queue-entry.js';
-import { sweepKey } from '../../model/records/sweep.js';
+import { sweepKey } from '../../model/records/jobs/sweep.js';
 
 interface Counted {
   readonly queue: string;

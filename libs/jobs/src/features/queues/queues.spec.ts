@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { aSpec, anEnd, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 function begun(options = {}): Driver {

@@ -5,8 +5,8 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
-import type { QueueSettings } from '../../model/records/queue.js';
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queues/queue.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import type { EntryContext } from '../../model/entry-context.js';
 

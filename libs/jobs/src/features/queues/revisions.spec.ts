@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { Command } from '../../model/commands/commands.js';
 import { REVISIONS_RISE_LEVEL } from '../../model/records/feature-levels.js';
 import { aScheduleSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 
 const NAMES = ['a', 'b'] as const;
 const step = fc.record({

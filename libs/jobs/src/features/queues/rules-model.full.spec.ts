@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { aSpec, anEnd, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
-import type { RetryPolicy } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import type { RetryPolicy } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { isActive, RulesModel } from './rules-model.spec-support.js';
 import type { ModelTask } from './rules-model.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';

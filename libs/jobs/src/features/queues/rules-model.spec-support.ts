@@ -1,4 +1,4 @@
-import type { JobState } from '../../model/records/job.js';
+import type { JobState } from '../../model/records/jobs/job.js';
 
 export interface ModelLimits {
   readonly maxRunning: number;

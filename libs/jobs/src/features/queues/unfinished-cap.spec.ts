@@ -1,10 +1,10 @@
 import type { SubmitJobs } from '../../model/commands/commands.js';
 import { aScheduleSpec, aSpec, anEnd, refused } from '../../testing/machine.spec-support.js';
-import { SpecsHasher } from '../../model/records/specs-hash.js';
-import type { JobSpec, Step } from '../../model/records/job.js';
+import { SpecsHasher } from '../../model/records/jobs/specs-hash.js';
+import type { JobSpec, Step } from '../../model/records/jobs/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
 
 const ACCEPTED = { type: 'jobsSubmitted' };
 const AT_CAP = { refusal: { code: 'queueCapReached', queue: 'default' } };

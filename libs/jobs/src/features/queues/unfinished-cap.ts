@@ -4,8 +4,8 @@
 // their own steps.
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { queuesOfSpec } from '../../model/records/step-graph.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { queuesOfSpec } from '../../model/records/workflows/step-graph.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 
 // Replies are part of the replicated state, so changing these bounds needs a new feature level.

@@ -1,10 +1,10 @@
 // Says how a range of days stands. A search takes a step for each month, because a workflow may wait for many years.
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { rangeOfWait } from '../../model/records/awaited-run.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { addDays, endOfMonth, nextDate } from '../../model/records/dates.js';
-import type { RunDays } from '../../model/records/run-days.js';
+import { rangeOfWait } from '../../model/records/schedules/awaited-run.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { addDays, endOfMonth, nextDate } from '../../model/records/schedules/dates.js';
+import type { RunDays } from '../../model/records/schedules/run-days.js';
 import { outcomeOfWait } from './schedule-day.js';
 
 /**

@@ -1,5 +1,5 @@
-import { addDays } from '../../model/records/dates.js';
-import { MAX_OPEN_DAYS } from '../../model/records/open-times.js';
+import { addDays } from '../../model/records/schedules/dates.js';
+import { MAX_OPEN_DAYS } from '../../model/records/schedules/open-times.js';
 import { Hours } from './day-times.spec-support.js';
 
 it('the earliest incomplete days become unknown beyond a limit, unless they have an unfinished run', () => {

@@ -1,6 +1,6 @@
 import type { BackfillSchedule } from '../../model/commands/commands.js';
-import type { DayTimes } from '../../model/records/day-times.js';
-import type { JobId } from '../../model/records/job.js';
+import type { DayTimes } from '../../model/records/schedules/day-times.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 import { aScheduleSpec } from '../../testing/machine.spec-support.js';
 import { afterWaits, aRunWait, day, Pipelines } from '../run-waits/run-waits.spec-support.js';
 

@@ -1,9 +1,9 @@
 // Fixes the times of a day when its first run is created, and keeps track of how often a schedule runs (ADR 0092).
 import type { SetSchedule } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { mayHaveBegunBy } from '../../model/records/dates.js';
-import type { DayTimes, TimesOfDay } from '../../model/records/day-times.js';
-import type { Firing } from '../../model/records/job.js';
+import { mayHaveBegunBy } from '../../model/records/schedules/dates.js';
+import type { DayTimes, TimesOfDay } from '../../model/records/schedules/day-times.js';
+import type { Firing } from '../../model/records/jobs/job.js';
 import {
   hasFixedTimes,
   hasSeveralTimes,
@@ -12,9 +12,9 @@ import {
   withOneTime,
   withOpenDay,
   withUnknownTimes,
-} from '../../model/records/open-times.js';
-import { hasBit, hasSucceeded, mayBeForgotten, runsSeveralTimes } from '../../model/records/run-days.js';
-import type { Frequency, RunDays } from '../../model/records/run-days.js';
+} from '../../model/records/schedules/open-times.js';
+import { hasBit, hasSucceeded, mayBeForgotten, runsSeveralTimes } from '../../model/records/schedules/run-days.js';
+import type { Frequency, RunDays } from '../../model/records/schedules/run-days.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { daysOf, lastFiringMs, setDays } from './stored-days.js';
 

@@ -3,9 +3,9 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { RUN_WAITS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Firing } from '../../model/records/job.js';
-import type { RunRef } from '../../model/records/kept-runs.js';
-import type { RunInputs } from '../../model/records/parameter.js';
+import type { Firing } from '../../model/records/jobs/job.js';
+import type { RunRef } from '../../model/records/schedules/kept-runs.js';
+import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import {
   hasFixedTimes,
   hasSeveralTimes,
@@ -15,16 +15,16 @@ import {
   withoutFailedTime,
   withSuccessAt,
   withUnknownTimes,
-} from '../../model/records/open-times.js';
+} from '../../model/records/schedules/open-times.js';
 import {
   hasSucceeded,
   runsSeveralTimes,
   withFailedRun,
   withRunOn,
   withSuccessOn,
-} from '../../model/records/run-days.js';
-import type { RunDays } from '../../model/records/run-days.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+} from '../../model/records/schedules/run-days.js';
+import type { RunDays } from '../../model/records/schedules/run-days.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { rangeOf } from '../../model/storage/job-range.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';

@@ -2,11 +2,11 @@
 // that the run which it relied on is gone, and the schedule remembers the cancellation itself (ADR 0092).
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_TIMES_OF_LONG_DAY } from '../../model/records/day-times.js';
-import { isCancellation, isCancelledRepair } from '../../model/records/day-uses.js';
-import type { RunEnding } from '../../model/records/day-uses.js';
+import { MAX_TIMES_OF_LONG_DAY } from '../../model/records/schedules/day-times.js';
+import { isCancellation, isCancelledRepair } from '../../model/records/schedules/day-uses.js';
+import type { RunEnding } from '../../model/records/schedules/day-uses.js';
 import { CANCELLED_REPAIRS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Firing } from '../../model/records/job.js';
+import type { Firing } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isSameTime, timeOfRun } from './remember-uses.js';
 

@@ -1,10 +1,10 @@
 // Stores what the reads in features/outdated-runs compare: the revisions of days, and the uses of runs (ADR 0092).
 import type { JobsState } from '../../model/jobs-state.js';
-import { withRevision } from '../../model/records/day-uses.js';
+import { withRevision } from '../../model/records/schedules/day-uses.js';
 import { OUTDATED_RUNS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Firing } from '../../model/records/job.js';
-import { hasSeveralTimes } from '../../model/records/open-times.js';
-import { usesOfRun } from '../../model/records/uses-of-run.js';
+import type { Firing } from '../../model/records/jobs/job.js';
+import { hasSeveralTimes } from '../../model/records/schedules/open-times.js';
+import { usesOfRun } from '../../model/records/schedules/uses-of-run.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { MAX_REMEMBERED_TIMES } from '../../model/tables/schedules/run-uses.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';

@@ -1,11 +1,11 @@
 // Says how a day of a schedule stands, and what that means for a step that waits for the day (ADR 0075).
 import type { JobsState } from '../../model/jobs-state.js';
-import type { AwaitedRun, WaitOutcome } from '../../model/records/awaited-run.js';
-import { mayHaveBegunBy } from '../../model/records/dates.js';
-import type { JobId, JobState } from '../../model/records/job.js';
-import { hasFixedTimes, hasSeveralTimes, hasUnknownTimes } from '../../model/records/open-times.js';
-import { hasSucceeded, mayBeForgotten, openDayOn, runsSeveralTimes } from '../../model/records/run-days.js';
-import type { OpenDay, RunDays } from '../../model/records/run-days.js';
+import type { AwaitedRun, WaitOutcome } from '../../model/records/schedules/awaited-run.js';
+import { mayHaveBegunBy } from '../../model/records/schedules/dates.js';
+import type { JobId, JobState } from '../../model/records/jobs/job.js';
+import { hasFixedTimes, hasSeveralTimes, hasUnknownTimes } from '../../model/records/schedules/open-times.js';
+import { hasSucceeded, mayBeForgotten, openDayOn, runsSeveralTimes } from '../../model/records/schedules/run-days.js';
+import type { OpenDay, RunDays } from '../../model/records/schedules/run-days.js';
 import { isOnRequest, mayHaveUnfixedRuns } from './fix-times.js';
 import { daysOf } from './stored-days.js';
 

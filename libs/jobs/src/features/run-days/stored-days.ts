@@ -1,5 +1,5 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { RunDays } from '../../model/records/run-days.js';
+import type { RunDays } from '../../model/records/schedules/run-days.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /** Returns what the schedule remembers of its days. One that has not run at feature level 13 has stored nothing yet. */

@@ -1,10 +1,10 @@
 // Decides when a timeout starts again instead of failing a run that waits for other runs. All runs of a backfill begin
 // to wait at once, so their timeouts would otherwise have to cover the whole backfill.
 import type { JobsState } from '../../model/jobs-state.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { utcDateAt, utcTimeAt } from '../../model/records/dates.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { utcDateAt, utcTimeAt } from '../../model/records/schedules/dates.js';
 import { DAY_TIMES_LEVEL } from '../../model/records/feature-levels.js';
-import { hasFixedTimes, hasSeveralTimes } from '../../model/records/open-times.js';
+import { hasFixedTimes, hasSeveralTimes } from '../../model/records/schedules/open-times.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { MAX_READ_RUNS, outcomeOfWait, scheduleDay } from './schedule-day.js';

@@ -1,9 +1,9 @@
 import type { SetSchedule } from '../../model/commands/commands.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 
 /** Returns the job of a schedule, or undefined if there is no such schedule. */
 type JobOfSchedule = (scheduleId: string) => JobSpec | undefined;

@@ -1,5 +1,5 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
-import { datesFrom } from '../../model/records/dates.js';
+import { datesFrom } from '../../model/records/schedules/dates.js';
 import { aScheduleSpec } from '../../testing/machine.spec-support.js';
 import { afterWaits, aRunWait, day, Pipelines } from './run-waits.spec-support.js';
 

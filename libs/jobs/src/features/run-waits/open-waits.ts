@@ -1,12 +1,12 @@
 // Finds the days that unfinished runs still need, so that a coordinator can warn of a change that strands them. A run
 // keeps its definition, so it may wait for a schedule that no schedule waits for any more.
 import type { JobsState } from '../../model/jobs-state.js';
-import { awaitedByTask, rangeOfWait } from '../../model/records/awaited-run.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { hasEnded } from '../../model/records/child-states.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import { awaitedByTask, rangeOfWait } from '../../model/records/schedules/awaited-run.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { hasEnded } from '../../model/records/workflows/child-states.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { openDays } from '../run-days/day-ranges.js';
 import { outcomeOfWait } from '../run-days/schedule-day.js';

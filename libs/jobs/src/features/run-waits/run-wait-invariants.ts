@@ -1,9 +1,9 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { MAX_KEPT_FAILURES, MAX_KEPT_MONTHS } from '../../model/records/run-days.js';
-import { lacksTurn } from '../../model/records/run-lanes.js';
-import { sweepKey } from '../../model/records/sweep.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { MAX_KEPT_FAILURES, MAX_KEPT_MONTHS } from '../../model/records/schedules/run-days.js';
+import { lacksTurn } from '../../model/records/schedules/run-lanes.js';
+import { sweepKey } from '../../model/records/jobs/sweep.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isInRange } from '../../model/storage/job-range.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';

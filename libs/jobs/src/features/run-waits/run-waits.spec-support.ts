@@ -1,12 +1,12 @@
 import type { BackfillSchedule, TriggerSchedule } from '../../model/commands/commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
-import type { InnerSpec, JobId, Step } from '../../model/records/job.js';
-import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
-import type { SignalJob, WaitTask } from '../../model/records/signal.js';
+import type { InnerSpec, JobId, Step } from '../../model/records/jobs/job.js';
+import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedules/schedule.js';
+import type { SignalJob, WaitTask } from '../../model/records/workflows/signal.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker } from '../../testing/machine.spec-support.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { featureLabels } from '../placement/worker-features.js';
 
 /** Returns a date in November 2023, the month in which the driver's clock starts. */

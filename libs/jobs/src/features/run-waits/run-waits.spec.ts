@@ -1,8 +1,8 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
 import type { SetSchedule } from '../../model/commands/commands.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import type { ScheduleSpec } from '../../model/records/schedule.js';
-import type { WaitTask } from '../../model/records/signal.js';
+import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
+import type { WaitTask } from '../../model/records/workflows/signal.js';
 import { aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
 import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 import { afterWaits, aRunWait, day, Pipelines } from './run-waits.spec-support.js';

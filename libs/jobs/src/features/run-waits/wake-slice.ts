@@ -1,5 +1,5 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { Sweep } from '../../model/records/sweep.js';
+import type { Sweep } from '../../model/records/jobs/sweep.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';

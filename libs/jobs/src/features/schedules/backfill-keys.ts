@@ -4,10 +4,10 @@ import { assert } from '@synod/base';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import type { BackfillKey } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { poolKindOf } from '../../model/records/idempotency-key.js';
-import { mintJobId, parseJobId } from '../../model/records/job-id.js';
-import type { JobId } from '../../model/records/job.js';
-import type { SpecsHash } from '../../model/records/specs-hash.js';
+import { poolKindOf } from '../../model/records/jobs/idempotency-key.js';
+import { mintJobId, parseJobId } from '../../model/records/jobs/job-id.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
 
 export interface BackfilledTime {

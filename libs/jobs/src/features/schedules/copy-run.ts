@@ -2,7 +2,7 @@ import { createJob } from '../../life-cycle/create-job.js';
 import { beginCopiedRun } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { Firing, JobSpec } from '../../model/records/job.js';
+import type { Firing, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { keepRun } from './keep-runs.js';

@@ -8,9 +8,9 @@ import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
 import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
-import { sweepKey } from '../../model/records/sweep.js';
-import type { RunLane } from '../../model/records/run-lanes.js';
-import type { JobRange, SweepTask } from '../../model/records/sweep.js';
+import { sweepKey } from '../../model/records/jobs/sweep.js';
+import type { RunLane } from '../../model/records/schedules/run-lanes.js';
+import type { JobRange, SweepTask } from '../../model/records/jobs/sweep.js';
 import { budgetFor } from '../../model/entry-budget.js';
 
 const REASON = 'a newer firing of its schedule takes its place';

@@ -5,8 +5,8 @@ import type { EntryContext } from '../../model/entry-context.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { advanceProgress, excuseLeftOutTimes, withOriginalDate } from './moved-runs.js';
 import { firingTimeMs } from './schedule-times.js';
-import type { FiringReason } from '../../model/records/schedule.js';
-import { ON_TIME_MS } from '../../model/records/schedule.js';
+import type { FiringReason } from '../../model/records/schedules/schedule.js';
+import { ON_TIME_MS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 

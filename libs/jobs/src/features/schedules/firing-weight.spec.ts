@@ -1,4 +1,4 @@
-import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedule.js';
+import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedules/schedule.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { afterWaits, aRunWait } from '../run-waits/run-waits.spec-support.js';
 import { firingWeight } from './firing-weight.js';

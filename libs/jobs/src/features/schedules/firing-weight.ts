@@ -1,10 +1,10 @@
-import { MAX_RANGES_PER_ENTRY } from '../../model/records/awaited-run.js';
+import { MAX_RANGES_PER_ENTRY } from '../../model/records/schedules/awaited-run.js';
 import { DEFAULT_JOBS_OPTIONS } from '../../model/records/options.js';
 import { specCharge } from '../../model/storage/charges.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedule.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedules/schedule.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 
 const BYTES_PER_FIRING = DEFAULT_JOBS_OPTIONS.maxBytesPerSlice / MAX_FIRINGS_PER_COMMAND;
 /** A run whose days are there ends its waits in the log entry that fires it, which costs as much as several firings. */

@@ -17,14 +17,14 @@ import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { carryProgressOver, withOriginalDate } from './moved-runs.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
-import { jobSpec } from '../../model/records/job.js';
+import { jobSpec } from '../../model/records/jobs/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
-import { previousKeyAfterChange } from '../../model/records/webhook-keys.js';
+import { previousKeyAfterChange } from '../../model/records/schedules/webhook-keys.js';
 import { workdaysUnknown } from './workdays-unknown.js';
-import { scheduleRules } from '../../model/records/schedule.js';
-import type { FiringReason, ScheduleRules, ScheduleSpec } from '../../model/records/schedule.js';
+import { scheduleRules } from '../../model/records/schedules/schedule.js';
+import type { FiringReason, ScheduleRules, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
@@ -33,7 +33,7 @@ import { noteFrequencies } from '../run-days/fix-times.js';
 import { wakeSteps } from '../run-days/record-days.js';
 import { forgetUsesAndRevisions } from '../run-days/remember-uses.js';
 import { addsUpstream, brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
-import { valuesOf } from '../../model/records/named-values.js';
+import { valuesOf } from '../../model/records/values/named-values.js';
 import { refuseForeignValues } from '../values/check-specs.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */

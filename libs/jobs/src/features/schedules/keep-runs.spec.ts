@@ -1,9 +1,9 @@
 import type { Command } from '../../model/commands/commands.js';
-import { MIN_CHARGED_BYTES } from '../../model/records/bundle.js';
-import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
-import { DEFAULT_KEEP_RUNS, runRefOf } from '../../model/records/kept-runs.js';
-import { MAX_KEPT_DECISIONS } from '../../model/records/schedule.js';
-import type { ScheduleSpec } from '../../model/records/schedule.js';
+import { MIN_CHARGED_BYTES } from '../../model/records/values/bundle.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { DEFAULT_KEEP_RUNS, runRefOf } from '../../model/records/schedules/kept-runs.js';
+import { MAX_KEPT_DECISIONS } from '../../model/records/schedules/schedule.js';
+import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { bundlesCharge } from '../../model/tables/backlog/memory-charges.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, aSpec, Driver } from '../../testing/machine.spec-support.js';

@@ -2,9 +2,9 @@
 // run before it. A retried run keeps its place, so a run that is no longer kept never becomes kept again.
 import { compareText } from '../../collections/compare.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { bundlesOf } from '../../model/records/bundles-of-spec.js';
+import { bundlesOf } from '../../model/records/values/bundles-of-spec.js';
 import { KEPT_RUNS_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import {
   countRuns,
   DEFAULT_KEEP_RUNS,
@@ -16,8 +16,8 @@ import {
   runIdAt,
   runsFrom,
   withoutRunAt,
-} from '../../model/records/kept-runs.js';
-import type { BundleOfRuns, KeptRuns, RunRef } from '../../model/records/kept-runs.js';
+} from '../../model/records/schedules/kept-runs.js';
+import type { BundleOfRuns, KeptRuns, RunRef } from '../../model/records/schedules/kept-runs.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import type { ScheduleLedger } from '../../model/tables/schedules/schedule-ledger.js';

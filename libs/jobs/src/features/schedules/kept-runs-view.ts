@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobId } from '../../model/records/job.js';
-import { countRuns, runIdAt } from '../../model/records/kept-runs.js';
-import type { RunRef } from '../../model/records/kept-runs.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import { countRuns, runIdAt } from '../../model/records/schedules/kept-runs.js';
+import type { RunRef } from '../../model/records/schedules/kept-runs.js';
 import { keptRunIds } from './keep-runs.js';
 
 /** Says which runs the schedules keep. A deleted schedule keeps none. */

@@ -1,7 +1,7 @@
 // What the state remembers of a schedule whose runs move from days off to working days. The leader moves the times,
 // and reads this progress so that no time runs twice when the working days change (ADR 0078).
-import { successOwedAfterMs } from '../../model/records/schedule.js';
-import type { FiringDecision, ScheduleRules } from '../../model/records/schedule.js';
+import { successOwedAfterMs } from '../../model/records/schedules/schedule.js';
+import type { FiringDecision, ScheduleRules } from '../../model/records/schedules/schedule.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /** Call before a schedule gets new rules. A schedule that starts to move its runs must know which time ran last. */

@@ -1,7 +1,7 @@
 import type { Command } from '../../model/commands/commands.js';
 import { aScheduleSpec, Driver, refused, aSpec } from '../../testing/machine.spec-support.js';
-import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
-import type { OverlapPolicy } from '../../model/records/schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
+import type { OverlapPolicy } from '../../model/records/schedules/schedule.js';
 
 const DAY_MS = 86_400_000;
 

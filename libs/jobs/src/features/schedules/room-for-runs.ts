@@ -1,8 +1,8 @@
 // Decides whether the cluster and the queues have room for a new run of a schedule. Make-up runs, such as a backfill, can
 // fill any limit, and that must not cost a regular run (ADR 0055).
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec } from '../../model/records/job.js';
-import type { RunLane } from '../../model/records/run-lanes.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import type { RunLane } from '../../model/records/schedules/run-lanes.js';
 import { refuseNewJob } from '../backlog/limits.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 

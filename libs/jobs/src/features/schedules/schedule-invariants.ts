@@ -1,10 +1,10 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/kept-runs.js';
-import { lacksTurn, laneOf, maxRunningOf } from '../../model/records/run-lanes.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/schedules/kept-runs.js';
+import { lacksTurn, laneOf, maxRunningOf } from '../../model/records/schedules/run-lanes.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isReplaced } from '../sweeps/replaced-jobs.js';
-import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
+import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { ScheduleSpec } from '../../model/records/schedule.js';
+import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 
 /**

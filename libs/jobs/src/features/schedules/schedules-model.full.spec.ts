@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { DueSchedule } from '../../model/commands/commands.js';
 import type { JobEvent } from '../../model/commands/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
-import type { CatchUpPolicy, OverlapPolicy } from '../../model/records/schedule.js';
+import type { CatchUpPolicy, OverlapPolicy } from '../../model/records/schedules/schedule.js';
 
 // A randomized test of the rules for schedules. Every schedule is due once a second, and the test checks the emitted
 // events against those due times. Simulated leaders propose the runs late, repeatedly and out of order, and the rules

@@ -1,8 +1,8 @@
 import type { DueSchedule } from '../../model/commands/commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
 import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import type { FiringDecision, OverlapPolicy, ScheduleSpec } from '../../model/records/schedule.js';
-import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS, ON_TIME_MS } from '../../model/records/schedule.js';
+import type { FiringDecision, OverlapPolicy, ScheduleSpec } from '../../model/records/schedules/schedule.js';
+import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS, ON_TIME_MS } from '../../model/records/schedules/schedule.js';
 import { firingTimeMs } from './schedule-times.js';
 
 const ID = 'backup';

@@ -4,9 +4,9 @@ import type { TriggerSchedule } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { mintJobId, parseJobId } from '../../model/records/job-id.js';
-import type { JobId } from '../../model/records/job.js';
-import type { SpecsHash } from '../../model/records/specs-hash.js';
+import { mintJobId, parseJobId } from '../../model/records/jobs/job-id.js';
+import type { JobId } from '../../model/records/jobs/job.js';
+import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
 
 /**

@@ -1,8 +1,8 @@
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec, Task } from '../../model/records/job.js';
-import { MAX_TASK_SECRETS_BYTES } from '../../model/records/named-secret.js';
-import { namedSecretsOf } from '../../model/records/secrets.js';
+import type { JobSpec, Task } from '../../model/records/jobs/job.js';
+import { MAX_TASK_SECRETS_BYTES } from '../../model/records/secrets/named-secret.js';
+import { namedSecretsOf } from '../../model/records/secrets/secrets.js';
 
 // Every attempt is checked when it is assigned, and that check alone keeps a secret within its queues. The checks of
 // submissions, retries and moves tell the user at once what would otherwise fail later.

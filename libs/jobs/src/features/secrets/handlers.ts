@@ -2,8 +2,8 @@ import type { CommandEnvelope } from '../../model/commands/commands.js';
 import { refused } from '../../model/commands/replies.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_NAMED_SECRETS, MAX_NAMED_SECRETS_BYTES } from '../../model/records/named-secret.js';
-import type { DeleteSecret, NamedSecret, RekeySecret, SetSecret } from '../../model/records/named-secret.js';
+import { MAX_NAMED_SECRETS, MAX_NAMED_SECRETS_BYTES } from '../../model/records/secrets/named-secret.js';
+import type { DeleteSecret, NamedSecret, RekeySecret, SetSecret } from '../../model/records/secrets/named-secret.js';
 
 type Content = Pick<NamedSecret, 'queues' | 'encrypted'>;
 

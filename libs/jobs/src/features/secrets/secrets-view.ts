@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec } from '../../model/records/job.js';
-import type { NamedSecret } from '../../model/records/named-secret.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import type { NamedSecret } from '../../model/records/secrets/named-secret.js';
 import { refusalOfSpec } from './grants.js';
 import type { SecretRefusal } from './grants.js';
 

@@ -1,10 +1,10 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SignalOutcome } from '../../model/commands/replies.js';
-import { resultOfWait } from '../../model/records/awaited-run.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { signalText } from '../../model/records/signal.js';
-import type { Signal } from '../../model/records/signal.js';
-import { MAX_RESULT_UNITS } from '../../model/records/workflow.js';
+import { resultOfWait } from '../../model/records/schedules/awaited-run.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { signalText } from '../../model/records/workflows/signal.js';
+import type { Signal } from '../../model/records/workflows/signal.js';
+import { MAX_RESULT_UNITS } from '../../model/records/workflows/workflow.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { failHeldSteps } from '../used-days/held-steps.js';

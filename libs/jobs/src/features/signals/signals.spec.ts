@@ -1,8 +1,8 @@
-import type { InnerSpec, JobId, Step } from '../../model/records/job.js';
+import type { InnerSpec, JobId, Step } from '../../model/records/jobs/job.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { CLEAN_UP_LIMIT_MS } from '../workflows/clean-up.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import type { SignalJob } from '../../model/records/signal.js';
+import type { SignalJob } from '../../model/records/workflows/signal.js';
 import { MAX_KEPT_SIGNAL_UNITS } from './signal-job.js';
 
 const DAY_MS = 86_400_000;

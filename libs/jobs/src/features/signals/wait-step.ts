@@ -5,8 +5,8 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { failJob, finishJob } from '../../life-cycle/transitions.js';
 import { noteSignalWanted } from '../notifications/alerts.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import { signalText } from '../../model/records/signal.js';
-import type { Signal, WaitTask } from '../../model/records/signal.js';
+import { signalText } from '../../model/records/workflows/signal.js';
+import type { Signal, WaitTask } from '../../model/records/workflows/signal.js';
 import { recordOutcome } from '../used-days/take-uses.js';
 
 // The job of a `wait` step goes from the state `waiting` straight to a final state. It is never ready, so the planner

@@ -1,7 +1,7 @@
 import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { sweepKey } from '../../model/records/sweep.js';
-import type { JobRange, SweepTask } from '../../model/records/sweep.js';
+import { sweepKey } from '../../model/records/jobs/sweep.js';
+import type { JobRange, SweepTask } from '../../model/records/jobs/sweep.js';
 
 /** Returns how many jobs one command may visit. Below feature level 12, a command does all of its work at once. */
 export function sliceSize({ featureLevel, options }: JobsState): number {

@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import { laneOf } from '../../model/records/run-lanes.js';
-import { sweepKey } from '../../model/records/sweep.js';
+import { laneOf } from '../../model/records/schedules/run-lanes.js';
+import { sweepKey } from '../../model/records/jobs/sweep.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 

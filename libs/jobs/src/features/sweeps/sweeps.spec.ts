@@ -4,11 +4,11 @@ import type { CommandReply } from '../../model/commands/replies.js';
 import { beginJobsRestore, restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf, viewOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aScheduleSpec, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { JobStore } from '../../model/storage/job-store.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
-import type { QueueSettings } from '../../model/records/queue.js';
-import type { OverlapPolicy } from '../../model/records/schedule.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
+import type { OverlapPolicy } from '../../model/records/schedules/schedule.js';
 import { anArray } from '../workflows/workflows.spec-support.js';
 
 const SLICE = 3;

@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobSpec } from '../../model/records/job.js';
-import type { HandlerConflict } from '../../model/records/unique-job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
 
 /**

@@ -1,5 +1,5 @@
-import type { JobFilter } from '../../model/records/job-filter.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobFilter } from '../../model/records/jobs/job-filter.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aSpec, refused } from '../../testing/machine.spec-support.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
 

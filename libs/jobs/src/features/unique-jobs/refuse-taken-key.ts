@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { obstacleToMessages } from '../../model/records/mailbox.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
 import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
 
 /**

@@ -1,8 +1,8 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { hasStarted, hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
-import { waitProperties } from '../../model/records/wait-reasons.js';
+import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 
 /**
  * Checks the invariants of unique jobs.

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import type { ChangeJob } from '../../model/commands/commands.js';
 import { anEnd, aSpec, refused, START_MS } from '../../testing/machine.spec-support.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 
 const KEEP = { uniqueKey: 'k' } as const;

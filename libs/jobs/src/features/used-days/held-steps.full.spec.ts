@@ -1,4 +1,4 @@
-import type { Step } from '../../model/records/job.js';
+import type { Step } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { JobTable } from '../../model/tables/jobs/job-table.js';
 import { aSpec } from '../../testing/machine.spec-support.js';

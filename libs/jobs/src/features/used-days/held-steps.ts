@@ -1,10 +1,10 @@
 // Ends the wait of steps that a day holds back, other than by that day's success.
 import type { JobsState } from '../../model/jobs-state.js';
-import type { HoldingDay } from '../../model/records/day-uses.js';
-import type { Step } from '../../model/records/job.js';
-import type { WaitTask } from '../../model/records/signal.js';
-import { graphOf } from '../../model/records/step-graph.js';
-import { timeoutText } from '../../model/records/timeout-text.js';
+import type { HoldingDay } from '../../model/records/schedules/day-uses.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import type { WaitTask } from '../../model/records/workflows/signal.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
+import { timeoutText } from '../../model/records/jobs/timeout-text.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';

@@ -2,13 +2,13 @@
 // the day is unfinished or has failed (ADR 0092).
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { rangeOfWait, wentOnAsFirst } from '../../model/records/awaited-run.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { nextDate } from '../../model/records/dates.js';
-import { revisionOf } from '../../model/records/day-uses.js';
-import type { HeldBack, HoldingDay } from '../../model/records/day-uses.js';
-import { graphOf, reachable } from '../../model/records/step-graph.js';
-import type { ChildNote } from '../../model/records/workflow.js';
+import { rangeOfWait, wentOnAsFirst } from '../../model/records/schedules/awaited-run.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { nextDate } from '../../model/records/schedules/dates.js';
+import { revisionOf } from '../../model/records/schedules/day-uses.js';
+import type { HeldBack, HoldingDay } from '../../model/records/schedules/day-uses.js';
+import { graphOf, reachable } from '../../model/records/workflows/step-graph.js';
+import type { ChildNote } from '../../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { chargeDays, openDays } from '../run-days/day-ranges.js';

@@ -1,17 +1,17 @@
 // Records in a run when it has used the days of each of its waits (ADR 0092).
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { awaitedByTask, rangeOfWait, wentOnAsFirst } from '../../model/records/awaited-run.js';
-import type { AwaitedRun } from '../../model/records/awaited-run.js';
-import { ChildStates } from '../../model/records/child-states.js';
-import { datesFrom } from '../../model/records/dates.js';
-import { DAY_LETTERS } from '../../model/records/day-uses.js';
-import type { WaitUse } from '../../model/records/day-uses.js';
+import { awaitedByTask, rangeOfWait, wentOnAsFirst } from '../../model/records/schedules/awaited-run.js';
+import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
+import { ChildStates } from '../../model/records/workflows/child-states.js';
+import { datesFrom } from '../../model/records/schedules/dates.js';
+import { DAY_LETTERS } from '../../model/records/schedules/day-uses.js';
+import type { WaitUse } from '../../model/records/schedules/day-uses.js';
 import { OUTDATED_RUNS_LEVEL, UNMET_WAITS_LEVEL } from '../../model/records/feature-levels.js';
-import { hasEntries } from '../../model/records/journal.js';
-import { journalsOfNote } from '../../model/records/kept-journals.js';
-import { graphOf, reachable } from '../../model/records/step-graph.js';
-import type { ChildNote } from '../../model/records/workflow.js';
+import { hasEntries } from '../../model/records/journals/journal.js';
+import { journalsOfNote } from '../../model/records/journals/kept-journals.js';
+import { graphOf, reachable } from '../../model/records/workflows/step-graph.js';
+import type { ChildNote } from '../../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { inputsOf } from '../parameters/run-inputs.js';

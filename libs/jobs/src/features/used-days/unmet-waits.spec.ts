@@ -1,4 +1,4 @@
-import type { JobId, Step } from '../../model/records/job.js';
+import type { JobId, Step } from '../../model/records/jobs/job.js';
 import { aRunWait, day } from '../run-waits/run-waits.spec-support.js';
 import { aStep } from '../workflows/workflows.spec-support.js';
 import { needing, Reports } from './used-days.spec-support.js';

@@ -1,6 +1,6 @@
-import type { JobId, Step } from '../../model/records/job.js';
+import type { JobId, Step } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import type { WaitTask } from '../../model/records/signal.js';
+import type { WaitTask } from '../../model/records/workflows/signal.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { aRunWait, Pipelines } from '../run-waits/run-waits.spec-support.js';
 import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';

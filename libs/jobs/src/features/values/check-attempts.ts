@@ -1,12 +1,12 @@
 // Checks the values that a worker names in a report or a journal write. A job's readers may download whatever it names,
 // so a worker that only knows a hash must not be able to put it there.
 import type { JobsState } from '../../model/jobs-state.js';
-import type { ValueRef } from '../../model/records/value-ref.js';
+import type { ValueRef } from '../../model/records/values/value-ref.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { namedValuesOf } from '../../model/storage/value-uses.js';
 import { isStored, isUploadedBy } from './uploaders.js';
 import type { AttemptReport } from '../../model/commands/commands.js';
-import { valuesOfEnd } from '../../model/records/named-values.js';
+import { valuesOfEnd } from '../../model/records/values/named-values.js';
 
 /**
  * Says why the job's attempt may not name these values, or returns undefined if it may. The text continues a sentence

@@ -3,11 +3,11 @@
 import { refused } from '../../model/commands/replies.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec, Task } from '../../model/records/job.js';
-import { valuesOf } from '../../model/records/named-values.js';
-import { stepsOf } from '../../model/records/step-graph.js';
-import type { CommandCaller } from '../../model/records/tokens.js';
-import type { ValueRef } from '../../model/records/value-ref.js';
+import type { JobSpec, Task } from '../../model/records/jobs/job.js';
+import { valuesOf } from '../../model/records/values/named-values.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
+import type { CommandCaller } from '../../model/records/cluster/tokens.js';
+import type { ValueRef } from '../../model/records/values/value-ref.js';
 import { isStored, isUploadedBy } from './uploaders.js';
 
 interface Sender {

@@ -1,7 +1,7 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { objectName } from '../../model/records/value-store.js';
-import type { ObjectPlace, ValueUpload } from '../../model/records/value-store.js';
+import { objectName } from '../../model/records/values/value-store.js';
+import type { ObjectPlace, ValueUpload } from '../../model/records/values/value-store.js';
 
 /**
  * Tells the leader to delete an object that the state no longer names. An object in an adopted folder is left to the

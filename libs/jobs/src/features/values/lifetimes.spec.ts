@@ -1,5 +1,5 @@
-import type { InnerSpec, JobId } from '../../model/records/job.js';
-import type { ScheduleSpec } from '../../model/records/schedule.js';
+import type { InnerSpec, JobId } from '../../model/records/jobs/job.js';
+import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { anEnd, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
 import { write } from '../durable-steps/journals.spec-support.js';
 import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, KEEP_MS, ValueDriver } from './values.spec-support.js';

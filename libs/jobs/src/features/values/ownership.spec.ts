@@ -1,5 +1,5 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 import { write } from '../durable-steps/journals.spec-support.js';
 import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';

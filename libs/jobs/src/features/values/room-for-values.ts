@@ -1,6 +1,6 @@
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { chargedValueBytes, MAX_VALUE_UPLOADS } from '../../model/records/value-store.js';
+import { chargedValueBytes, MAX_VALUE_UPLOADS } from '../../model/records/values/value-store.js';
 import { valuesCharge } from '../../model/tables/backlog/memory-charges.js';
 
 /** The records of values may take this share of a voter's memory limit. Changing it needs a new feature level. */

@@ -2,8 +2,8 @@ import type { CommandEnvelope } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_ADOPTED_FOLDERS } from '../../model/records/value-store.js';
-import type { ReviseAdoption, SetValueStore, StoreTraces } from '../../model/records/value-store.js';
+import { MAX_ADOPTED_FOLDERS } from '../../model/records/values/value-store.js';
+import type { ReviseAdoption, SetValueStore, StoreTraces } from '../../model/records/values/value-store.js';
 import { dropUpload } from './drop-objects.js';
 import { valueTimeOf } from './value-time.js';
 

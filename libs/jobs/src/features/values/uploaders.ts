@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { ValueRef } from '../../model/records/value-ref.js';
-import { MAX_VALUE_UPLOADERS } from '../../model/records/value-store.js';
-import type { Uploader } from '../../model/records/value-store.js';
+import type { ValueRef } from '../../model/records/values/value-ref.js';
+import { MAX_VALUE_UPLOADERS } from '../../model/records/values/value-store.js';
+import type { Uploader } from '../../model/records/values/value-store.js';
 
 /** Whether the value is stored with this size. */
 export function isStored({ values }: JobsState, { sha256, sizeBytes }: ValueRef): boolean {

@@ -1,4 +1,8 @@
-import { MIN_CHARGED_VALUE_BYTES, VALUE_GRACE_MS, VALUE_UPLOAD_LIFETIME_MS } from '../../model/records/value-store.js';
+import {
+  MIN_CHARGED_VALUE_BYTES,
+  VALUE_GRACE_MS,
+  VALUE_UPLOAD_LIFETIME_MS,
+} from '../../model/records/values/value-store.js';
 import { Driver, refused } from '../../testing/machine.spec-support.js';
 import { aHandlerJob, aValue, KEEP_MS, ValueDriver } from './values.spec-support.js';
 

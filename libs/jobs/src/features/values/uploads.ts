@@ -2,14 +2,14 @@ import type { CommandEnvelope } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { objectName, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from '../../model/records/value-store.js';
+import { objectName, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from '../../model/records/values/value-store.js';
 import type {
   AbortValueUpload,
   BeginValueUpload,
   CommitValue,
   RenewValueUpload,
   ValueUpload,
-} from '../../model/records/value-store.js';
+} from '../../model/records/values/value-store.js';
 import { isSha256 } from '../../model/tables/values/hash-words.js';
 import { dropObject, dropUpload } from './drop-objects.js';
 import { refuseWithoutRoom } from './room-for-values.js';

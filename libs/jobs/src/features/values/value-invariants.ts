@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
-import { valuesOf, valuesOfJob } from '../../model/records/named-values.js';
-import { chargedValueBytes } from '../../model/records/value-store.js';
+import { valuesOf, valuesOfJob } from '../../model/records/values/named-values.js';
+import { chargedValueBytes } from '../../model/records/values/value-store.js';
 import { isSha256 } from '../../model/tables/values/hash-words.js';
 
 /**

@@ -1,7 +1,7 @@
 import type { CommandEnvelope } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { VALUE_RETENTION_LEVEL } from '../../model/records/feature-levels.js';
-import { MAX_AGING_STEP_MS } from '../../model/records/value-store.js';
+import { MAX_AGING_STEP_MS } from '../../model/records/values/value-store.js';
 
 /**
  * Returns a command's time by the values' clock. That clock stands still after a restore from a backup, so this adds

@@ -1,11 +1,11 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { ValueRef } from '../../model/records/value-ref.js';
-import { objectName, parseObjectName } from '../../model/records/value-store.js';
-import type { StoreTraces, Uploader } from '../../model/records/value-store.js';
+import type { ValueRef } from '../../model/records/values/value-ref.js';
+import { objectName, parseObjectName } from '../../model/records/values/value-store.js';
+import type { StoreTraces, Uploader } from '../../model/records/values/value-store.js';
 import type { ValueCensus } from '../../model/tables/values/value-census.js';
 import { isUploadedBy } from './uploaders.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 import { refuseExpiredValues } from './check-specs.js';
 
 export interface ValueStoreSettings {

@@ -1,10 +1,10 @@
 import type { AttemptRef, Command, CommandEnvelope } from '../../model/commands/commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
-import type { ValueRef } from '../../model/records/value-ref.js';
-import type { SetValueStore, Uploader } from '../../model/records/value-store.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import type { ValueRef } from '../../model/records/values/value-ref.js';
+import type { SetValueStore, Uploader } from '../../model/records/values/value-store.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec, aWorker } from '../../testing/machine.spec-support.js';
 import { featureLabels } from '../placement/worker-features.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';

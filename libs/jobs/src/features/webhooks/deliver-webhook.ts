@@ -3,7 +3,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { DecisionWriter, fire, scheduledInputs } from '../schedules/firing.js';
 import { RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
-import type { DeliverWebhook } from '../../model/records/webhook.js';
+import type { DeliverWebhook } from '../../model/records/schedules/webhook.js';
 import { DELIVERY_LIFETIME_MS } from '../../model/tables/delivery-table.js';
 import type { AcceptedDelivery } from '../../model/tables/delivery-table.js';
 import { noteDroppedKey } from '../idempotency-keys/dropped-keys.js';

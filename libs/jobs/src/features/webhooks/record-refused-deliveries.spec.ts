@@ -1,5 +1,5 @@
-import { MAX_REFUSED_DELIVERIES } from '../../model/records/refused-deliveries.js';
-import type { WebhookSpec } from '../../model/records/webhook.js';
+import { MAX_REFUSED_DELIVERIES } from '../../model/records/schedules/refused-deliveries.js';
+import type { WebhookSpec } from '../../model/records/schedules/webhook.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 import { MAX_REFUSED_DELIVERIES_IN_ALL } from './record-refused-deliveries.js';

@@ -4,8 +4,8 @@ import {
   NO_REFUSED_DELIVERIES,
   trimRefusedDeliveries,
   withRefusedDeliveries,
-} from '../../model/records/refused-deliveries.js';
-import type { RecordRefusedDeliveries } from '../../model/records/refused-deliveries.js';
+} from '../../model/records/schedules/refused-deliveries.js';
+import type { RecordRefusedDeliveries } from '../../model/records/schedules/refused-deliveries.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /**

@@ -3,11 +3,11 @@ import type { Command } from '../../model/commands/commands.js';
 import { HashSum } from '../../model/rows/hash-sum.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
-import type { ScheduleSpec } from '../../model/records/schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
+import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { MAX_UNFINISHED_WEBHOOK_JOBS } from './deliver-webhook.js';
 import { DELIVERY_LIFETIME_MS, DELIVERY_ROWS, DeliveryTable } from '../../model/tables/delivery-table.js';
-import type { WebhookSpec } from '../../model/records/webhook.js';
+import type { WebhookSpec } from '../../model/records/schedules/webhook.js';
 
 const WEBHOOK: WebhookSpec = { verify: 'github', key: 'the-first-key-of-the-hook' };
 const DELIVERY = { body: 'e30=', deliveryId: 'd1', event: 'push', contentType: 'application/json' };

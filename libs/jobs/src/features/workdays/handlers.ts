@@ -4,8 +4,8 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { reviseForWorkdays } from '../schedules/handlers.js';
 import { workdaysUnknown } from '../schedules/workdays-unknown.js';
-import { MAX_WORKDAY_SETS, workdaysSpec } from '../../model/records/workdays.js';
-import type { DeleteWorkdays, SetWorkdays } from '../../model/records/workdays.js';
+import { MAX_WORKDAY_SETS, workdaysSpec } from '../../model/records/schedules/workdays.js';
+import type { DeleteWorkdays, SetWorkdays } from '../../model/records/schedules/workdays.js';
 
 /** How many of the schedules that use a set are named when its deletion is refused. */
 const MAX_NAMED_SCHEDULES = 10;

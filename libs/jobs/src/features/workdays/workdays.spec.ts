@@ -1,7 +1,7 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, Driver, START_MS } from '../../testing/machine.spec-support.js';
-import { MAX_KEPT_DECISIONS } from '../../model/records/schedule.js';
-import { MAX_WORKDAY_SETS } from '../../model/records/workdays.js';
+import { MAX_KEPT_DECISIONS } from '../../model/records/schedules/schedule.js';
+import { MAX_WORKDAY_SETS } from '../../model/records/schedules/workdays.js';
 
 const DAYS = { weekdays: ['mon'], except: [], also: [] };
 

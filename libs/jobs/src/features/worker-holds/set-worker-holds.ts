@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import type { SetWorkerHolds } from '../../model/records/worker-hold.js';
+import type { SetWorkerHolds } from '../../model/records/workers/worker-hold.js';
 
 /** Stores the holds with their workers. Whether a hold is in force is decided each time that it is read. */
 export function setWorkerHolds({ workers }: JobsState, { holds }: SetWorkerHolds): StoredReply {

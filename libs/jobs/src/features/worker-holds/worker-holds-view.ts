@@ -1,9 +1,9 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
-import { specToPlace, VALUES_LABEL } from '../../model/records/journal-needs.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { specToPlace, VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { isSchedulable } from '../../model/records/worker.js';
-import type { WorkerHold } from '../../model/records/worker-hold.js';
+import { isSchedulable } from '../../model/records/workers/worker.js';
+import type { WorkerHold } from '../../model/records/workers/worker-hold.js';
 
 /** A ready job that competes for workers. */
 export interface Contender {

@@ -1,5 +1,5 @@
 import type { AttemptRef, CloseWorker } from '../../model/commands/commands.js';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { aSpec, aWorker, refused } from '../../testing/machine.spec-support.js';
 import { aWorkflowWorker, WorkflowDriver } from '../workflows/workflows.spec-support.js';

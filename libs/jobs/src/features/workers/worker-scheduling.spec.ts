@@ -1,5 +1,5 @@
 import { anEnd, anHttpTask, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import type { ExecutionMode } from '../../model/records/job.js';
+import type { ExecutionMode } from '../../model/records/jobs/job.js';
 
 function withWorkers(): Driver {
   const driver = new Driver();

@@ -12,7 +12,7 @@ import { countFatalFailures } from './fatal-failures.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { cancelWithUpstream, mayCheckUpstreams } from '../run-waits/cancel-with-upstream.js';
 import { advanceRunWaits } from '../run-waits/run-wait-step.js';
 

@@ -1,7 +1,7 @@
 import type { RetryJob } from '../../model/commands/commands.js';
-import { countAllowedFailures } from '../../model/records/allowed-failures.js';
-import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/job.js';
-import { retainedUntilMs } from '../../model/records/retention.js';
+import { countAllowedFailures } from '../../model/records/workflows/allowed-failures.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
+import { retainedUntilMs } from '../../model/records/queues/retention.js';
 import { anEnd, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 

@@ -1,9 +1,9 @@
-import type { Step } from '../../model/records/job.js';
-import { SECRET_MASK } from '../../model/records/secrets.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import { SECRET_MASK } from '../../model/records/secrets/secrets.js';
 import { hasItems } from '../../model/storage/children-entry.js';
-import { alterationOf, hasTruncatedBody } from '../../model/records/result-alterations.js';
-import type { KeptValues } from '../../model/records/workflow.js';
-import { valueAt } from '../../model/records/result-values.js';
+import { alterationOf, hasTruncatedBody } from '../../model/records/workflows/result-alterations.js';
+import type { KeptValues } from '../../model/records/workflows/workflow.js';
+import { valueAt } from '../../model/records/workflows/result-values.js';
 
 const BODY_FIELDS: readonly string[] = ['body', 'bodyBase64'];
 

@@ -1,5 +1,5 @@
 import { aWorker } from '../../testing/machine.spec-support.js';
-import { ChildStates } from '../../model/records/child-states.js';
+import { ChildStates } from '../../model/records/workflows/child-states.js';
 import { anArray, WorkflowDriver, aWorkflowWorker } from './workflows.spec-support.js';
 
 describe('an array', () => {

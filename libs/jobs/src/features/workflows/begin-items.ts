@@ -1,6 +1,6 @@
-import { ChildStates } from '../../model/records/child-states.js';
+import { ChildStates } from '../../model/records/workflows/child-states.js';
 import { SKIPPED_ITEMS_LEVEL } from '../../model/records/feature-levels.js';
-import type { TasksRecord } from '../../model/records/workflow.js';
+import type { TasksRecord } from '../../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ReadyStep } from './decide-step.js';

@@ -1,7 +1,7 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
 import { aSpec, Driver } from '../../testing/machine.spec-support.js';
-import type { InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import type { InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { anArray, aStep, aWorkflow, aWorkflowWorker, WorkflowDriver } from './workflows.spec-support.js';
 
 const AFTER_A = { a: 'succeeded' };

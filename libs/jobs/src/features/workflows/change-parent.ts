@@ -4,14 +4,14 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import type { SpecChange } from '../../life-cycle/changed-spec.js';
-import type { JobSpec, Step } from '../../model/records/job.js';
+import type { JobSpec, Step } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFor } from '../../model/entry-budget.js';
-import type { PendingChange } from '../../model/records/workflow.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import type { PendingChange } from '../../model/records/workflows/workflow.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
 /** Whether the workflow or array has a child job, created or not, that has yet to be assigned to a worker. */

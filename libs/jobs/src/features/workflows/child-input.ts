@@ -1,12 +1,12 @@
-import { OUTCOMES_SUFFIX } from '../../model/records/allowed-failures.js';
-import type { Step } from '../../model/records/job.js';
-import type { RunInputs } from '../../model/records/parameter.js';
+import { OUTCOMES_SUFFIX } from '../../model/records/workflows/allowed-failures.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { inputsOf } from '../parameters/run-inputs.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
-import { resultWithoutGaps } from '../../model/records/skipped-items.js';
-import { earlierSteps } from '../../model/records/step-graph.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
+import { resultWithoutGaps } from '../../model/records/workflows/skipped-items.js';
+import { earlierSteps } from '../../model/records/workflows/step-graph.js';
 import { closesGaps, storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import type { StoredInputs } from '../../model/tables/jobs/stored-inputs.js';
 

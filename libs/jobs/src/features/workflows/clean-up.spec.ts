@@ -1,5 +1,5 @@
 import { anEnd, aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import type { InnerSpec, JobSpec, Step } from '../../model/records/job.js';
+import type { InnerSpec, JobSpec, Step } from '../../model/records/jobs/job.js';
 import { CLEAN_UP_LIMIT_MS } from './clean-up.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 

@@ -1,4 +1,4 @@
-import type { Step } from '../../model/records/job.js';
+import type { Step } from '../../model/records/jobs/job.js';
 import { conditionWarnings } from './condition-warnings.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 

@@ -1,12 +1,12 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
+import type { JobRecord, JobSpec, Step } from '../../model/records/jobs/job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
-import { stepSpec } from '../../model/records/child-specs.js';
+import { stepSpec } from '../../model/records/workflows/child-specs.js';
 import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { RETRY_REPAIRS_LEVEL } from '../../model/records/feature-levels.js';
-import { arraySpec } from '../../model/records/workflow.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { arraySpec } from '../../model/records/workflows/workflow.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { dropOutdatedJournals } from '../durable-steps/outdated-journals.js';
 import { forgetFailedRun, markOtherValues } from '../run-days/record-days.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';

@@ -1,4 +1,4 @@
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { Pipelines } from '../run-waits/run-waits.spec-support.js';
 import { anArray, aStep, aWorkflow } from './workflows.spec-support.js';

@@ -1,5 +1,5 @@
 import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
-import { specToPlace, withValuesNeeded } from '../../model/records/journal-needs.js';
+import { specToPlace, withValuesNeeded } from '../../model/records/journals/journal-needs.js';
 import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -8,8 +8,8 @@ import {
   OUTDATED_RUNS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../../model/records/feature-levels.js';
-import { scheduleIdOf } from '../../model/records/job-filter.js';
-import type { JobSpec, Step } from '../../model/records/job.js';
+import { scheduleIdOf } from '../../model/records/jobs/job-filter.js';
+import type { JobSpec, Step } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -17,20 +17,20 @@ import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { beginJob, failJob } from '../../life-cycle/transitions.js';
 import { inheritJournal } from '../durable-steps/inherit-journal.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { isSchedulable } from '../../model/records/worker.js';
+import { isSchedulable } from '../../model/records/workers/worker.js';
 import { beginWait } from '../signals/wait-step.js';
 import { beginItems } from './begin-items.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
-import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/child-specs.js';
+import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/workflows/child-specs.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
-import { MAX_ITEMS } from '../../model/records/workflow.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
+import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
 import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
-import { upstreamsOf } from '../../model/records/upstreams.js';
+import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { StepGate } from '../used-days/step-gate.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one

@@ -1,10 +1,10 @@
-import { failedItemIndexes } from '../../model/records/allowed-failures.js';
+import { failedItemIndexes } from '../../model/records/workflows/allowed-failures.js';
 import { WHOLE_REQUESTS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
-import type { Step } from '../../model/records/job.js';
+import type { Step } from '../../model/records/jobs/job.js';
 import { parameterAt, readParameter, readsParameter } from './read-parameter.js';
-import type { RunInputs } from '../../model/records/parameter.js';
-import { comparisonsOf, parseResultPath } from '../../model/records/conditions.js';
-import type { ResultPath } from '../../model/records/conditions.js';
+import type { RunInputs } from '../../model/records/workflows/parameter.js';
+import { comparisonsOf, parseResultPath } from '../../model/records/workflows/conditions.js';
+import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { evaluateCondition } from './evaluate-condition.js';
 import { sendsInputsAsBody } from './inline-readers.js';
@@ -13,11 +13,11 @@ import { missingInputOf, missingInputText } from './mark-steps.js';
 import { parseCondition } from './parse-condition.js';
 import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
-import { MAX_ITEMS } from '../../model/records/workflow.js';
-import { excerpt, itemsOf, plainText } from '../../model/records/result-values.js';
-import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/kept-values.js';
+import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
+import { excerpt, itemsOf, plainText } from '../../model/records/workflows/result-values.js';
+import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/values/kept-values.js';
 import { storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
-import { graphOf } from '../../model/records/step-graph.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
 
 export interface ReadyStep {
   readonly state: 'ready';

@@ -1,14 +1,14 @@
 import { isTextParameter, readParameter, readsParameter } from './read-parameter.js';
-import type { RunInputs } from '../../model/records/parameter.js';
-import { isOrdering, signHolds } from '../../model/records/comparison.js';
+import type { RunInputs } from '../../model/records/workflows/parameter.js';
+import { isOrdering, signHolds } from '../../model/records/workflows/comparison.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
-import { pathText } from '../../model/records/conditions.js';
-import type { Comparison, Condition } from '../../model/records/conditions.js';
-import { compareDecimals, isDecimal } from '../../model/records/decimals.js';
+import { pathText } from '../../model/records/workflows/conditions.js';
+import type { Comparison, Condition } from '../../model/records/workflows/conditions.js';
+import { compareDecimals, isDecimal } from '../../model/records/workflows/decimals.js';
 import { parseCondition } from './parse-condition.js';
 import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
-import { excerpt, plainText } from '../../model/records/result-values.js';
+import { excerpt, plainText } from '../../model/records/workflows/result-values.js';
 
 /** A condition is true, false, unknown because a step has no result (`skipped`), or an error (`failed`). */
 export type Truth = boolean | NotRun;

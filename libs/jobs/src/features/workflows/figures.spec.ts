@@ -1,5 +1,5 @@
 import { Driver } from '../../testing/machine.spec-support.js';
-import { durationMs, startedAtMs } from '../../model/records/run-times.js';
+import { durationMs, startedAtMs } from '../../model/records/schedules/run-times.js';
 import { anArray, aStep, aWorkflow, aWorkflowWorker, WorkflowDriver } from './workflows.spec-support.js';
 
 function driverAtLevel9(): Driver {

@@ -1,11 +1,11 @@
 // Finds the results of a workflow that have a reader without access to the value store.
 import type { JobsState } from '../../model/jobs-state.js';
-import { stepSpec } from '../../model/records/child-specs.js';
-import { comparisonsOf, parseResultPath } from '../../model/records/conditions.js';
-import type { ResultPath } from '../../model/records/conditions.js';
-import type { HttpTask, JobSpec, Step } from '../../model/records/job.js';
-import { graphOf, reachable, stepsOf } from '../../model/records/step-graph.js';
-import type { WorkerRecord } from '../../model/records/worker.js';
+import { stepSpec } from '../../model/records/workflows/child-specs.js';
+import { comparisonsOf, parseResultPath } from '../../model/records/workflows/conditions.js';
+import type { ResultPath } from '../../model/records/workflows/conditions.js';
+import type { HttpTask, JobSpec, Step } from '../../model/records/jobs/job.js';
+import { graphOf, reachable, stepsOf } from '../../model/records/workflows/step-graph.js';
+import type { WorkerRecord } from '../../model/records/workers/worker.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import { supportsFeature } from '../placement/worker-features.js';
 import { workerFits } from '../placement/worker-fit.js';

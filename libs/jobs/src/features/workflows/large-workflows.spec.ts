@@ -2,9 +2,9 @@ import { LONG_LIST_ITEMS } from '../../record-declarations/records.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { AUDIT_ROWS } from '../../model/tables/audit-table.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { SCHEDULE_ROWS } from '../../model/tables/schedules/schedule-entry.js';
-import { ChildStates } from '../../model/records/child-states.js';
+import { ChildStates } from '../../model/records/workflows/child-states.js';
 import { MAX_STEPS_PER_ENTRY } from './create-children.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 

@@ -1,7 +1,7 @@
 import { LONG_LIST_ITEMS } from '../../record-declarations/records.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 
 /**
  * Whether a row that holds this spec gets a checkpoint record of its own. In a shared record, a large workflow would be

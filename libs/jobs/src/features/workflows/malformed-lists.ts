@@ -1,4 +1,4 @@
-import { isJson } from '../../model/records/result-values.js';
+import { isJson } from '../../model/records/workflows/result-values.js';
 
 // `forEach` takes a JSON list or lines of text, so a list that isn't valid JSON would pass for lines. These rules tell
 // such a list from ordinary lines that begin with a bracket, such as `[INFO] done` or `[id].tsx`. They decide what log

@@ -2,10 +2,10 @@
 // outputs, so a later step that needs them must not be skipped, or run, as if nothing were missing.
 import { retriedSteps } from '../../life-cycle/retry-children.js';
 import type { ChildSelection } from '../../life-cycle/retry-children.js';
-import { comparisonsOf, parseResultPath } from '../../model/records/conditions.js';
-import type { Step } from '../../model/records/job.js';
-import { waitsForRun } from '../../model/records/marked-steps.js';
-import { graphOf } from '../../model/records/step-graph.js';
+import { comparisonsOf, parseResultPath } from '../../model/records/workflows/conditions.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import { waitsForRun } from '../../model/records/workflows/marked-steps.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { parseCondition } from './parse-condition.js';
 

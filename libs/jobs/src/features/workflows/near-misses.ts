@@ -1,5 +1,5 @@
-import { compareDecimals, isDecimal } from '../../model/records/decimals.js';
-import { itemsOf, plainText } from '../../model/records/result-values.js';
+import { compareDecimals, isDecimal } from '../../model/records/workflows/decimals.js';
+import { itemsOf, plainText } from '../../model/records/workflows/result-values.js';
 
 const BOOLEANS: readonly string[] = ['true', 'false'];
 /** For each meaning, the words that programs print for it. */

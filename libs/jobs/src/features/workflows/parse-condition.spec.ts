@@ -1,4 +1,4 @@
-import { pathText } from '../../model/records/conditions.js';
+import { pathText } from '../../model/records/workflows/conditions.js';
 import { parseCondition } from './parse-condition.js';
 import type { ParsedCondition } from './parse-condition.js';
 

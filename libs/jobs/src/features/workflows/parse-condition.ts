@@ -1,8 +1,8 @@
-import { COMPARISON_SIGNS, isOrdering, literalOf } from '../../model/records/comparison.js';
-import { parseComparison, parseResultPath } from '../../model/records/conditions.js';
-import type { Comparison, Condition } from '../../model/records/conditions.js';
-import { isDecimal } from '../../model/records/decimals.js';
-import { excerpt } from '../../model/records/result-values.js';
+import { COMPARISON_SIGNS, isOrdering, literalOf } from '../../model/records/workflows/comparison.js';
+import { parseComparison, parseResultPath } from '../../model/records/workflows/conditions.js';
+import type { Comparison, Condition } from '../../model/records/workflows/conditions.js';
+import { isDecimal } from '../../model/records/workflows/decimals.js';
+import { excerpt } from '../../model/records/workflows/result-values.js';
 
 // The grammar of `when`:
 //

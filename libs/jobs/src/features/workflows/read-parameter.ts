@@ -1,10 +1,10 @@
-import type { Step } from '../../model/records/job.js';
-import { pathText } from '../../model/records/conditions.js';
-import type { ResultPath } from '../../model/records/conditions.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import { pathText } from '../../model/records/workflows/conditions.js';
+import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import type { NotRun } from './read-result.js';
-import { excerpt, valueAt } from '../../model/records/result-values.js';
-import { graphOf } from '../../model/records/step-graph.js';
-import type { ParameterValue, RunInputs } from '../../model/records/parameter.js';
+import { excerpt, valueAt } from '../../model/records/workflows/result-values.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
+import type { ParameterValue, RunInputs } from '../../model/records/workflows/parameter.js';
 
 /** The first word of a path in `when` or `forEach` that reads a parameter, as in `params.region`. */
 export const PARAMETERS_ROOT = 'params';

@@ -1,14 +1,14 @@
-import { failedItemIndexes } from '../../model/records/allowed-failures.js';
-import type { Step } from '../../model/records/job.js';
-import { isMasked } from '../../model/records/result-alterations.js';
+import { failedItemIndexes } from '../../model/records/workflows/allowed-failures.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import { isMasked } from '../../model/records/workflows/result-alterations.js';
 import { readsTruncatedBody } from './altered-results.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
-import { pathText } from '../../model/records/conditions.js';
-import type { ResultPath } from '../../model/records/conditions.js';
-import { asJson, excerpt, valueAt } from '../../model/records/result-values.js';
-import { storedResultAt } from '../../model/records/kept-values.js';
-import { hasUnexpectedGaps, resultWithoutGaps } from '../../model/records/skipped-items.js';
-import { graphOf } from '../../model/records/step-graph.js';
+import { pathText } from '../../model/records/workflows/conditions.js';
+import type { ResultPath } from '../../model/records/workflows/conditions.js';
+import { asJson, excerpt, valueAt } from '../../model/records/workflows/result-values.js';
+import { storedResultAt } from '../../model/records/values/kept-values.js';
+import { hasUnexpectedGaps, resultWithoutGaps } from '../../model/records/workflows/skipped-items.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
 
 /** The decision that a step doesn't run. */
 export interface NotRun {

@@ -5,13 +5,13 @@
 // all of its results are stored, and the steps then share the spare room. No command reads a share, so these figures can
 // change without a feature level.
 import type { JobsState } from '../../model/jobs-state.js';
-import { parseResultPath } from '../../model/records/conditions.js';
+import { parseResultPath } from '../../model/records/workflows/conditions.js';
 import { RESULT_COPIES_LEVEL } from '../../model/records/feature-levels.js';
-import type { Step } from '../../model/records/job.js';
-import { MAX_HEADER_UNITS, MAX_UNNEEDED_VALUE_UNITS, REFERENCE_UNITS } from '../../model/records/kept-values.js';
-import { graphOf } from '../../model/records/step-graph.js';
-import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../model/records/workflow.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
+import type { Step } from '../../model/records/jobs/job.js';
+import { MAX_HEADER_UNITS, MAX_UNNEEDED_VALUE_UNITS, REFERENCE_UNITS } from '../../model/records/values/kept-values.js';
+import { graphOf } from '../../model/records/workflows/step-graph.js';
+import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../model/records/workflows/workflow.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import { inlineReadsOf, stepsReadByOlderWorkers } from './inline-readers.js';
 import type { InlineReads } from './inline-readers.js';

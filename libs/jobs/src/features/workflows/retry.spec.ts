@@ -1,6 +1,6 @@
 import type { RetryJob } from '../../model/commands/commands.js';
 import { aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/job.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
 import { anArray, aStep, aWorkflow, aWorkflowWorker, WorkflowDriver } from './workflows.spec-support.js';
 
 const ITEMS = ['a', 'b', 'c'];

@@ -1,7 +1,7 @@
 import type { RetryJob } from '../../model/commands/commands.js';
-import { countAllowedFailures } from '../../model/records/allowed-failures.js';
-import type { AttemptEnd, InnerSpec, JobId, JobSpec, Step } from '../../model/records/job.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
+import { countAllowedFailures } from '../../model/records/workflows/allowed-failures.js';
+import type { AttemptEnd, InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
 import { aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';

@@ -1,6 +1,6 @@
-import type { InnerSpec } from '../../model/records/job.js';
+import type { InnerSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 
 const AFTER_A = { a: 'succeeded' };

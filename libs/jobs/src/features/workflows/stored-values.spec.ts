@@ -1,9 +1,9 @@
 import type { RetryJob } from '../../model/commands/commands.js';
-import type { AttemptEnd, InnerSpec, JobId, JobSpec, Step } from '../../model/records/job.js';
-import { VALUES_LABEL } from '../../model/records/journal-needs.js';
-import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/kept-values.js';
-import type { Output } from '../../model/records/value-ref.js';
-import type { ChildPlace } from '../../model/records/workflow.js';
+import type { AttemptEnd, InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
+import { VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
+import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/values/kept-values.js';
+import type { Output } from '../../model/records/values/value-ref.js';
+import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
 import { aHandlerJob, aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
 import { aStep, aWorkflow } from './workflows.spec-support.js';

@@ -1,6 +1,6 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
 import { anHttpTask, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { InnerSpec, Step } from '../../model/records/job.js';
+import type { InnerSpec, Step } from '../../model/records/jobs/job.js';
 import { resultWarning } from './altered-results.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 

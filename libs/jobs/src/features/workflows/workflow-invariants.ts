@@ -1,9 +1,9 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import { takesSignalOnly } from '../../model/records/upstreams.js';
+import { takesSignalOnly } from '../../model/records/schedules/upstreams.js';
 
 /**
  * Checks the invariants of parent jobs (workflows and arrays) and their child jobs:

@@ -1,10 +1,10 @@
 import type { CommandEnvelope } from '../../model/commands/commands.js';
-import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/job.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
-import { ChildStates } from '../../model/records/child-states.js';
-import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import { ChildStates } from '../../model/records/workflows/child-states.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 
 export const aWorkflowWorker = (workerId: string) =>
   aWorker(workerId, { runsHttp: true, labels: { [CHILD_JOBS_LABEL]: '' } });

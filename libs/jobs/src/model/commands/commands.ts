@@ -1,15 +1,15 @@
-import { journal } from '../records/journal.js';
-import { accessMode, commandCaller, newToken } from '../records/tokens.js';
-import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
-import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
-import { dayTimes } from '../records/day-times.js';
-import { applyTerms } from '../records/definition.js';
-import { attemptEnd, base64, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
+import { journal } from '../records/journals/journal.js';
+import { accessMode, commandCaller, newToken } from '../records/cluster/tokens.js';
+import { commitBundleCommand, stageBundleCommand } from '../records/values/bundle.js';
+import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/jobs/deletion.js';
+import { dayTimes } from '../records/schedules/day-times.js';
+import { applyTerms } from '../records/cluster/definition.js';
+import { attemptEnd, base64, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/jobs/job.js';
 import { writeJournalCommand } from './journal-commands.js';
-import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/named-secret.js';
+import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/secrets/named-secret.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
-import { workerChoice } from '../records/placement.js';
-import { queueSettings } from '../records/queue.js';
+import { workerChoice } from '../records/workers/placement.js';
+import { queueSettings } from '../records/queues/queue.js';
 import {
   added,
   count,
@@ -28,14 +28,14 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 import { fromCluster, since } from '../../record-declarations/since.js';
 import { neededLevel } from '../../record-declarations/levels.js';
 import { FIRST_FEATURE_LEVEL } from '../records/feature-levels.js';
-import { overlapPolicy, scheduleSpec } from '../records/schedule.js';
-import { recordRefusedDeliveriesCommand } from '../records/refused-deliveries.js';
-import { deliverWebhookCommand } from '../records/webhook.js';
-import { signalHandlerCommand, signalJobCommand } from '../records/signal.js';
-import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/backlog.js';
-import { setWorkerHoldsCommand } from '../records/worker-hold.js';
-import { deleteWorkdaysCommand, setWorkdaysCommand } from '../records/workdays.js';
-import { nodeRecord, workerDescription, workerScheduling } from '../records/worker.js';
+import { overlapPolicy, scheduleSpec } from '../records/schedules/schedule.js';
+import { recordRefusedDeliveriesCommand } from '../records/schedules/refused-deliveries.js';
+import { deliverWebhookCommand } from '../records/schedules/webhook.js';
+import { signalHandlerCommand, signalJobCommand } from '../records/workflows/signal.js';
+import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/queues/backlog.js';
+import { setWorkerHoldsCommand } from '../records/workers/worker-hold.js';
+import { deleteWorkdaysCommand, setWorkdaysCommand } from '../records/schedules/workdays.js';
+import { nodeRecord, workerDescription, workerScheduling } from '../records/workers/worker.js';
 import {
   abortValueUploadCommand,
   beginValueUploadCommand,
@@ -43,8 +43,8 @@ import {
   renewValueUploadCommand,
   reviseAdoptionCommand,
   setValueStoreCommand,
-} from '../records/value-store.js';
-import { valueRef } from '../records/value-ref.js';
+} from '../records/values/value-store.js';
+import { valueRef } from '../records/values/value-ref.js';
 
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.

@@ -1,9 +1,9 @@
-import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState } from '../records/job.js';
-import type { WaitReason } from '../records/wait-reasons.js';
-import type { ChildPlace } from '../records/workflow.js';
+import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState } from '../records/jobs/job.js';
+import type { WaitReason } from '../records/jobs/wait-reasons.js';
+import type { ChildPlace } from '../records/workflows/workflow.js';
 import type { ScheduleChange } from './replies.js';
-import type { FiringDecision } from '../records/schedule.js';
-import type { WorkerScheduling, WorkerState } from '../records/worker.js';
+import type { FiringDecision } from '../records/schedules/schedule.js';
+import type { WorkerScheduling, WorkerState } from '../records/workers/worker.js';
 
 /**
  * An event that describes a change made by a command. Every replica produces the same events in the same order. So an

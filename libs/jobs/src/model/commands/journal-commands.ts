@@ -2,9 +2,9 @@ import { added, count, flag, only, optional, text, texts, word } from '../../rec
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
-import { fencingToken, jobSpec } from '../records/job.js';
-import { journalEntryKind, journalError } from '../records/journal.js';
-import { valueRef } from '../records/value-ref.js';
+import { fencingToken, jobSpec } from '../records/jobs/job.js';
+import { journalEntryKind, journalError } from '../records/journals/journal.js';
+import { valueRef } from '../records/values/value-ref.js';
 
 // Everything in this file is available since feature level 13, unless it declares a later level.
 

@@ -2,8 +2,8 @@ import { added, count, flag, integer, only, optional, text, texts } from '../../
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
-import { applyTerms } from '../records/definition.js';
-import { notificationSpec } from '../records/notification.js';
+import { applyTerms } from '../records/cluster/definition.js';
+import { notificationSpec } from '../records/cluster/notification.js';
 
 const setNotification = record({
   type: only('setNotification'),

@@ -1,13 +1,13 @@
-import { definitionConflict } from '../records/definition.js';
-import { memoryKind } from '../records/backlog.js';
-import { jobState } from '../records/job.js';
-import type { JobId } from '../records/job.js';
+import { definitionConflict } from '../records/cluster/definition.js';
+import { memoryKind } from '../records/queues/backlog.js';
+import { jobState } from '../records/jobs/job.js';
+import type { JobId } from '../records/jobs/job.js';
 import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../../record-declarations/cells.js';
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
-import { firingOutcome, firingReason } from '../records/schedule.js';
-import { duplicateJobs, handlerConflict } from '../records/unique-job.js';
-import type { HandlerConflict } from '../records/unique-job.js';
+import { firingOutcome, firingReason } from '../records/schedules/schedule.js';
+import { duplicateJobs, handlerConflict } from '../records/jobs/unique-job.js';
+import type { HandlerConflict } from '../records/jobs/unique-job.js';
 import { journalWriteResult } from './journal-commands.js';
 
 const retryRefusalCause = word(

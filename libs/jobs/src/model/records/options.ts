@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import { MAX_FEATURE_LEVEL } from './feature-levels.js';
-import { MAX_GROUP_ID } from './job-id.js';
+import { MAX_GROUP_ID } from './jobs/job-id.js';
 
 /**
  * Limits of the state machine. They affect the outcome of commands, so every member of a group must run with the same

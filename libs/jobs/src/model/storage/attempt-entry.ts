@@ -1,9 +1,9 @@
-import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken, Firing, JobSpec } from '../records/job.js';
-import type { CalledBy, Journal } from '../records/journal.js';
-import type { WorkerChoice } from '../records/placement.js';
+import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken, Firing, JobSpec } from '../records/jobs/job.js';
+import type { CalledBy, Journal } from '../records/journals/journal.js';
+import type { WorkerChoice } from '../records/workers/placement.js';
 import type { JobEntry } from './job-entry.js';
 import type { AttemptRef } from '../commands/commands.js';
-import type { ChildPlace } from '../records/workflow.js';
+import type { ChildPlace } from '../records/workflows/workflow.js';
 
 export interface ActiveAttempt extends AttemptRef {
   readonly workerIncarnation: number;

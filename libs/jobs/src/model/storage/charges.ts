@@ -3,21 +3,21 @@
 //
 // A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
-import { usedSignalBytes } from '../records/used-signals.js';
-import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
-import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
+import { usedSignalBytes } from '../records/journals/used-signals.js';
+import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/jobs/job.js';
+import { keptSignalBytes, senderBytes } from '../records/journals/journal-signals.js';
 import {
   entryBytes,
   fingerprintBytes,
   referenceBytes,
   unreadBytes,
   VALUE_REF_BYTES,
-} from '../records/journal-sizes.js';
-import type { Journal, MailboxMessage } from '../records/journal.js';
-import { mailboxBytes } from '../records/mailbox.js';
-import type { Signal } from '../records/signal.js';
+} from '../records/journals/journal-sizes.js';
+import type { Journal, MailboxMessage } from '../records/journals/journal.js';
+import { mailboxBytes } from '../records/journals/mailbox.js';
+import type { Signal } from '../records/workflows/signal.js';
 import type { JobEntry } from './job-entry.js';
-import { isParent } from '../records/is-parent.js';
+import { isParent } from '../records/jobs/is-parent.js';
 
 /**
  * Memory on the JavaScript heap counts this many times. A full default budget then takes at most 1.4 GiB of a heap that

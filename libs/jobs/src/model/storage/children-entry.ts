@@ -1,22 +1,28 @@
 import { Heap } from '@synod/base';
-import type { JobSpec, Step } from '../records/job.js';
+import type { JobSpec, Step } from '../records/jobs/job.js';
 import type { JobEntry } from './job-entry.js';
 import type { SharedSpec } from './shared-specs.js';
-import { hasEnded, ChildStates } from '../records/child-states.js';
-import type { PartState } from '../records/child-states.js';
-import type { ChildNote, ChildrenRecord, MissingJournal, PendingChange, TasksRecord } from '../records/workflow.js';
-import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js';
-import { unitsOfKeptValues } from '../records/kept-values.js';
-import { waitsForRun } from '../records/marked-steps.js';
-import { isParent } from '../records/is-parent.js';
-import { SKIPPED_ITEM_UNITS } from '../records/skipped-items.js';
-import { graphOf, stepsOf } from '../records/step-graph.js';
-import type { AwaitedRun } from '../records/awaited-run.js';
-import type { HeldBack } from '../records/day-uses.js';
-import { runWaitIndexes } from '../records/upstreams.js';
-import type { TurnState } from '../records/run-lanes.js';
-import { NO_VALUES, valuesOfNote } from '../records/named-values.js';
-import type { ValueRef } from '../records/value-ref.js';
+import { hasEnded, ChildStates } from '../records/workflows/child-states.js';
+import type { PartState } from '../records/workflows/child-states.js';
+import type {
+  ChildNote,
+  ChildrenRecord,
+  MissingJournal,
+  PendingChange,
+  TasksRecord,
+} from '../records/workflows/workflow.js';
+import { journalBytesOfNote, journalFieldsOf } from '../records/journals/kept-journals.js';
+import { unitsOfKeptValues } from '../records/values/kept-values.js';
+import { waitsForRun } from '../records/workflows/marked-steps.js';
+import { isParent } from '../records/jobs/is-parent.js';
+import { SKIPPED_ITEM_UNITS } from '../records/workflows/skipped-items.js';
+import { graphOf, stepsOf } from '../records/workflows/step-graph.js';
+import type { AwaitedRun } from '../records/schedules/awaited-run.js';
+import type { HeldBack } from '../records/schedules/day-uses.js';
+import { runWaitIndexes } from '../records/schedules/upstreams.js';
+import type { TurnState } from '../records/schedules/run-lanes.js';
+import { NO_VALUES, valuesOfNote } from '../records/values/named-values.js';
+import type { ValueRef } from '../records/values/value-ref.js';
 
 /** Whether the step runs once for each item, array index or worker. */
 export function hasItems({ job, forEach, items }: Step): boolean {

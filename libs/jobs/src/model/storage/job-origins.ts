@@ -1,6 +1,6 @@
-import type { Firing, JobSource } from '../records/job.js';
-import type { CalledBy } from '../records/journal.js';
-import type { ChildPlace } from '../records/workflow.js';
+import type { Firing, JobSource } from '../records/jobs/job.js';
+import type { CalledBy } from '../records/journals/journal.js';
+import type { ChildPlace } from '../records/workflows/workflow.js';
 
 /** Says who or what submitted a job. To save memory, jobs with identical values share one such object. */
 export interface JobOrigin {

@@ -1,6 +1,6 @@
 import type { StateRecord } from '../rows/state-record.js';
 import { attemptsCharge } from './charges.js';
-import { estimateSpecsBytes } from '../records/specs-bytes.js';
+import { estimateSpecsBytes } from '../records/jobs/specs-bytes.js';
 import { isPackable } from './job-entry.js';
 import type { JobEntry } from './job-entry.js';
 import type { JobHandle } from './job-handles.js';

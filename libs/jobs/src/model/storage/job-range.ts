@@ -3,7 +3,7 @@ import type { JobOrder } from './ordered-jobs.js';
 import type { JobHandle, JobHandles } from './job-handles.js';
 import { keyOfId } from './job-list.js';
 import type { JobList } from './job-list.js';
-import type { JobRange } from '../records/sweep.js';
+import type { JobRange } from '../records/jobs/sweep.js';
 
 interface JobSlice {
   readonly taken: readonly JobHandle[];

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { Column } from '../../collections/column.js';
-import { mintJobId } from '../records/job-id.js';
-import type { JobId } from '../records/job.js';
+import { mintJobId } from '../records/jobs/job-id.js';
+import type { JobId } from '../records/jobs/job.js';
 import { isPackable, JobEntry } from './job-entry.js';
 import type { JobRow } from './job-entry.js';
 import type { SharedSpecs } from './shared-specs.js';

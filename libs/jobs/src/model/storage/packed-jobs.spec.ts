@@ -6,9 +6,9 @@ import {
   recordsOf,
   viewOf,
 } from '../../testing/checkpoint-replicas.spec-support.js';
-import type { JobId, JobSpec } from '../records/job.js';
+import type { JobId, JobSpec } from '../records/jobs/job.js';
 import { anHttpTask, aSpec, aWorker, Driver, DriverWithoutCheckpoints } from '../../testing/machine.spec-support.js';
-import type { JobFilter } from '../records/job-filter.js';
+import type { JobFilter } from '../records/jobs/job-filter.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../state-machine/state-machine.js';
 

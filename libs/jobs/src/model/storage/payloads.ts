@@ -1,4 +1,4 @@
-import type { Base64, JobSpec } from '../records/job.js';
+import type { Base64, JobSpec } from '../records/jobs/job.js';
 
 /**
  * Returns the bytes that a job carries: a handler's payload, a command's standard input or a request's body. Stored

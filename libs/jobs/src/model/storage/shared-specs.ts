@@ -1,8 +1,8 @@
-import { jobSpec } from '../records/job.js';
-import type { JobSpec } from '../records/job.js';
+import { jobSpec } from '../records/jobs/job.js';
+import type { JobSpec } from '../records/jobs/job.js';
 import { amountsText } from '../../record-declarations/cells.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
-import { hashSpec } from '../records/specs-hash.js';
+import { hashSpec } from '../records/jobs/specs-hash.js';
 
 export interface ClassifiedSpec {
   readonly spec: JobSpec;

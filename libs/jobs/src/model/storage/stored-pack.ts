@@ -5,7 +5,7 @@
 // Integers are big-endian. The checksum covers the rest, and so ties the hashes to the bytes that they stand for.
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import { damaged } from '../../record-declarations/shape.js';
-import { MAX_GROUP_ID, MAX_JOB_INDEX, MAX_JOB_SLOT } from '../records/job-id.js';
+import { MAX_GROUP_ID, MAX_JOB_INDEX, MAX_JOB_SLOT } from '../records/jobs/job-id.js';
 import { hashRow } from '../rows/hash-sum.js';
 import { readPage, writePage } from '../rows/page-records.js';
 import { STATE_HASH_VERSION } from '../rows/state-hash.js';

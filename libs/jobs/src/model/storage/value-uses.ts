@@ -1,6 +1,6 @@
 import { compareText } from '../../collections/compare.js';
-import { joinValues, NO_VALUES, ownValuesOf } from '../records/named-values.js';
-import type { ValueRef } from '../records/value-ref.js';
+import { joinValues, NO_VALUES, ownValuesOf } from '../records/values/named-values.js';
+import type { ValueRef } from '../records/values/value-ref.js';
 import type { JobEntry } from './job-entry.js';
 
 /**

@@ -1,5 +1,5 @@
-import { accessMode, tokenRecord } from '../records/tokens.js';
-import type { AccessMode, TokenRecord } from '../records/tokens.js';
+import { accessMode, tokenRecord } from '../records/cluster/tokens.js';
+import type { AccessMode, TokenRecord } from '../records/cluster/tokens.js';
 import { compareText } from '../../collections/compare.js';
 import { Row } from '../rows/rows.js';
 import type { RowKind, RowTable } from '../rows/rows.js';

@@ -1,11 +1,11 @@
 import { FairPool } from '@synod/base';
 import { OrderedSequence } from '../../collections/ordered-sequence.js';
-import { auditRecord } from '../records/audit.js';
-import type { AuditRecord, AuditSubject } from '../records/audit.js';
+import { auditRecord } from '../records/cluster/audit.js';
+import type { AuditRecord, AuditSubject } from '../records/cluster/audit.js';
 import { writeOne } from '../../record-declarations/shape.js';
 import { Row } from '../rows/rows.js';
 import type { RowKind, RowTable } from '../rows/rows.js';
-import { DELIVERY_AUDIT_ACTION } from '../records/webhook.js';
+import { DELIVERY_AUDIT_ACTION } from '../records/schedules/webhook.js';
 
 // The two limits below apply separately to each category of audit record. That way, a flood of records about job
 // submissions can't push out the records about access tokens.

@@ -2,10 +2,10 @@ import { assert } from '@synod/base';
 import { KeyedRow, keyedRowKind } from '../rows/keyed-rows.js';
 import type { RowTable } from '../rows/rows.js';
 import { compareText } from '../../collections/compare.js';
-import type { JobSpec } from '../records/job.js';
-import { bundlesOf } from '../records/bundles-of-spec.js';
-import { archiveChunk, archiveRecord, chargedBytes, chunkBytes, notSpare } from '../records/bundle.js';
-import type { ArchiveChunk, ArchiveRecord } from '../records/bundle.js';
+import type { JobSpec } from '../records/jobs/job.js';
+import { bundlesOf } from '../records/values/bundles-of-spec.js';
+import { archiveChunk, archiveRecord, chargedBytes, chunkBytes, notSpare } from '../records/values/bundle.js';
+import type { ArchiveChunk, ArchiveRecord } from '../records/values/bundle.js';
 
 export const ARCHIVE_ROWS = keyedRowKind('f', archiveRecord);
 /** Each chunk has a checkpoint record of its own, so that it is written only once. */

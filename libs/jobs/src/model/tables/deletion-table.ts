@@ -1,6 +1,6 @@
-import { deletionRecord, isCoveredBy, purgeProgress } from '../records/deletion.js';
-import type { Deletion, JobWithParent, PurgeProgress } from '../records/deletion.js';
-import type { JobId } from '../records/job.js';
+import { deletionRecord, isCoveredBy, purgeProgress } from '../records/jobs/deletion.js';
+import type { Deletion, JobWithParent, PurgeProgress } from '../records/jobs/deletion.js';
+import type { JobId } from '../records/jobs/job.js';
 import { compareText } from '../../collections/compare.js';
 import { KeyedRow, keyedRowKind } from '../rows/keyed-rows.js';
 import type { RowKind, RowTable } from '../rows/rows.js';

@@ -3,7 +3,7 @@ import type { RowTable } from '../rows/rows.js';
 import { count, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
-import type { JobId } from '../records/job.js';
+import type { JobId } from '../records/jobs/job.js';
 
 // All replicas must use the same limits, so changing one of the three needs a new feature level.
 

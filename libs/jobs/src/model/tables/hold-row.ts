@@ -3,7 +3,7 @@ import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { Row } from '../rows/rows.js';
 import type { RowKind, RowTable } from '../rows/rows.js';
-import { jobOrder } from '../records/sweep.js';
+import { jobOrder } from '../records/jobs/sweep.js';
 
 const releaseProgress = record({
   /** The oldest job that has not been checked yet. */

@@ -1,4 +1,4 @@
-import type { IncidentRecord } from '../records/notification.js';
+import type { IncidentRecord } from '../records/cluster/notification.js';
 import type { KeyedRow } from '../rows/keyed-rows.js';
 import { SharedRows } from '../rows/shared-rows.js';
 

@@ -1,5 +1,5 @@
-import { groupMembers } from '../records/members.js';
-import type { GroupMembers } from '../records/members.js';
+import { groupMembers } from '../records/cluster/members.js';
+import type { GroupMembers } from '../records/cluster/members.js';
 import { Row } from '../rows/rows.js';
 import type { RowKind, RowTable } from '../rows/rows.js';
 

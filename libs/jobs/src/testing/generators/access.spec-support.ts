@@ -1,4 +1,4 @@
-import type { CommandCaller } from '../../model/records/tokens.js';
+import type { CommandCaller } from '../../model/records/cluster/tokens.js';
 import { QUEUES } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 

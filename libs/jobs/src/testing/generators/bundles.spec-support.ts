@@ -1,4 +1,4 @@
-import { MIN_CHARGED_BYTES } from '../../model/records/bundle.js';
+import { MIN_CHARGED_BYTES } from '../../model/records/values/bundle.js';
 import { BUNDLES } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 

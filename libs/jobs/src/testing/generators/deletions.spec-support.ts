@@ -1,7 +1,7 @@
-import type { DeleteJob } from '../../model/records/deletion.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobRecord } from '../../model/records/job.js';
-import { queuesOfSpec } from '../../model/records/step-graph.js';
+import type { DeleteJob } from '../../model/records/jobs/deletion.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
+import { queuesOfSpec } from '../../model/records/workflows/step-graph.js';
 import { seenRevision, someJob } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 

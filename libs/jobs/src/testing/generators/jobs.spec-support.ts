@@ -1,7 +1,7 @@
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobRecord } from '../../model/records/job.js';
-import { SpecsHasher } from '../../model/records/specs-hash.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
+import { SpecsHasher } from '../../model/records/jobs/specs-hash.js';
+import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { RetryJob, SubmitJobs } from '../../model/commands/commands.js';
 import { withInputs } from '../../features/parameters/run-inputs.js';
 import { correctionOf, someSpec, submittedSpec } from './job-specs.spec-support.js';

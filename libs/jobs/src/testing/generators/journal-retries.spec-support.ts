@@ -1,6 +1,6 @@
 import type { RetryJob } from '../../model/commands/commands.js';
-import type { JobRecord } from '../../model/records/job.js';
-import { journalsOfNote } from '../../model/records/kept-journals.js';
+import type { JobRecord } from '../../model/records/jobs/job.js';
+import { journalsOfNote } from '../../model/records/journals/kept-journals.js';
 import { uses } from './situation.spec-support.js';
 import type { Situation } from './situation.spec-support.js';
 

@@ -1,7 +1,7 @@
 import { hasHandlers } from '../../features/durable-steps/retry/has-handlers.js';
 import type { JournalWrite } from '../../model/commands/journal-commands.js';
-import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { AttemptEnd, JobSpec } from '../../model/records/job.js';
+import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import type { AttemptEnd, JobSpec } from '../../model/records/jobs/job.js';
 import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
 import { anEnd, aSpec } from '../machine.spec-support.js';
 import { idOf, QUEUES, someJob, uses, WORKERS } from './situation.spec-support.js';

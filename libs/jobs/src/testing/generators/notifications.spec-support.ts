@@ -1,4 +1,4 @@
-import { ALERTS } from '../../model/records/notification.js';
+import { ALERTS } from '../../model/records/cluster/notification.js';
 import { QUEUES, SCHEDULES, seenRevision, someApplyTerms, uses } from './situation.spec-support.js';
 import type { Generators } from './situation.spec-support.js';
 

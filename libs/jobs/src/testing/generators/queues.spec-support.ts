@@ -1,4 +1,4 @@
-import type { QueueSettings, RateLimit } from '../../model/records/queue.js';
+import type { QueueSettings, RateLimit } from '../../model/records/queues/queue.js';
 import { QUEUES, seenRevision, someApplyTerms, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 

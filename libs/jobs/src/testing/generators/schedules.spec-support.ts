@@ -1,11 +1,11 @@
-import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
-import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
+import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import type { DueSchedule } from '../../model/commands/commands.js';
 import { aScheduleSpec, aSpec } from '../machine.spec-support.js';
 import { PARAMETERS, someSpec } from './job-specs.spec-support.js';
 import { SCHEDULES, seenRevision, someApplyTerms, someSource, uses, WORKDAY_SETS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
-import type { JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
 
 const TODAY = '2023-11-14';
 

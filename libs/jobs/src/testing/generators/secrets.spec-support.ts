@@ -1,4 +1,4 @@
-import type { EncryptedValue } from '../../model/records/named-secret.js';
+import type { EncryptedValue } from '../../model/records/secrets/named-secret.js';
 import { QUEUES, seenRevision, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 

@@ -1,5 +1,5 @@
-import type { ApplyTerms } from '../../model/records/definition.js';
-import type { JobRecord, JobSource, JobSpec } from '../../model/records/job.js';
+import type { ApplyTerms } from '../../model/records/cluster/definition.js';
+import type { JobRecord, JobSource, JobSpec } from '../../model/records/jobs/job.js';
 import type { Command, CommandType } from '../../model/commands/commands.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import type { Dice } from './dice.spec-support.js';

@@ -1,4 +1,4 @@
-import type { JobSpec } from '../../../model/records/job.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
 import { anEnd, anHttpTask, aSpec } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, CallDriver, callWrite, handlerJobs } from './calls.spec-support.js';
 

@@ -6,9 +6,9 @@ import { refusedWrite, WRITE_ACCEPTED } from '../../../model/commands/journal-co
 import type { CallWrite, JournalWriteResult } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import type { JobSpec } from '../../../model/records/job.js';
-import { EMPTY_JOURNAL, withEntry } from '../../../model/records/journal.js';
-import type { CalledBy, CalledJob, JournalEntry } from '../../../model/records/journal.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { EMPTY_JOURNAL, withEntry } from '../../../model/records/journals/journal.js';
+import type { CalledBy, CalledJob, JournalEntry } from '../../../model/records/journals/journal.js';
 import { specsCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { formatLanes, HashLanes } from '../../../record-declarations/hash-lanes.js';

@@ -1,15 +1,15 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { MAX_CALL_DEPTH } from '../../../model/records/call-limits.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import { entryBytes } from '../../../model/records/journal-sizes.js';
-import type { JournalEntry } from '../../../model/records/journal.js';
+import { MAX_CALL_DEPTH } from '../../../model/records/journals/call-limits.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import { entryBytes } from '../../../model/records/journals/journal-sizes.js';
+import type { JournalEntry } from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { CalledCharges } from '../../../model/tables/backlog/called-charges.js';
 import { isLeftToSweep } from './cancel-called-jobs.js';
 import { countCalledJobs } from './check-call.js';
 import { awaits } from './record-outcomes.js';
-import { CLEAN_UP_LIMITS, journalLimits } from '../../../model/records/journal-limits.js';
+import { CLEAN_UP_LIMITS, journalLimits } from '../../../model/records/journals/journal-limits.js';
 
 /**
  * Checks the invariants of calls.

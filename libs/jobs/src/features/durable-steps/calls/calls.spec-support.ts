@@ -1,11 +1,11 @@
 import type { AttemptRef } from '../../../model/commands/commands.js';
 import type { JournalWrite, JournalWriteResult } from '../../../model/commands/journal-commands.js';
-import type { AttemptEnd, JobId, JobSpec, JobState } from '../../../model/records/job.js';
-import { findEntry } from '../../../model/records/journal.js';
-import type { JournalEntry } from '../../../model/records/journal.js';
+import type { AttemptEnd, JobId, JobSpec, JobState } from '../../../model/records/jobs/job.js';
+import { findEntry } from '../../../model/records/journals/journal.js';
+import type { JournalEntry } from '../../../model/records/journals/journal.js';
 import type { JobsOptions } from '../../../model/records/options.js';
-import type { WorkerDescription } from '../../../model/records/worker.js';
-import { CHILD_JOBS_LABEL } from '../../../model/records/workflow.js';
+import type { WorkerDescription } from '../../../model/records/workers/worker.js';
+import { CHILD_JOBS_LABEL } from '../../../model/records/workflows/workflow.js';
 import { restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../../state-machine/state-machine.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../../testing/machine.spec-support.js';

@@ -1,4 +1,4 @@
-import type { InnerSpec, JobId } from '../../../model/records/job.js';
+import type { InnerSpec, JobId } from '../../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec } from '../../../testing/machine.spec-support.js';
 import { aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';
 import { aHandlerJob, CallDriver, handlerJobs } from './calls.spec-support.js';

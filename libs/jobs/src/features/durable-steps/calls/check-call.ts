@@ -1,14 +1,14 @@
 import type { CallWrite } from '../../../model/commands/journal-commands.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { MAX_CALL_BYTES, MAX_CALL_DEPTH } from '../../../model/records/call-limits.js';
-import type { JobSpec } from '../../../model/records/job.js';
-import type { Journal, JournalEntry } from '../../../model/records/journal.js';
-import { coversQueue } from '../../../model/records/tokens.js';
+import { MAX_CALL_BYTES, MAX_CALL_DEPTH } from '../../../model/records/journals/call-limits.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
+import { coversQueue } from '../../../model/records/cluster/tokens.js';
 import { specsCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
-import { valuesOf } from '../../../model/records/named-values.js';
+import { valuesOf } from '../../../model/records/values/named-values.js';
 import { problemOfValues } from '../../values/check-attempts.js';
-import { journalLimits } from '../../../model/records/journal-limits.js';
+import { journalLimits } from '../../../model/records/journals/journal-limits.js';
 
 /** Says why the job may not make or repeat this call, whatever its jobs are. Returns undefined if it may. */
 export function problemOfCall(

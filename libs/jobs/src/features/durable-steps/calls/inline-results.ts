@@ -1,8 +1,8 @@
 import type { JobsState } from '../../../model/jobs-state.js';
-import { CALLED_JOB_RESERVE_BYTES } from '../../../model/records/call-limits.js';
-import { journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journal-sizes.js';
-import { isOpenCall } from '../../../model/records/journal.js';
-import type { CalledBy } from '../../../model/records/journal.js';
+import { CALLED_JOB_RESERVE_BYTES } from '../../../model/records/journals/call-limits.js';
+import { journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journals/journal-sizes.js';
+import { isOpenCall } from '../../../model/records/journals/journal.js';
+import type { CalledBy } from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { supportsFeature } from '../../placement/worker-features.js';
 

@@ -1,4 +1,4 @@
-import type { InnerSpec, JobId, JobSpec, Step } from '../../../model/records/job.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../../../model/records/jobs/job.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { RetryDriver, step } from '../retry/journal-retry.spec-support.js';
 import { anArray, aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';

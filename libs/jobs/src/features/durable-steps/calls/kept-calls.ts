@@ -2,9 +2,9 @@
 // example because of `maxRunning`. Until then, the outcomes of those called jobs go into the journals that the workflow
 // or array keeps for the callers.
 import type { JobsState } from '../../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import type { CallerPlace, Journal } from '../../../model/records/journal.js';
-import { MAX_KEPT_JOURNAL_BYTES } from '../../../model/records/kept-journals.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import type { CallerPlace, Journal } from '../../../model/records/journals/journal.js';
+import { MAX_KEPT_JOURNAL_BYTES } from '../../../model/records/journals/kept-journals.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { hasChildren } from '../../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../../model/tables/jobs/parents.js';

@@ -1,9 +1,9 @@
 import type { FinishedWait } from '../../../life-cycle/journal-waits.js';
-import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from '../../../model/records/call-limits.js';
-import { hidesJournal } from '../../../model/records/hidden-journals.js';
-import type { AttemptEnd, JobRecord } from '../../../model/records/job.js';
-import { base64Bytes, utf8Length } from '../../../model/records/journal-sizes.js';
-import type { CalledJob, JournalEntry, JournalError } from '../../../model/records/journal.js';
+import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from '../../../model/records/journals/call-limits.js';
+import { hidesJournal } from '../../../model/records/journals/hidden-journals.js';
+import type { AttemptEnd, JobRecord } from '../../../model/records/jobs/job.js';
+import { base64Bytes, utf8Length } from '../../../model/records/journals/journal-sizes.js';
+import type { CalledJob, JournalEntry, JournalError } from '../../../model/records/journals/journal.js';
 
 /** The bytes that the errors of one call's jobs share beyond their reserves. The limit leaves room for later steps. */
 const ERRORS_BYTES = 32 * 1024;

@@ -1,6 +1,6 @@
 import type { CommandType } from '../../../model/commands/commands.js';
 import { MAX_FEATURE_LEVEL } from '../../../model/records/feature-levels.js';
-import type { InnerSpec, JobRecord } from '../../../model/records/job.js';
+import type { InnerSpec, JobRecord } from '../../../model/records/jobs/job.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import { Dice } from '../../../testing/generators/dice.spec-support.js';
 import { aSpec } from '../../../testing/machine.spec-support.js';

@@ -1,6 +1,6 @@
-import { journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journal-sizes.js';
-import { lacksSecretResults } from '../../../model/records/secret-results.js';
-import { jobWithoutSecrets, SECRET_MASK, SECRET_MASK_BASE64 } from '../../../model/records/secrets.js';
+import { journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journals/journal-sizes.js';
+import { lacksSecretResults } from '../../../model/records/secrets/secret-results.js';
+import { jobWithoutSecrets, SECRET_MASK, SECRET_MASK_BASE64 } from '../../../model/records/secrets/secrets.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, CallDriver, handlerJobs, returning } from './calls.spec-support.js';
 

@@ -3,15 +3,21 @@ import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { JOURNALS_V2_LEVEL } from '../../../model/records/feature-levels.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import { calledJobBytes } from '../../../model/records/journal-sizes.js';
-import { awaitedEntry, findEntry, isStoppingCall, withEntry } from '../../../model/records/journal.js';
-import type { CalledBy, CalledJob, CallerPlace, Journal, JournalEntry } from '../../../model/records/journal.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import { calledJobBytes } from '../../../model/records/journals/journal-sizes.js';
+import { awaitedEntry, findEntry, isStoppingCall, withEntry } from '../../../model/records/journals/journal.js';
+import type {
+  CalledBy,
+  CalledJob,
+  CallerPlace,
+  Journal,
+  JournalEntry,
+} from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { findJobAt, findKeptJournal } from './kept-calls.js';
 import { finishedCall, withKeptOutcome, withOutcome } from './outcomes.js';
 import type { FinishedJob } from './outcomes.js';
-import { freeJournalBytes } from '../../../model/records/journal-limits.js';
+import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
 import { cleanUpAfterCalledJobs } from '../../../life-cycle/cancel.js';
 
 /** Finished jobs by their position in a call. */

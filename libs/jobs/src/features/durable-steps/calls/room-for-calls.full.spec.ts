@@ -1,6 +1,6 @@
-import type { JobSpec } from '../../../model/records/job.js';
-import { NO_QUEUE_SETTINGS } from '../../../model/records/queue.js';
-import type { QueueSettings } from '../../../model/records/queue.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../../model/records/queues/queue.js';
 import { anEnd, aWorker } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, CallDriver, callWrite, handlerJobs, returning } from './calls.spec-support.js';
 

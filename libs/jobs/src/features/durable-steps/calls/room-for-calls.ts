@@ -10,7 +10,7 @@ import { refusedWrite } from '../../../model/commands/journal-commands.js';
 import type { JournalWriteResult } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { MAX_CALL_DEPTH } from '../../../model/records/call-limits.js';
+import { MAX_CALL_DEPTH } from '../../../model/records/journals/call-limits.js';
 import { maxUnfinishedJobs } from '../../backlog/limits.js';
 import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { callWorkOf } from './call-work.js';

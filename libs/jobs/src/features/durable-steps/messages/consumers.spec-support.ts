@@ -1,5 +1,5 @@
 import type { ReceiveWrite } from '../../../model/commands/journal-commands.js';
-import type { JobId, JobSpec } from '../../../model/records/job.js';
+import type { JobId, JobSpec } from '../../../model/records/jobs/job.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { RetryDriver } from '../retry/journal-retry.spec-support.js';

@@ -3,11 +3,11 @@
 import type { SendMessage } from '../../../model/commands/commands.js';
 import type { StoredReply } from '../../../model/commands/replies.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { poolKindOf } from '../../../model/records/idempotency-key.js';
-import { mintJobId } from '../../../model/records/job-id.js';
-import type { SpecsHash } from '../../../model/records/specs-hash.js';
-import { SpecsHasher } from '../../../model/records/specs-hash.js';
-import type { ValueRef } from '../../../model/records/value-ref.js';
+import { poolKindOf } from '../../../model/records/jobs/idempotency-key.js';
+import { mintJobId } from '../../../model/records/jobs/job-id.js';
+import type { SpecsHash } from '../../../model/records/jobs/specs-hash.js';
+import { SpecsHasher } from '../../../model/records/jobs/specs-hash.js';
+import type { ValueRef } from '../../../model/records/values/value-ref.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { scopedKey } from '../../../model/tables/jobs/unique-keys.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';

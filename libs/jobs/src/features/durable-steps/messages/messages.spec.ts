@@ -1,6 +1,6 @@
 import type { SendMessage } from '../../../model/commands/commands.js';
 import type { CommandReply } from '../../../model/commands/replies.js';
-import type { JobSpec } from '../../../model/records/job.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { causeOf, RetryDriver, step } from '../retry/journal-retry.spec-support.js';
 import { aSpec, aWorker } from '../../../testing/machine.spec-support.js';

@@ -6,9 +6,9 @@ import { beginJob } from '../../../life-cycle/transitions.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
-import { hidesJournal } from '../../../model/records/hidden-journals.js';
-import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import type { MailboxMessage } from '../../../model/records/journal.js';
+import { hidesJournal } from '../../../model/records/journals/hidden-journals.js';
+import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
+import type { MailboxMessage } from '../../../model/records/journals/journal.js';
 import {
   hasMessageFor,
   lastOrder,
@@ -19,8 +19,8 @@ import {
   summarizeReceives,
   takesTopic,
   withMailbox,
-} from '../../../model/records/mailbox.js';
-import { submittedSpec } from '../../../model/records/rounds.js';
+} from '../../../model/records/journals/mailbox.js';
+import { submittedSpec } from '../../../model/records/jobs/rounds.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { handlerOf } from '../../unique-jobs/handler-conflict.js';
 

@@ -4,13 +4,13 @@ import { refusedWrite, WRITE_ACCEPTED } from '../../../model/commands/journal-co
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { STORED_MESSAGES_LEVEL } from '../../../model/records/feature-levels.js';
-import { receivedBytes, utf8Length } from '../../../model/records/journal-sizes.js';
-import type { Journal, JournalEntry, MailboxMessage } from '../../../model/records/journal.js';
-import { withEntry } from '../../../model/records/journal.js';
-import { exemptBytesOf, MAX_MAILBOX_BYTES, takesTopic, withMailbox } from '../../../model/records/mailbox.js';
+import { receivedBytes, utf8Length } from '../../../model/records/journals/journal-sizes.js';
+import type { Journal, JournalEntry, MailboxMessage } from '../../../model/records/journals/journal.js';
+import { withEntry } from '../../../model/records/journals/journal.js';
+import { exemptBytesOf, MAX_MAILBOX_BYTES, takesTopic, withMailbox } from '../../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { texts } from '../../../record-declarations/cells.js';
-import { freeJournalBytes } from '../../../model/records/journal-limits.js';
+import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
 
 /**
  * Moves the oldest messages of the write's topics from the job's mailbox into a journal entry, or starts the wait for

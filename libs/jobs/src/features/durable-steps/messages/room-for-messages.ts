@@ -3,17 +3,17 @@
 import type { SendMessage } from '../../../model/commands/commands.js';
 import type { CommandRefusal } from '../../../model/commands/replies.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { hidesJournal } from '../../../model/records/hidden-journals.js';
-import { hasStoredMessages } from '../../../model/records/journal-needs.js';
-import { unreadBytes, utf8Length, VALUE_REF_BYTES } from '../../../model/records/journal-sizes.js';
-import { EMPTY_JOURNAL } from '../../../model/records/journal.js';
+import { hidesJournal } from '../../../model/records/journals/hidden-journals.js';
+import { hasStoredMessages } from '../../../model/records/journals/journal-needs.js';
+import { unreadBytes, utf8Length, VALUE_REF_BYTES } from '../../../model/records/journals/journal-sizes.js';
+import { EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
 import {
   exemptBytesOf,
   mailboxBytes,
   MAX_MAILBOX_BYTES,
   MAX_MAILBOX_MESSAGES,
-} from '../../../model/records/mailbox.js';
-import type { CommandCaller } from '../../../model/records/tokens.js';
+} from '../../../model/records/journals/mailbox.js';
+import type { CommandCaller } from '../../../model/records/cluster/tokens.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { supportsFeature } from '../../placement/worker-features.js';
 import { isUploadedBy } from '../../values/uploaders.js';

@@ -8,11 +8,11 @@ import type { StoredReply, UndeliverableCause } from '../../../model/commands/re
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import type { JobSpec } from '../../../model/records/job.js';
-import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import { lastOrder, obstacleToMessages, takesTopic, withMessage } from '../../../model/records/mailbox.js';
-import type { CommandCaller } from '../../../model/records/tokens.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
+import { lastOrder, obstacleToMessages, takesTopic, withMessage } from '../../../model/records/journals/mailbox.js';
+import type { CommandCaller } from '../../../model/records/cluster/tokens.js';
 import { messageCharge, specCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { refuseOverBudget, refuseOverJobLimit } from '../../backlog/limits.js';

@@ -1,5 +1,5 @@
 import type { AttemptRef, SendMessage } from '../../../model/commands/commands.js';
-import type { JobId } from '../../../model/records/job.js';
+import type { JobId } from '../../../model/records/jobs/job.js';
 import { anEnd, aWorker } from '../../../testing/machine.spec-support.js';
 import { featureLabels } from '../../placement/worker-features.js';
 import { aHandlerJob, aValue, ValueDriver } from '../../values/values.spec-support.js';

@@ -1,5 +1,5 @@
-import type { JobSpec } from '../../../model/records/job.js';
-import { MAX_MAILBOX_BYTES } from '../../../model/records/mailbox.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { MAX_MAILBOX_BYTES } from '../../../model/records/journals/mailbox.js';
 import { aSpec, reported } from '../../../testing/machine.spec-support.js';
 import { returning } from '../calls/calls.spec-support.js';
 import { entriesOf } from '../journals.spec-support.js';

@@ -6,10 +6,10 @@ import type { AttemptReport } from '../../../model/commands/commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
-import type { AttemptEnd } from '../../../model/records/job.js';
-import { withEntry } from '../../../model/records/journal.js';
-import type { Journal, JournalEntry } from '../../../model/records/journal.js';
-import { hasMessageFor } from '../../../model/records/mailbox.js';
+import type { AttemptEnd } from '../../../model/records/jobs/job.js';
+import { withEntry } from '../../../model/records/journals/journal.js';
+import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
+import { hasMessageFor } from '../../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { predatesFinalReturns } from './pass-messages-on.js';
 

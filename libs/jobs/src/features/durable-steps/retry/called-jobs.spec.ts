@@ -1,4 +1,4 @@
-import type { InnerSpec, JobId } from '../../../model/records/job.js';
+import type { InnerSpec, JobId } from '../../../model/records/jobs/job.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, handlerJobs, returning } from '../calls/calls.spec-support.js';
 import { anArray, aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';

@@ -1,13 +1,13 @@
-import { journalForRetry } from '../../../model/records/inferred-catches.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import type { JobId, JobRecord } from '../../../model/records/job.js';
-import { calledJobBytes } from '../../../model/records/journal-sizes.js';
-import { isOpenCall } from '../../../model/records/journal.js';
-import type { CalledJob, Journal } from '../../../model/records/journal.js';
+import { journalForRetry } from '../../../model/records/journals/inferred-catches.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import type { JobId, JobRecord } from '../../../model/records/jobs/job.js';
+import { calledJobBytes } from '../../../model/records/journals/journal-sizes.js';
+import { isOpenCall } from '../../../model/records/journals/journal.js';
+import type { CalledJob, Journal } from '../../../model/records/journals/journal.js';
 import { reopeningGrowth } from '../../backlog/limits.js';
 import { withOutcome } from '../calls/outcomes.js';
 import { cutJournal, isCleanedUp } from './cut-journal.js';
-import { freeJournalBytes } from '../../../model/records/journal-limits.js';
+import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
 
 // These limits bound the work of one command, so changing one needs a new feature level.
 export const MAX_RETRIED_CALLED_JOBS = 10_000;

@@ -1,7 +1,7 @@
 import type { RetryJob } from '../../../model/commands/commands.js';
-import type { InnerSpec, JobId, JobSpec, Step } from '../../../model/records/job.js';
-import { EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import { jobWithoutSecrets } from '../../../model/records/secrets.js';
+import type { InnerSpec, JobId, JobSpec, Step } from '../../../model/records/jobs/job.js';
+import { EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
+import { jobWithoutSecrets } from '../../../model/records/secrets/secrets.js';
 import { aSpec } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { anArray, aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';

@@ -2,15 +2,15 @@
 // place: see `journalScopeOf`. An array or a step with items can have another scope for all of its tasks, and a note
 // can have one for its own child.
 import type { RetryJob } from '../../../model/commands/commands.js';
-import { stepSpec } from '../../../model/records/child-specs.js';
-import { ChildStates } from '../../../model/records/child-states.js';
-import type { JobRecord, JobSpec, Step } from '../../../model/records/job.js';
-import { hasEntries, isEmptyJournal } from '../../../model/records/journal.js';
-import type { Journal } from '../../../model/records/journal.js';
-import { journalsOfNote, withoutJournalFields } from '../../../model/records/kept-journals.js';
-import { onlyMailbox } from '../../../model/records/mailbox.js';
-import { withoutBeginning } from '../../../model/records/rounds.js';
-import type { ChildNote, ChildrenRecord, TasksRecord } from '../../../model/records/workflow.js';
+import { stepSpec } from '../../../model/records/workflows/child-specs.js';
+import { ChildStates } from '../../../model/records/workflows/child-states.js';
+import type { JobRecord, JobSpec, Step } from '../../../model/records/jobs/job.js';
+import { hasEntries, isEmptyJournal } from '../../../model/records/journals/journal.js';
+import type { Journal } from '../../../model/records/journals/journal.js';
+import { journalsOfNote, withoutJournalFields } from '../../../model/records/journals/kept-journals.js';
+import { onlyMailbox } from '../../../model/records/journals/mailbox.js';
+import { withoutBeginning } from '../../../model/records/jobs/rounds.js';
+import type { ChildNote, ChildrenRecord, TasksRecord } from '../../../model/records/workflows/workflow.js';
 import { ChildrenEntry, hasItems } from '../../../model/storage/children-entry.js';
 import { retriedSteps } from '../../../life-cycle/retry-children.js';
 import type { ChildSelection } from '../../../life-cycle/retry-children.js';

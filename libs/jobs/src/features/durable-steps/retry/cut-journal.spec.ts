@@ -1,4 +1,4 @@
-import type { Journal } from '../../../model/records/journal.js';
+import type { Journal } from '../../../model/records/journals/journal.js';
 import { anEnd, Driver } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { cutJournal } from './cut-journal.js';

@@ -1,7 +1,7 @@
 import type { RetryJob } from '../../../model/commands/commands.js';
-import { EMPTY_JOURNAL, isOpenCall } from '../../../model/records/journal.js';
-import type { Journal, JournalEntry } from '../../../model/records/journal.js';
-import { withMailbox } from '../../../model/records/mailbox.js';
+import { EMPTY_JOURNAL, isOpenCall } from '../../../model/records/journals/journal.js';
+import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
+import { withMailbox } from '../../../model/records/journals/mailbox.js';
 import { FULL_CLEAN_UPS_LEVEL } from '../../../model/records/feature-levels.js';
 
 /** The fields of a retry command that say how much of a journal to remove. */

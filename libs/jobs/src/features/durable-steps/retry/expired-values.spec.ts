@@ -1,6 +1,6 @@
 import type { AttemptRef, RetryJob } from '../../../model/commands/commands.js';
 import type { ExpiredValueUse } from '../../../model/commands/replies.js';
-import type { ExecTask, InnerSpec, JobId } from '../../../model/records/job.js';
+import type { ExecTask, InnerSpec, JobId } from '../../../model/records/jobs/job.js';
 import { anEnd, aSpec, refused } from '../../../testing/machine.spec-support.js';
 import { write } from '../journals.spec-support.js';
 import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, ValueDriver } from '../../values/values.spec-support.js';

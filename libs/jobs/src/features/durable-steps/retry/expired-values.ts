@@ -3,19 +3,19 @@
 import type { RetryJob } from '../../../model/commands/commands.js';
 import type { CommandRefusal, ExpiredValueUse } from '../../../model/commands/replies.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { journalForRetry } from '../../../model/records/inferred-catches.js';
-import type { JobRecord } from '../../../model/records/job.js';
-import type { Journal } from '../../../model/records/journal.js';
-import { journalsOfNote } from '../../../model/records/kept-journals.js';
+import { journalForRetry } from '../../../model/records/journals/inferred-catches.js';
+import type { JobRecord } from '../../../model/records/jobs/job.js';
+import type { Journal } from '../../../model/records/journals/journal.js';
+import { journalsOfNote } from '../../../model/records/journals/kept-journals.js';
 import {
   valuesOf,
   valuesOfEnd,
   valuesOfEntry,
   valuesOfJob,
   valuesOfJournal,
-} from '../../../model/records/named-values.js';
-import { keepsHandlerInput } from '../../../model/records/rounds.js';
-import type { ValueRef } from '../../../model/records/value-ref.js';
+} from '../../../model/records/values/named-values.js';
+import { keepsHandlerInput } from '../../../model/records/jobs/rounds.js';
+import type { ValueRef } from '../../../model/records/values/value-ref.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import { isStored } from '../../values/uploaders.js';
 import type { CalledJobsPlan } from './called-jobs.js';

@@ -1,5 +1,5 @@
-import type { JobSpec } from '../../../model/records/job.js';
-import { stepsOf } from '../../../model/records/step-graph.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { stepsOf } from '../../../model/records/workflows/step-graph.js';
 
 /** Whether the job, or one of its steps or tasks, runs a handler. Only handlers have journals. */
 export function hasHandlers(spec: JobSpec): boolean {

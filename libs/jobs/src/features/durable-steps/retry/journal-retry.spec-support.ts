@@ -1,9 +1,9 @@
 import type { AttemptRef, RetryJob } from '../../../model/commands/commands.js';
 import type { JournalWrite } from '../../../model/commands/journal-commands.js';
 import type { CommandReply } from '../../../model/commands/replies.js';
-import type { JobId } from '../../../model/records/job.js';
+import type { JobId } from '../../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../../model/records/options.js';
-import { CHILD_JOBS_LABEL } from '../../../model/records/workflow.js';
+import { CHILD_JOBS_LABEL } from '../../../model/records/workflows/workflow.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { CallDriver } from '../calls/calls.spec-support.js';
 import { featureLabels } from '../../placement/worker-features.js';

@@ -1,12 +1,12 @@
 import { resetChildren } from '../../../life-cycle/retry-children.js';
 import type { RetryJob } from '../../../model/commands/commands.js';
 import type { CommandRefusal, RetryRefusalCause } from '../../../model/commands/replies.js';
-import { journalForRetry } from '../../../model/records/inferred-catches.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import type { JobRecord } from '../../../model/records/job.js';
-import { findEntry, hasEntries } from '../../../model/records/journal.js';
-import type { Journal } from '../../../model/records/journal.js';
-import { stepsOf } from '../../../model/records/step-graph.js';
+import { journalForRetry } from '../../../model/records/journals/inferred-catches.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import type { JobRecord } from '../../../model/records/jobs/job.js';
+import { findEntry, hasEntries } from '../../../model/records/journals/journal.js';
+import type { Journal } from '../../../model/records/journals/journal.js';
+import { stepsOf } from '../../../model/records/workflows/step-graph.js';
 import { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import { correctedChildren } from '../../workflows/correct-workflow.js';
 import type { CalledJobsPlan } from './called-jobs.js';

@@ -2,11 +2,11 @@
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { replacePayload } from '../../../life-cycle/restart.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { ChildStates } from '../../../model/records/child-states.js';
+import { ChildStates } from '../../../model/records/workflows/child-states.js';
 import { ROUNDS_LEVEL } from '../../../model/records/feature-levels.js';
-import type { JobRecord, JobSpec } from '../../../model/records/job.js';
-import { hasLaterPayload, isSamePayload, keepsHandlerInput, onlyPayload } from '../../../model/records/rounds.js';
-import type { ChildNote } from '../../../model/records/workflow.js';
+import type { JobRecord, JobSpec } from '../../../model/records/jobs/job.js';
+import { hasLaterPayload, isSamePayload, keepsHandlerInput, onlyPayload } from '../../../model/records/jobs/rounds.js';
+import type { ChildNote } from '../../../model/records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 

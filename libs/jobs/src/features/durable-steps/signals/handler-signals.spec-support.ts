@@ -1,8 +1,8 @@
 import type { AttemptRef } from '../../../model/commands/commands.js';
-import type { JobId, JobSpec } from '../../../model/records/job.js';
-import { findEntry } from '../../../model/records/journal.js';
-import type { JournalEntry } from '../../../model/records/journal.js';
-import type { SignalHandler } from '../../../model/records/signal.js';
+import type { JobId, JobSpec } from '../../../model/records/jobs/job.js';
+import { findEntry } from '../../../model/records/journals/journal.js';
+import type { JournalEntry } from '../../../model/records/journals/journal.js';
+import type { SignalHandler } from '../../../model/records/workflows/signal.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { CallDriver } from '../calls/calls.spec-support.js';
 

@@ -1,4 +1,4 @@
-import { MAX_KEPT_SIGNALS } from '../../../model/records/journal-signals.js';
+import { MAX_KEPT_SIGNALS } from '../../../model/records/journals/journal-signals.js';
 import { anEnd, aSpec } from '../../../testing/machine.spec-support.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { aSignal, HandlerSignalDriver, jsonOfSize } from './handler-signals.spec-support.js';

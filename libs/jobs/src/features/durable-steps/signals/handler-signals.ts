@@ -5,9 +5,9 @@ import { WRITE_ACCEPTED } from '../../../model/commands/journal-commands.js';
 import type { JournalWriteResult, SignalWrite } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import type { Journal, JournalEntry } from '../../../model/records/journal.js';
-import { signalText } from '../../../model/records/signal.js';
-import type { Signal } from '../../../model/records/signal.js';
+import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
+import { signalText } from '../../../model/records/workflows/signal.js';
+import type { Signal } from '../../../model/records/workflows/signal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 
 /**

@@ -1,11 +1,15 @@
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { FINAL_JOB_STATES } from '../../../model/records/job.js';
-import type { JobSpec } from '../../../model/records/job.js';
-import { MAX_HANDLER_SIGNAL_KEYS } from '../../../model/records/journal-signals.js';
-import { EMPTY_JOURNAL } from '../../../model/records/journal.js';
-import type { Journal } from '../../../model/records/journal.js';
-import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../../../model/records/kept-journals.js';
+import { FINAL_JOB_STATES } from '../../../model/records/jobs/job.js';
+import type { JobSpec } from '../../../model/records/jobs/job.js';
+import { MAX_HANDLER_SIGNAL_KEYS } from '../../../model/records/journals/journal-signals.js';
+import { EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
+import type { Journal } from '../../../model/records/journals/journal.js';
+import {
+  journalBytesOfNote,
+  keptJournalBytes,
+  MAX_KEPT_JOURNAL_BYTES,
+} from '../../../model/records/journals/kept-journals.js';
 import { hasItems } from '../../../model/storage/children-entry.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { hasChildren } from '../../../model/tables/jobs/parents.js';

@@ -8,19 +8,19 @@ import {
   keptSignalBytes,
   MAX_KEPT_SIGNAL_BYTES,
   MAX_KEPT_SIGNALS,
-} from '../../../model/records/journal-signals.js';
-import { utf8Length } from '../../../model/records/journal-sizes.js';
-import { findEntry } from '../../../model/records/journal.js';
-import type { Journal, KeptSignal } from '../../../model/records/journal.js';
-import { isSameSignal } from '../../../model/records/signal.js';
-import type { SignalHandler } from '../../../model/records/signal.js';
-import { findUsedSignal } from '../../../model/records/used-signals.js';
+} from '../../../model/records/journals/journal-signals.js';
+import { utf8Length } from '../../../model/records/journals/journal-sizes.js';
+import { findEntry } from '../../../model/records/journals/journal.js';
+import type { Journal, KeptSignal } from '../../../model/records/journals/journal.js';
+import { isSameSignal } from '../../../model/records/workflows/signal.js';
+import type { SignalHandler } from '../../../model/records/workflows/signal.js';
+import { findUsedSignal } from '../../../model/records/journals/used-signals.js';
 import { refuseOverBudget } from '../../backlog/limits.js';
 import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { withSignal } from './handler-signals.js';
 import { findRecipient, hasRoomFor, journalOf, keysOf, rememberKey, storeJournal, takesSignals } from './recipient.js';
 import type { Recipient } from './recipient.js';
-import { freeJournalBytes } from '../../../model/records/journal-limits.js';
+import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
 
 /** Gives a signal to a job's handler. Each name accepts one signal, until a retry removes it from the journal. */
 export function signalHandler(

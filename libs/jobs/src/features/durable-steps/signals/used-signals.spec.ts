@@ -1,6 +1,6 @@
 import type { AttemptRef } from '../../../model/commands/commands.js';
-import { MAX_HANDLER_SIGNAL_KEYS } from '../../../model/records/journal-signals.js';
-import type { SignalHandler } from '../../../model/records/signal.js';
+import { MAX_HANDLER_SIGNAL_KEYS } from '../../../model/records/journals/journal-signals.js';
+import type { SignalHandler } from '../../../model/records/workflows/signal.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { featureLabels } from '../../placement/worker-features.js';
 import { HandlerSignalDriver } from './handler-signals.spec-support.js';

@@ -5,8 +5,8 @@ import { attemptsCharge, jobCharge, resultsCharge } from '../../storage/charges.
 import { CalledCharges } from './called-charges.js';
 import { MemoryAccount } from './memory-account.js';
 import { SharedCharges } from './shared-charges.js';
-import { backlogSettings } from '../../records/backlog.js';
-import type { BacklogSettings, MemoryLimit } from '../../records/backlog.js';
+import { backlogSettings } from '../../records/queues/backlog.js';
+import type { BacklogSettings, MemoryLimit } from '../../records/queues/backlog.js';
 
 /** The budget until an admin sets one. Changing it needs a new feature level. */
 const DEFAULT_BUDGET_BYTES = 4 * 2 ** 30;

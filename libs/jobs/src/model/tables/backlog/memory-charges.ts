@@ -1,12 +1,12 @@
 // What the state takes from a coordinator's memory limit, beyond the charges of the backlog's budget. Like those
 // charges, these figures are computed from the state alone. Changing one needs a new feature level.
-import type { JobSpec, Step } from '../../records/job.js';
-import { JOB_ID_LENGTH } from '../../records/job-id.js';
-import { DEFAULT_KEEP_RUNS } from '../../records/kept-runs.js';
+import type { JobSpec, Step } from '../../records/jobs/job.js';
+import { JOB_ID_LENGTH } from '../../records/jobs/job-id.js';
+import { DEFAULT_KEEP_RUNS } from '../../records/schedules/kept-runs.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { payloadOf } from '../../storage/payloads.js';
-import type { ScheduleRules } from '../../records/schedule.js';
-import { isParent } from '../../records/is-parent.js';
+import type { ScheduleRules } from '../../records/schedules/schedule.js';
+import { isParent } from '../../records/jobs/is-parent.js';
 import {
   attemptCharge,
   attemptsCharge,

@@ -1,4 +1,4 @@
-import type { JobId } from '../../records/job.js';
+import type { JobId } from '../../records/jobs/job.js';
 import { attemptsCharge, HEAP_WEIGHT, ownSpecCharge, resultsCharge, specCharge } from '../../storage/charges.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { WorkMeter } from '../../storage/work-meter.js';

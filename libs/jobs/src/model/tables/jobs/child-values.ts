@@ -1,8 +1,13 @@
-import type { Step } from '../../records/job.js';
-import { keptValuesOfEnd, MAX_HEADER_UNITS, NO_KEPT_VALUES, REFERENCE_UNITS } from '../../records/kept-values.js';
-import { alterationOf } from '../../records/result-alterations.js';
-import { resultText } from '../../records/result-values.js';
-import type { KeptValues } from '../../records/workflow.js';
+import type { Step } from '../../records/jobs/job.js';
+import {
+  keptValuesOfEnd,
+  MAX_HEADER_UNITS,
+  NO_KEPT_VALUES,
+  REFERENCE_UNITS,
+} from '../../records/values/kept-values.js';
+import { alterationOf } from '../../records/workflows/result-alterations.js';
+import { resultText } from '../../records/workflows/result-values.js';
+import type { KeptValues } from '../../records/workflows/workflow.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 

@@ -1,4 +1,4 @@
-import type { JobId } from '../../records/job.js';
+import type { JobId } from '../../records/jobs/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 
 /** The finished child jobs that stay in the state, by the id of their parent. The parent itself may have left. */

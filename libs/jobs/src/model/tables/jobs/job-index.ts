@@ -1,8 +1,8 @@
-import { matchesFilter, scheduleIdOf } from '../../records/job-filter.js';
-import { parseJobId } from '../../records/job-id.js';
-import type { JobId, JobRecord, JobState } from '../../records/job.js';
-import type { JobFilter } from '../../records/job-filter.js';
-import { textSearchCost } from '../../records/text-search.js';
+import { matchesFilter, scheduleIdOf } from '../../records/jobs/job-filter.js';
+import { parseJobId } from '../../records/jobs/job-id.js';
+import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
+import type { JobFilter } from '../../records/jobs/job-filter.js';
+import { textSearchCost } from '../../records/jobs/text-search.js';
 import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
 import type { JobPack } from '../../storage/job-pack.js';

@@ -1,6 +1,6 @@
 import { OrderedSequence } from '../../../collections/ordered-sequence.js';
-import { retentionMs } from '../../records/retention.js';
-import type { QueueRetention } from '../../records/retention.js';
+import { retentionMs } from '../../records/queues/retention.js';
+import type { QueueRetention } from '../../records/queues/retention.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 
 interface RetentionEnd {

@@ -1,14 +1,14 @@
 import type { BacklogAccount } from '../backlog/backlog-account.js';
 import { specsCharge } from '../../storage/charges.js';
 import type { BundleTable } from '../bundle-table.js';
-import { jobSource, jobSpec } from '../../records/job.js';
+import { jobSource, jobSpec } from '../../records/jobs/job.js';
 import { count, optional, text } from '../../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { KeyedRows, keyedRowKind } from '../../rows/keyed-rows.js';
 import type { KeyedRow } from '../../rows/keyed-rows.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
-import { valuesOf } from '../../records/named-values.js';
+import { valuesOf } from '../../records/values/named-values.js';
 import type { ValueUses } from '../../storage/value-uses.js';
 
 const acceptance = record({

@@ -1,8 +1,8 @@
-import type { Step } from '../../records/job.js';
-import { hasUnexpectedGaps, positionsWithoutGaps } from '../../records/skipped-items.js';
-import { earlierSteps, graphOf } from '../../records/step-graph.js';
-import type { Output, ValueRef } from '../../records/value-ref.js';
-import type { KeptValues } from '../../records/workflow.js';
+import type { Step } from '../../records/jobs/job.js';
+import { hasUnexpectedGaps, positionsWithoutGaps } from '../../records/workflows/skipped-items.js';
+import { earlierSteps, graphOf } from '../../records/workflows/step-graph.js';
+import type { Output, ValueRef } from '../../records/values/value-ref.js';
+import type { KeptValues } from '../../records/workflows/workflow.js';
 import { hasItems } from '../../storage/children-entry.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
 

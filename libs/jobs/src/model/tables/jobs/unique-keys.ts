@@ -1,7 +1,7 @@
 import { Column } from '../../../collections/column.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
-import { FINAL_JOB_STATES } from '../../records/job.js';
-import type { JobSpec } from '../../records/job.js';
+import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
+import type { JobSpec } from '../../records/jobs/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobStore } from '../../storage/job-store.js';

@@ -1,6 +1,6 @@
 import { Column } from '../../../collections/column.js';
 import { Handles, NO_HANDLE } from '../../../collections/handles.js';
-import type { StoredDuplicate } from '../../records/idempotency-key.js';
+import type { StoredDuplicate } from '../../records/jobs/idempotency-key.js';
 
 /** The duplicates of each key's submission, as linked lists outside the JavaScript heap. A key without any is free. */
 export class DuplicateStore {

@@ -5,7 +5,7 @@ import { Row } from '../../rows/rows.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import { TimerIndex } from '../../../collections/timer-index.js';
 import type { Timed } from '../../../collections/timer-index.js';
-import { duplicateJobs } from '../../records/unique-job.js';
+import { duplicateJobs } from '../../records/jobs/unique-job.js';
 
 const keyRow = record({
   key: text,

@@ -1,15 +1,15 @@
 import { assert } from '@synod/base';
-import { fingerprintOf } from '../../records/idempotency-key.js';
+import { fingerprintOf } from '../../records/jobs/idempotency-key.js';
 import type {
   DroppedKey,
   Fingerprint,
   KeyPoolKind,
   StoredDuplicate,
   StoredKey,
-} from '../../records/idempotency-key.js';
-import { mintJobId, parseJobId } from '../../records/job-id.js';
+} from '../../records/jobs/idempotency-key.js';
+import { mintJobId, parseJobId } from '../../records/jobs/job-id.js';
 import type { JobsOptions } from '../../records/options.js';
-import type { DuplicateJobs } from '../../records/unique-job.js';
+import type { DuplicateJobs } from '../../records/jobs/unique-job.js';
 import type { RowTable } from '../../rows/rows.js';
 import { EarlierKeys } from './earlier-keys.js';
 import type { KeyedSubmission, KeyEntry } from './earlier-keys.js';

@@ -1,7 +1,7 @@
 import { count } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { keyPoolKind, storedKey } from '../../records/idempotency-key.js';
+import { keyPoolKind, storedKey } from '../../records/jobs/idempotency-key.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind } from '../../rows/rows.js';
 

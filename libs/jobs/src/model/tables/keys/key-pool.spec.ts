@@ -1,6 +1,6 @@
 import { Dice } from '../../../testing/generators/dice.spec-support.js';
-import { fingerprintOf, keyWeight } from '../../records/idempotency-key.js';
-import type { StoredKey } from '../../records/idempotency-key.js';
+import { fingerprintOf, keyWeight } from '../../records/jobs/idempotency-key.js';
+import type { StoredKey } from '../../records/jobs/idempotency-key.js';
 import { parseCheckpointKey } from '../../rows/checkpoint-keys.js';
 import { HashSum } from '../../rows/hash-sum.js';
 import { RowTable } from '../../rows/rows.js';

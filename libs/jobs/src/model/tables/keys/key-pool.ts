@@ -1,6 +1,6 @@
 import { HandleHeap } from '../../../collections/handle-heap.js';
-import { keyWeight } from '../../records/idempotency-key.js';
-import type { DroppedKey, Fingerprint, KeyPoolKind, StoredKey } from '../../records/idempotency-key.js';
+import { keyWeight } from '../../records/jobs/idempotency-key.js';
+import type { DroppedKey, Fingerprint, KeyPoolKind, StoredKey } from '../../records/jobs/idempotency-key.js';
 import type { RowTable } from '../../rows/rows.js';
 import { Blocks } from '../../rows/blocks.js';
 import type { KeyBlock, KeyBlockRow } from './key-blocks.js';

@@ -1,8 +1,8 @@
 import { Column } from '../../../collections/column.js';
 import { HandleIndex } from '../../../collections/handle-index.js';
 import { Handles, NO_HANDLE } from '../../../collections/handles.js';
-import { keyWeight } from '../../records/idempotency-key.js';
-import type { Fingerprint, StoredKey } from '../../records/idempotency-key.js';
+import { keyWeight } from '../../records/jobs/idempotency-key.js';
+import type { Fingerprint, StoredKey } from '../../records/jobs/idempotency-key.js';
 import { DuplicateStore } from './duplicate-store.js';
 
 /** The fields of idempotency keys, except their queue, in columns outside the JavaScript heap. */

@@ -6,7 +6,7 @@ import type { Timed, TimerIndex } from '../../../collections/timer-index.js';
 import { count, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import type { RateLimit } from '../../records/queue.js';
+import type { RateLimit } from '../../records/queues/queue.js';
 import { fullAtMs, fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
 import type { BucketLevel } from './token-bucket.js';
 

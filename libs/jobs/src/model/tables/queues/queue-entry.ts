@@ -1,10 +1,10 @@
 import type { WorkBudget } from '../backlog/work-budget.js';
-import { NO_QUEUE_SETTINGS } from '../../records/queue.js';
-import type { QueueBlock, QueueRecord } from '../../records/queue.js';
-import type { JobState } from '../../records/job.js';
+import { NO_QUEUE_SETTINGS } from '../../records/queues/queue.js';
+import type { QueueBlock, QueueRecord } from '../../records/queues/queue.js';
+import type { JobState } from '../../records/jobs/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
-import { withResources } from '../../records/resources.js';
-import type { Resources } from '../../records/resources.js';
+import { withResources } from '../../records/workers/resources.js';
+import type { Resources } from '../../records/workers/resources.js';
 import { KeyGroups } from './key-groups.js';
 import type { ReadyJobs } from './key-groups.js';
 import { MAX_REFILLING_KEYS } from './key-rates.js';
@@ -15,7 +15,7 @@ import type { ReadyIndex } from './ready-index.js';
 import type { QueueUsage } from './sharing.js';
 import { JobList } from '../../storage/job-list.js';
 import { countInRange, isInRange, rangeOf, visitSlice } from '../../storage/job-range.js';
-import type { JobRange } from '../../records/sweep.js';
+import type { JobRange } from '../../records/jobs/sweep.js';
 
 const MAX_SCANNED_FOR_READY = 2_000;
 

@@ -1,5 +1,5 @@
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queue.js';
-import type { QueueSettings } from '../../records/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queues/queue.js';
+import type { QueueSettings } from '../../records/queues/queue.js';
 import { count, flag, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queue.js';
-import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../records/queue.js';
-import type { QueueRetention } from '../../records/retention.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queues/queue.js';
+import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../records/queues/queue.js';
+import type { QueueRetention } from '../../records/queues/retention.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { KeyRates } from './key-rates.js';

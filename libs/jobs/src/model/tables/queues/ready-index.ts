@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
-import type { AttemptRecord, JobSpec } from '../../records/job.js';
-import { specToPlace } from '../../records/journal-needs.js';
+import type { AttemptRecord, JobSpec } from '../../records/jobs/job.js';
+import { specToPlace } from '../../records/journals/journal-needs.js';
 import type { ReadyClass, ReadyJob } from './ready-view.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';

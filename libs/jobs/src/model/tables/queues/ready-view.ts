@@ -1,6 +1,6 @@
-import type { JobId } from '../../records/job.js';
-import type { PlacementRequest } from '../../records/placement.js';
-import type { Resources } from '../../records/resources.js';
+import type { JobId } from '../../records/jobs/job.js';
+import type { PlacementRequest } from '../../records/workers/placement.js';
+import type { Resources } from '../../records/workers/resources.js';
 import type { TurnPlace } from './sharing.js';
 
 /**

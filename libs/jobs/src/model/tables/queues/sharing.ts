@@ -1,5 +1,5 @@
 import type { ReadyClass, ReadyJob } from './ready-view.js';
-import type { Resources } from '../../records/resources.js';
+import type { Resources } from '../../records/workers/resources.js';
 
 /** What the planner reads to share workers between queues, and between the keys of a queue. */
 export interface SharingView {

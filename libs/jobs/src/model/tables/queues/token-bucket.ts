@@ -1,4 +1,4 @@
-import type { RateLimit } from '../../records/queue.js';
+import type { RateLimit } from '../../records/queues/queue.js';
 
 /**
  * How full a rate limit's token bucket is. To avoid rounding errors, it is counted in integer units, where one token is

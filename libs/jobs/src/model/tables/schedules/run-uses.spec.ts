@@ -1,6 +1,6 @@
-import { addDays } from '../../records/dates.js';
-import { rememberedDay } from '../../records/day-uses.js';
-import type { RememberedDay } from '../../records/day-uses.js';
+import { addDays } from '../../records/schedules/dates.js';
+import { rememberedDay } from '../../records/schedules/day-uses.js';
+import type { RememberedDay } from '../../records/schedules/day-uses.js';
 import { keyedRowKind } from '../../rows/keyed-rows.js';
 import { RowTable } from '../../rows/rows.js';
 import { HashSum } from '../../rows/hash-sum.js';

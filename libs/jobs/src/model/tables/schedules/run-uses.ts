@@ -1,5 +1,5 @@
-import { isCancellation } from '../../records/day-uses.js';
-import type { RememberedDay, RememberedRun, RunEnding } from '../../records/day-uses.js';
+import { isCancellation } from '../../records/schedules/day-uses.js';
+import type { RememberedDay, RememberedRun, RunEnding } from '../../records/schedules/day-uses.js';
 import { KeyedRow } from '../../rows/keyed-rows.js';
 import type { RowTable } from '../../rows/rows.js';
 

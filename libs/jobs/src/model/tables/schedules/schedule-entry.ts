@@ -1,13 +1,13 @@
-import { jobSource, jobSpec } from '../../records/job.js';
-import type { JobSource, JobSpec } from '../../records/job.js';
-import { keptRuns } from '../../records/kept-runs.js';
-import type { KeptRuns } from '../../records/kept-runs.js';
-import { refusedDeliveries } from '../../records/refused-deliveries.js';
-import type { RefusedDeliveries } from '../../records/refused-deliveries.js';
+import { jobSource, jobSpec } from '../../records/jobs/job.js';
+import type { JobSource, JobSpec } from '../../records/jobs/job.js';
+import { keptRuns } from '../../records/schedules/kept-runs.js';
+import type { KeptRuns } from '../../records/schedules/kept-runs.js';
+import { refusedDeliveries } from '../../records/schedules/refused-deliveries.js';
+import type { RefusedDeliveries } from '../../records/schedules/refused-deliveries.js';
 import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { firingDecision, scheduleResults, scheduleRules, timerProgress } from '../../records/schedule.js';
+import { firingDecision, scheduleResults, scheduleRules, timerProgress } from '../../records/schedules/schedule.js';
 import type {
   CountedOutcome,
   FiringDecision,
@@ -16,14 +16,14 @@ import type {
   ScheduleRules,
   ScheduleSpec,
   TimerProgress,
-} from '../../records/schedule.js';
+} from '../../records/schedules/schedule.js';
 import { Row } from '../../rows/rows.js';
 import type { RowKind } from '../../rows/rows.js';
-import { previousWebhookKey } from '../../records/webhook.js';
-import type { PreviousWebhookKey } from '../../records/webhook.js';
+import { previousWebhookKey } from '../../records/schedules/webhook.js';
+import type { PreviousWebhookKey } from '../../records/schedules/webhook.js';
 import { ScheduleLedger } from './schedule-ledger.js';
-import { runDays } from '../../records/run-days.js';
-import type { RunDays } from '../../records/run-days.js';
+import { runDays } from '../../records/schedules/run-days.js';
+import type { RunDays } from '../../records/schedules/run-days.js';
 
 const scheduleRow = record({
   scheduleId: text,

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { mintJobId } from '../../records/job-id.js';
-import { FIRING_ORIGINS } from '../../records/job.js';
-import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from '../../records/schedule.js';
-import type { FiringDecision } from '../../records/schedule.js';
+import { mintJobId } from '../../records/jobs/job-id.js';
+import { FIRING_ORIGINS } from '../../records/jobs/job.js';
+import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from '../../records/schedules/schedule.js';
+import type { FiringDecision } from '../../records/schedules/schedule.js';
 import { ScheduleLedger } from './schedule-ledger.js';
 
 const times = fc.integer({ min: -1, max: Number.MAX_SAFE_INTEGER });

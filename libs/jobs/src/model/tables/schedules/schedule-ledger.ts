@@ -1,9 +1,9 @@
 import { assert } from '@synod/base';
-import { mintJobId, parseJobId } from '../../records/job-id.js';
-import { FIRING_ORIGINS } from '../../records/job.js';
-import type { FiringOrigin } from '../../records/job.js';
-import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from '../../records/schedule.js';
-import type { FiringDecision, FiringOutcome, FiringReason } from '../../records/schedule.js';
+import { mintJobId, parseJobId } from '../../records/jobs/job-id.js';
+import { FIRING_ORIGINS } from '../../records/jobs/job.js';
+import type { FiringOrigin } from '../../records/jobs/job.js';
+import { FIRING_OUTCOMES, FIRING_REASONS, MAX_KEPT_DECISIONS } from '../../records/schedules/schedule.js';
+import type { FiringDecision, FiringOutcome, FiringReason } from '../../records/schedules/schedule.js';
 
 // Each decision about a schedule's run takes a few consecutive elements of one number array. The following constants
 // are the offsets of a decision's fields within those elements.

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
-import type { RunLane } from '../../records/run-lanes.js';
-import { MAX_WAITING_FIRINGS } from '../../records/schedule.js';
-import type { ScheduleJobs, ScheduleRecord } from '../../records/schedule.js';
+import type { RunLane } from '../../records/schedules/run-lanes.js';
+import { MAX_WAITING_FIRINGS } from '../../records/schedules/schedule.js';
+import type { ScheduleJobs, ScheduleRecord } from '../../records/schedules/schedule.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobStore } from '../../storage/job-store.js';
@@ -10,7 +10,7 @@ import type { RowTable } from '../../rows/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
 import { countActive, UnfinishedRuns } from './unfinished-runs.js';
-import { upstreamsOf } from '../../records/upstreams.js';
+import { upstreamsOf } from '../../records/schedules/upstreams.js';
 import type { JobHandle } from '../../storage/job-handles.js';
 
 const MAX_LISTED_ACTIVE_JOBS = 1_000;

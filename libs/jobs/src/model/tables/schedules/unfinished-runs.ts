@@ -1,5 +1,5 @@
-import { lacksTurn, laneOf, maxRunningOf } from '../../records/run-lanes.js';
-import type { RunLane } from '../../records/run-lanes.js';
+import { lacksTurn, laneOf, maxRunningOf } from '../../records/schedules/run-lanes.js';
+import type { RunLane } from '../../records/schedules/run-lanes.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList } from '../../storage/job-list.js';

@@ -1,5 +1,5 @@
 import { Column } from '../../../collections/column.js';
-import { objectName, parseObjectName } from '../../records/value-store.js';
+import { objectName, parseObjectName } from '../../records/values/value-store.js';
 import type { ValueColumns } from './value-columns.js';
 
 /** How many values one slice examines. */

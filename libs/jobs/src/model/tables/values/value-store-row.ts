@@ -1,5 +1,5 @@
-import { valueStoreRecord } from '../../records/value-store.js';
-import type { ValueStoreRecord } from '../../records/value-store.js';
+import { valueStoreRecord } from '../../records/values/value-store.js';
+import type { ValueStoreRecord } from '../../records/values/value-store.js';
 import { KeyedRow, keyedRowKind } from '../../rows/keyed-rows.js';
 import type { RowTable } from '../../rows/rows.js';
 

@@ -1,5 +1,5 @@
-import { chargedValueBytes, valueUpload } from '../../records/value-store.js';
-import type { ValueUpload } from '../../records/value-store.js';
+import { chargedValueBytes, valueUpload } from '../../records/values/value-store.js';
+import type { ValueUpload } from '../../records/values/value-store.js';
 import { KeyedRows, keyedRowKind } from '../../rows/keyed-rows.js';
 import type { KeyedRow } from '../../rows/keyed-rows.js';
 import type { RowTable } from '../../rows/rows.js';

@@ -1,12 +1,12 @@
 import { added, count, orUndefined, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { withResources } from '../../records/resources.js';
-import type { Resources } from '../../records/resources.js';
-import { workerHold } from '../../records/worker-hold.js';
-import type { WorkerHold } from '../../records/worker-hold.js';
-import { workerDescription, workerLoss, workerScheduling, workerState } from '../../records/worker.js';
-import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from '../../records/worker.js';
+import { withResources } from '../../records/workers/resources.js';
+import type { Resources } from '../../records/workers/resources.js';
+import { workerHold } from '../../records/workers/worker-hold.js';
+import type { WorkerHold } from '../../records/workers/worker-hold.js';
+import { workerDescription, workerLoss, workerScheduling, workerState } from '../../records/workers/worker.js';
+import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from '../../records/workers/worker.js';
 import type { ActiveAttempt, AttemptEntry } from '../../storage/attempt-entry.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { Row } from '../../rows/rows.js';

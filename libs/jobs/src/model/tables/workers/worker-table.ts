@@ -1,10 +1,10 @@
 import { assert, FairPool } from '@synod/base';
-import type { WorkerDescription, WorkerRecord, WorkerState } from '../../records/worker.js';
+import type { WorkerDescription, WorkerRecord, WorkerState } from '../../records/workers/worker.js';
 import { compareText } from '../../../collections/compare.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { RowTable } from '../../rows/rows.js';
-import type { WorkerHold } from '../../records/worker-hold.js';
+import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
 

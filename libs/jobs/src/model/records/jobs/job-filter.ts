@@ -1,0 +1,95 @@
+import type { JobId, JobRecord, JobState } from './job.js';
+import { containsText } from './text-search.js';
+import { childGroupOf } from '../workflows/workflow.js';
+
+export interface JobFilter {
+  /** The states to match. Empty matches all states. */
+  readonly states: readonly JobState[];
+  /** The queue to match. Empty matches all queues. */
+  readonly queue: string;
+  /** Labels that the job must have, with exactly these values. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Matches jobs with this unique key. */
+  readonly uniqueKey?: string;
+  /** Matches jobs of the handler with exactly this name. */
+  readonly handler?: string;
+  /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
+  readonly text?: string;
+  /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
+  readonly schedule?: string;
+  /** Matches jobs whose record lists an attempt on this worker. Empty or absent matches any job. */
+  readonly worker?: string;
+  /** Matches the children of this job. Child jobs are only listed if `parent`, `worker` or `childJobs` is set. */
+  readonly parent?: string;
+  /** Matches the child jobs that workers run, in place of their workflows and arrays. */
+  readonly childJobs?: boolean;
+  /** Matches the `wait` steps and handler jobs that are waiting for a signal. */
+  readonly awaitingSignal?: boolean;
+  /** Matches jobs whose run is for this day, such as `2026-12-20`. */
+  readonly date?: string;
+  /**
+   * Returns the date of the run that a workflow or array belongs to. Child jobs store no date, so without this function
+   * they never match `date`.
+   */
+  readonly dateOfParent?: (jobId: JobId) => string | undefined;
+  /**
+   * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
+   * returned by `childGroupOf`.
+   */
+  readonly partGroup?: number;
+  /** Matches jobs that were submitted at this time or later. */
+  readonly sinceMs?: number;
+  /** Matches jobs that were submitted before this time. */
+  readonly untilMs?: number;
+}
+
+/** The fields of a job that filters read. */
+export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs' | 'uniqueKey'>;
+  readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
+  readonly part?: JobRecord['part'] | undefined;
+  readonly parts?: object | undefined;
+  readonly waitReason?: JobRecord['waitReason'] | undefined;
+  readonly attempts: readonly { readonly workerId: string }[];
+}
+
+/** Whether the job matches the filter. */
+export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
+  const { state, submittedAtMs } = job;
+  const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
+  if (!matchesParent(job, filter)) return false;
+  if (filter.awaitingSignal && job.waitReason !== 'signal') return false;
+  if (states.length > 0 && !states.includes(state)) return false;
+  if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
+  if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
+  if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
+  if (queue !== '' && queue !== job.spec.queue) return false;
+  if (filter.uniqueKey !== undefined && filter.uniqueKey !== job.spec.uniqueKey) return false;
+  if (filter.handler !== undefined && filter.handler !== handlerOf(job)) return false;
+  for (const label in labels) {
+    const own = job.spec.labels;
+    if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
+  }
+  if (filter.date !== undefined && dateOf(job, filter) !== filter.date) return false;
+  return filter.text === undefined || containsText(job, filter.text);
+}
+
+/** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */
+export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'part'>): string | undefined {
+  return firing?.scheduleId ?? part?.scheduleId;
+}
+
+function handlerOf({ spec: { task } }: FilteredJob): string | undefined {
+  return task.kind === 'handler' ? task.handler : undefined;
+}
+
+function dateOf({ spec, firing, part }: FilteredJob, { dateOfParent }: JobFilter): string | undefined {
+  return part === undefined ? (spec.inputs?.date ?? firing?.date) : dateOfParent?.(part.parent);
+}
+
+function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {
+  const { parent, partGroup, worker = '', childJobs = false, awaitingSignal = false } = filter;
+  if (childJobs && parts !== undefined) return false;
+  if (parent === undefined) return part === undefined || worker !== '' || childJobs || awaitingSignal;
+  return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
+}
