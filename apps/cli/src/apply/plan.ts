@@ -1,6 +1,6 @@
 import type { DefinitionChange } from '@synod/client';
 import { bundlesOf } from '@synod/job-file';
-import { placed } from '../commands/submit-files.js';
+import { placed } from '../commands/submit/submit-files.js';
 import { localContentOf } from '../files/local-content.js';
 import type { CliSession } from '../session/session.js';
 import { waitNoticesOfFiles } from '../validation/wait-notices.js';

@@ -1,0 +1,107 @@
+import { resolve } from 'node:path';
+import { VERSION } from '@synod/base';
+import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
+import { UsageError, type UsageCommand } from '@synod/config';
+import { exportedFile, isKnown } from '@synod/job-file';
+import { exportBundles } from '../../files/export-bundles.js';
+import { withExamples } from '../../flags/flags.js';
+import { writeAtomically } from '../../io/atomic-write.js';
+import { writeOut } from '../../io/io.js';
+import { secretFieldNames } from '../../output/secret-text.js';
+import type { CliSession } from '../../session/session.js';
+import { exportPayloads } from '../../values/export-payloads.js';
+
+const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
+
+export function addExportCommand(cluster: UsageCommand, session: CliSession): void {
+  const command = cluster
+    .command('export')
+    .summary('export queues and schedules as a job file')
+    .description(
+      'Writes schedules, working days and queue settings as YAML that `synod apply` accepts, for review or for moving them to ' +
+        'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
+        'as secret. Large payloads and the files that scheduled jobs send are written to the folder NAME.files beside ' +
+        'the file; only admins may export such files. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
+        'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
+    )
+    .argument('[file]', 'file to write (default: standard output)');
+  withExamples(command, [
+    ['synod cluster export | diff production.yaml -', 'show what was changed by hand'],
+    [
+      'synod cluster export all.yaml && SYNOD_ADDRESS=new:7401 synod apply all.yaml',
+      'copy queues and schedules to another cluster',
+    ],
+  ]);
+  command.action(async (file?: string) => {
+    const { client, io } = session;
+    const queues = await client.queues.list();
+    const schedules: Schedule[] = [];
+    for await (const schedule of client.schedules.list()) {
+      const reason = reasonToLeaveOut(schedule);
+      if (reason === undefined) schedules.push(schedule);
+      else {
+        session.note(`schedule ${schedule.scheduleId} is left out: ${reason}`);
+        session.exitStatus = 1;
+      }
+    }
+    const workdays = await listWorkdays(session);
+    const isPrinted = file === undefined || file === '-';
+    const target = isPrinted ? undefined : file;
+    const exported = await exportPayloads(session, await exportBundles(session, schedules, target), target);
+    const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
+    if (text === undefined) {
+      const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';
+      throw new UsageError({ code: 'invalidCombination', option: '--output' }, message);
+    }
+    if (isPrinted) await writeOut(io.stdout, text);
+    else {
+      await writeAtomically(resolve(file), [Buffer.from(text)], 'the export');
+      const shown = { file, queues: queues.length, schedules: schedules.length };
+      await session.show(shown, () => `${file} holds ${schedules.length} schedules, and the queue settings\n`);
+    }
+    for (const { scheduleId, pauseReason } of schedules) noteReason(session, `schedule ${scheduleId}`, pauseReason);
+    for (const { scheduleId, spec } of schedules) {
+      const hidden = [...secretFieldNames(spec.job), ...(spec.webhook ? ['webhook key'] : [])].join(', ');
+      if (hidden !== '')
+        session.note(`schedule ${scheduleId} has secret values, which another cluster has to be given: ${hidden}`);
+    }
+    for (const { queue, pauseReason } of queues) noteReason(session, `queue ${queue}`, pauseReason);
+    // Ignore a failure to list the notifications. An older cluster doesn't support them, and a token that is limited to
+    // certain queues isn't allowed to list them.
+    for (const { name } of await client.notifications.list().catch(() => []))
+      session.note(`notification ${name} is not in it: submit its own file`);
+    for (const note of leftOut(await client.clusterStatus())) session.note(note);
+  });
+}
+
+function reasonToLeaveOut({ spec: { job } }: Schedule): string | undefined {
+  if (!isKnown(job)) return "this program doesn't know what it runs, a newer one does";
+  return job.workflow?.steps.length === 0 ? 'its steps are too large to be read back: use its own file' : undefined;
+}
+
+/** Lists the sets of working days. An older cluster doesn't know the call, and has no sets. */
+async function listWorkdays({ client }: CliSession): Promise<readonly WorkdaySet[]> {
+  try {
+    return await client.workdays.list();
+  } catch (error) {
+    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
+    throw error;
+  }
+}
+
+function noteReason(session: CliSession, what: string, reason: string): void {
+  if (reason !== '') session.note(`${what} is paused, and the file doesn't say why: ${reason}`);
+}
+
+/** Returns notes on what the export omits: unfinished jobs, and settings that this CLI version may not know. */
+function leftOut({ jobsByState, members }: ClusterStatus): string[] {
+  const unfinished = Object.entries(jobsByState).filter(([state]) => !FINAL_STATES.includes(state));
+  const jobs = unfinished.reduce((sum, [, count]) => sum + count, 0);
+  const others = [...new Set(members.map(({ version }) => version))].filter((it) => it !== '' && it !== VERSION);
+  return [
+    ...(jobs === 0 ? [] : [`${jobs} unfinished jobs are not in it: synod cluster backup keeps them`]),
+    ...(others.length === 0
+      ? []
+      : [`coordinators run ${others.join(', ')}, and this program ${VERSION}: it leaves out what it doesn't know`]),
+  ];
+}

@@ -1,0 +1,29 @@
+import { useCli } from '../../testing/cli-bench.spec-support.js';
+
+const cli = useCli();
+
+it('submit --clean-up-timeout sets the time in which a cancelled job may clean up', async () => {
+  await expect(cli.run('submit', '--handler', 'trip', '--clean-up-timeout', '10m')).resolves.toBe(0);
+  expect(cli.cluster.jobs.get('j1')?.spec).toMatchObject({ cleanUpTimeoutMs: '600000' });
+});
+
+it('job cancel forces a cancellation only with --force', async () => {
+  await cli.run('submit', '--handler', 'trip');
+  await cli.run('job', 'cancel', 'j1');
+  await cli.run('job', 'cancel', 'j1', '--force');
+  expect(cli.cluster.cancelled).toEqual([
+    { jobId: 'j1', reason: '' },
+    { jobId: 'j1', reason: '', force: true },
+  ]);
+});
+
+it.each([
+  ['CLEAN_UP_STATE_RUNNING', /^clean-up: +running, until .*\n +to stop it: synod job cancel j1 --force$/m],
+  ['CLEAN_UP_STATE_FINISHED', /^clean-up: +finished$/m],
+  ['CLEAN_UP_STATE_TIMED_OUT', /^clean-up: +not finished: it timed out$/m],
+] as const)('job show describes a clean-up in the state %s', async (state, line) => {
+  const cleanUp = { state, deadlineMs: 1_000 };
+  cli.cluster.jobs.set('j1', { jobId: 'j1', spec: { handler: { handler: 'trip' } }, cleanUp });
+  await expect(cli.run('job', 'show', 'j1')).resolves.toBe(0);
+  expect(cli.io.stdout.text).toMatch(line);
+});

@@ -1,0 +1,50 @@
+import { UsageError } from '@synod/config';
+import type { UsageCommand } from '@synod/config';
+import { withExamples } from '../../flags/flags.js';
+import { progressText, stateOf, stepWarnings } from '../../output/child-jobs-text.js';
+import { graphSvg } from '../../output/graph-svg.js';
+import { graphText } from '../../output/graph-text.js';
+import { signalCommands } from '../../output/signal-text.js';
+import type { CliSession } from '../../session/session.js';
+import { addWatchFlag, watching } from '../../waiting/watch.js';
+import type { WatchFlags } from '../../waiting/watch.js';
+import { addWorkflowRetry } from './workflow-retry.js';
+
+export function addWorkflowCommand(root: UsageCommand, session: CliSession): void {
+  const workflow = root.command('workflow').summary('draw a workflow, or retry its failed steps');
+  addGraph(workflow, session);
+  addWorkflowRetry(workflow, session);
+}
+
+function addGraph(workflow: UsageCommand, session: CliSession): void {
+  const command = workflow
+    .command('graph')
+    .summary('draw the steps of a workflow, with the state of each')
+    .argument('<id>', 'id of the workflow')
+    .option('--svg', 'print the graph as SVG');
+  withExamples(command, [
+    ['synod workflow graph ID --watch', 'redraw the graph as the workflow runs'],
+    ['synod workflow graph ID --svg', 'print an image that you can redirect to a file'],
+  ]);
+  addWatchFlag(command).action(async (jobId: string, flags: WatchFlags & { readonly svg?: boolean }) =>
+    watching(session, flags, async () => {
+      const job = await session.client.get(jobId, { loadResult: false });
+      const { parts, state } = job;
+      if (parts === undefined || parts.steps.length === 0) {
+        throw new UsageError(
+          { code: 'invalidValue', option: '<id>' },
+          `job ${jobId} is no workflow; see: synod job show ${jobId}`,
+        );
+      }
+      if (flags.svg) return session.print(graphSvg(parts.steps));
+      const notes = [
+        ...stepWarnings(parts).map((warning) => `warning: ${warning}\n`),
+        ...signalCommands(job).map((command) => `to go on: ${command}\n`),
+      ];
+      await session.show(
+        { jobId, state, ...parts },
+        ({ steps }) => `${graphText(steps, session.paint)}${notes.join('')}${stateOf(job)}: ${progressText(parts)}\n`,
+      );
+    }),
+  );
+}

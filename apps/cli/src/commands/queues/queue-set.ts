@@ -1,0 +1,172 @@
+import type { PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
+import { option, UsageError, type UsageCommand } from '@synod/config';
+import { anyDelay, InvalidValue } from '@synod/job-file';
+import {
+  ENUM_NAMES,
+  MAX_RUNNING_MAX,
+  MAX_RUNNING_PER_KEY_MAX,
+  MAX_UNFINISHED_MAX,
+  PRIORITY_MAX,
+  QUEUE_WEIGHT_MAX,
+} from '@synod/wire';
+import { Option } from 'commander';
+import { checked, flagParser, withExamples } from '../../flags/flags.js';
+import { rateFlag } from '../../flags/time-flags.js';
+import { lostAfter } from '../../job-options/job-options.js';
+import type { CliSession } from '../../session/session.js';
+
+const maxRunning = option.integer({ summary: '', min: 0, max: MAX_RUNNING_MAX, unit: 'attempts; 0: no limit' });
+const maxRunningPerKey = option.integer({
+  summary: '',
+  min: 0,
+  max: MAX_RUNNING_PER_KEY_MAX,
+  unit: 'attempts; 0: no limit',
+});
+
+interface SetFlags {
+  readonly maxRunning?: number;
+  readonly maxRunningPerKey?: number;
+  readonly rate?: RateLimit | 'none';
+  readonly placement?: PlacementPolicy | 'none';
+  readonly lostAfter?: number;
+  readonly weight?: number | 'none';
+  readonly fair?: boolean;
+  readonly ratePerKey?: RateLimit | 'none';
+  readonly maxUnfinished?: number | 'none';
+  readonly maxPriority?: number | 'none';
+  readonly keepSucceeded?: number | 'none';
+  readonly keepFailed?: number | 'none';
+}
+
+export function addQueueSet(queue: UsageCommand, session: CliSession): void {
+  const command = queue
+    .command('set')
+    .summary('set limits and defaults of a queue')
+    .description(
+      'Changes the given settings and leaves the others unchanged. Running jobs continue, even if they exceed a ' +
+        'new, lower limit.',
+    )
+    .argument('<queue>', 'name of the queue')
+    .option(
+      '--max-running <count>',
+      'maximum concurrent attempts; 0 means no limit',
+      checked('--max-running', maxRunning),
+    )
+    .option(
+      '--max-running-per-key <count>',
+      'maximum concurrent attempts per --limit-key; 0 means no limit',
+      checked('--max-running-per-key', maxRunningPerKey),
+    )
+    .option(
+      '--rate <rate>',
+      'rate limit on job starts, such as 10/1s, or 10/1s/20 with a burst of 20; none removes it',
+      rateFlag('--rate'),
+    )
+    .option(
+      '--rate-per-key <rate>',
+      'like --rate, for each --limit-key separately; none removes it',
+      rateFlag('--rate-per-key'),
+    )
+    .option(
+      '--weight <weight>',
+      'claim on shared workers relative to other queues: 1 to 1000; none removes it',
+      integerOrNone('--weight', 1, QUEUE_WEIGHT_MAX),
+    )
+    .option('--fair', "let the queue's limit keys take turns")
+    .option('--no-fair', 'start jobs by priority and age, whatever their limit keys')
+    .option(
+      '--max-unfinished <count>',
+      'refuse new jobs while this many are unfinished; 0 or none means no limit',
+      integerOrNone('--max-unfinished', 0, MAX_UNFINISHED_MAX),
+    )
+    .option(
+      '--max-priority <priority>',
+      'highest priority that counts against other queues and keys: -1000 to 1000; none removes it',
+      integerOrNone('--max-priority', -PRIORITY_MAX, PRIORITY_MAX),
+    )
+    .option(
+      '--keep-succeeded <duration>',
+      'how long jobs are kept after they have succeeded: 0 to 366d; none removes it',
+      durationOrNone('--keep-succeeded'),
+    )
+    .option(
+      '--keep-failed <duration>',
+      'how long failed, expired and cancelled jobs are kept: 0 to 366d; none removes it',
+      durationOrNone('--keep-failed'),
+    )
+    .option(
+      '--lost-after <duration>',
+      "default --lost-after for the queue's jobs: 3s to 24h",
+      checked('--lost-after', lostAfter),
+    )
+    .addOption(
+      new Option(
+        '--placement <policy>',
+        "default placement policy for the queue's jobs; none resets it to leastLoaded",
+      ).choices([...Object.keys(ENUM_NAMES.PlacementPolicy), 'none']),
+    );
+  withExamples(command, [
+    ['synod queue set mail --max-running 4 --rate 100/1m', 'run four jobs at a time, and start at most 100 per minute'],
+    [
+      'synod queue set import --max-running-per-key 2',
+      'run two jobs at a time per customer; submit them with --limit-key CUSTOMER',
+    ],
+    ['synod queue set web --weight 3', 'get three times the workers of another busy queue'],
+    ['synod queue set import --fair --rate-per-key 10/1s', 'serve customers in turn, with ten starts per second each'],
+    ['synod queue set web --keep-succeeded 1h --keep-failed 30d', 'drop finished jobs sooner, also the existing ones'],
+  ]);
+  command.action(async (name: string, flags: SetFlags) => {
+    if (Object.keys(flags).length === 0) {
+      throw new UsageError({ code: 'missingValue' }, 'say what to set; see synod queue set --help');
+    }
+    const { settings, revision: ifRevision } = await current(session, name);
+    const revision = await session.client.queues.set(name, changed(settings, flags), { ifRevision });
+    await session.show({ queue: name, revision }, () => `queue ${name} is at revision ${revision}\n`);
+  });
+}
+
+/** Returns a queue's current settings and revision. An unknown queue has no settings and revision 0. */
+async function current(session: CliSession, name: string): Promise<Pick<Queue, 'settings' | 'revision'>> {
+  const all = await session.client.queues.list();
+  return all.find(({ queue }) => queue === name) ?? { settings: {}, revision: 0 };
+}
+
+function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
+  const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
+  const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
+  return {
+    ...settings,
+    ...(most === undefined ? {} : { maxRunning: most }),
+    ...(perKey === undefined ? {} : { maxRunningPerKey: perKey }),
+    ...(rate === undefined ? {} : { rate: unlessNone(rate) }),
+    // When the placement policy changes, clear the old policy's options. The cluster would reject options that don't
+    // belong to the new policy.
+    ...(placement === undefined ? {} : { placement: unlessNone(placement), placementOptions: undefined }),
+    ...(lostAfterMs === undefined ? {} : { lostAfterMs }),
+    ...(weight === undefined ? {} : { weight: unlessNone(weight) }),
+    ...(fair === undefined ? {} : { fair }),
+    ...(ratePerKey === undefined ? {} : { ratePerKey: unlessNone(ratePerKey) }),
+    ...(maxUnfinished === undefined ? {} : { maxUnfinished: unlessNone(maxUnfinished) ?? 0 }),
+    ...(maxPriority === undefined ? {} : { maxPriority: unlessNone(maxPriority) }),
+    ...(keepSucceeded === undefined ? {} : { keepSucceededMs: unlessNone(keepSucceeded) }),
+    ...(keepFailed === undefined ? {} : { keepFailedMs: unlessNone(keepFailed) }),
+  };
+}
+
+function integerOrNone(flag: string, min: number, max: number): (text: string) => number | 'none' {
+  return flagParser(flag, (text) => {
+    if (text === 'none') return text;
+    const value = Number(text);
+    if (/^-?\d+$/.test(text) && value >= min && value <= max) return value;
+    throw new InvalidValue(`an integer from ${min} to ${max}, or none`);
+  });
+}
+
+function durationOrNone(flag: string): (text: string) => number | 'none' | undefined {
+  const duration = checked(flag, anyDelay);
+  return (text) => (text === 'none' ? text : duration(text));
+}
+
+function unlessNone<Value>(value: Value | 'none'): Value | undefined {
+  return value === 'none' ? undefined : value;
+}

@@ -1,0 +1,248 @@
+import { SynodClientError } from '@synod/client';
+import type { Job, Queue, QueueSettings, RateLimit } from '@synod/client';
+import { formatDuration, option, type UsageCommand } from '@synod/config';
+import { checked, withExamples } from '../../flags/flags.js';
+import { duration, localTime, shortLocalTime } from '../../output/times.js';
+import { purposeColumns } from '../../output/parameter-text.js';
+import type { CliSession } from '../../session/session.js';
+import { counted } from '../../text/counted.js';
+import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
+import { addQueueSet } from './queue-set.js';
+
+const limit = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'jobs' });
+
+export function addQueueCommand(root: UsageCommand, session: CliSession): void {
+  const queue = root
+    .command('queue')
+    .summary('inspect, configure, pause and resume queues, and retry their failed jobs');
+  addList(queue, session);
+  addShow(queue, session);
+  addQueueSet(queue, session);
+  addPause(queue, session);
+  addReset(queue, session);
+  addDeadLetters(queue, session);
+}
+
+function addList(queue: UsageCommand, session: CliSession): void {
+  const command = queue.command('list').summary('list the queues that have jobs or limits');
+  withExamples(command, [
+    ['synod queue list', 'show the job counts of each queue'],
+    ['synod queue list --watch', 'refresh every 2 s until Ctrl-C'],
+  ]);
+  addWatchFlag(command).action(async (flags: WatchFlags) => {
+    const columns = [
+      { title: 'queue', value: (it: Queue) => it.queue, shrinks: true },
+      { title: 'state', value: stateOf },
+      { title: 'waiting', value: (it: Queue) => String(it.waiting), align: 'right' as const, dispensable: 2 },
+      { title: 'ready', value: (it: Queue) => String(it.ready), align: 'right' as const },
+      { title: 'running', value: (it: Queue) => runningText(it), align: 'right' as const },
+      { title: 'dead letters', value: (it: Queue) => String(it.deadLetters), align: 'right' as const, dispensable: 3 },
+      { title: 'limits', value: (it: Queue) => limitsText(it.settings), shrinks: true, dispensable: 1 },
+    ];
+    const printQueues = async () =>
+      session.showList(await session.client.queues.list(), columns, 'no queue has jobs or limits');
+    await watching(session, flags, printQueues);
+  });
+}
+
+function runningText({ running, settings }: Queue): string {
+  const { maxRunning: most = 0 } = settings;
+  return most === 0 ? String(running) : `${running}/${most}`;
+}
+
+function limitsText(settings: QueueSettings): string {
+  const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
+  const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
+  const parts = [
+    ...(weight === undefined ? [] : [`weight ${weight}`]),
+    ...(fair ? ['keys take turns'] : []),
+    ...(perKey === 0 ? [] : [`${perKey} a key`]),
+    ...(rate === undefined ? [] : [rateText(rate)]),
+    ...(ratePerKey === undefined ? [] : [`${rateText(ratePerKey)} a key`]),
+    ...(maxUnfinished === 0 ? [] : [`at most ${maxUnfinished} unfinished`]),
+    ...(maxPriority === undefined ? [] : [`priority at most ${maxPriority}`]),
+    ...(placement === undefined ? [] : [placement]),
+    ...(lostAfterMs === 0 ? [] : [`lost after ${formatDuration(lostAfterMs)}`]),
+    ...(keepSucceededMs === undefined ? [] : [`succeeded kept ${formatDuration(keepSucceededMs)}`]),
+    ...(keepFailedMs === undefined ? [] : [`failed kept ${formatDuration(keepFailedMs)}`]),
+  ];
+  return parts.join('; ') || '-';
+}
+
+/** Formats a rate limit in the syntax of `queue set --rate`. */
+function rateText({ tokens, perMs, burst = tokens }: RateLimit): string {
+  return `${tokens}/${formatDuration(perMs)}${burst === tokens ? '' : `/${burst}`}`;
+}
+
+function addShow(queue: UsageCommand, session: CliSession): void {
+  const command = queue.command('show').summary('show a queue').argument('<queue>', 'name of the queue');
+  withExamples(command, [['synod queue show mail --output json', 'print the queue as an object, with its revision']]);
+  addWatchFlag(command).action(async (name: string, flags: WatchFlags) =>
+    watching(session, flags, async () => {
+      const found = await session.client.queues.get(name);
+      await session.show(found, queueText);
+    }),
+  );
+}
+
+function stateOf({ paused, jobsToReindex }: Queue): string {
+  if (paused) return 'paused';
+  return jobsToReindex === undefined ? 'active' : 'reindexing';
+}
+
+function queueText(queue: Queue): string {
+  const why = queue.pauseReason === '' ? '' : ` (${queue.pauseReason})`;
+  const lines: [string, string][] = [
+    ['queue', queue.queue],
+    ['state', queue.paused ? `paused${why}` : stateOf(queue)],
+    ['running', runningText(queue)],
+    [
+      'ready',
+      `${queue.ready}${queue.waitingForKey === 0 ? '' : `, of these ${queue.waitingForKey} wait for their key`}`,
+    ],
+    ['oldest ready', duration(0, queue.oldestReadyMs)],
+    ['waiting', String(queue.waiting)],
+    ['dead letters', String(queue.deadLetters)],
+    ['limits', limitsText(queue.settings)],
+  ];
+  if (queue.jobsToReindex !== undefined) lines.push(['to reindex', `${queue.jobsToReindex}; no job starts until then`]);
+  if (queue.unfinished !== undefined) lines.push(['unfinished', `${queue.unfinished}/${queue.settings.maxUnfinished}`]);
+  if (queue.share !== undefined) lines.push(['share', shareText(queue)]);
+  if (queue.tokens !== undefined) {
+    const next = queue.nextTokenMs === undefined ? '' : `, next at ${localTime(queue.nextTokenMs)}`;
+    lines.push(['tokens', `${queue.tokens}${next}`]);
+  }
+  if (queue.set !== undefined) lines.push(['set', queue.set]);
+  return lines.map(([name, value]) => `${`${name}:`.padEnd(14)} ${value}\n`).join('');
+}
+
+function shareText({ share = 0, fairShare = 0, settings: { weight = 1 } }: Queue): string {
+  const percent = (fraction: number) => `${Number((fraction * 100).toFixed(1))}%`;
+  return `${percent(share)} of the cluster; its fair share at weight ${weight} is ${percent(fairShare)}`;
+}
+
+function addPause(queue: UsageCommand, session: CliSession): void {
+  const pause = queue
+    .command('pause')
+    .summary("stop starting a queue's jobs; running jobs continue")
+    .argument('<queue>', 'name of the queue')
+    .option('--reason <text>', 'reason to record');
+  withExamples(pause, [
+    ['synod queue pause mail --reason "server moves"', 'pause until you run synod queue resume mail'],
+  ]);
+  pause.action(async (name: string, { reason = '' }: { readonly reason?: string }) => {
+    await session.client.queues.pause(name, { reason });
+    await session.show({ queue: name, paused: true }, () => `queue ${name} is paused\n`);
+  });
+  const resume = queue.command('resume').summary('resume a paused queue').argument('<queue>', 'name of the queue');
+  withExamples(resume, [['synod queue resume mail', 'pending jobs start again']]);
+  resume.action(async (name: string) => {
+    await session.client.queues.resume(name);
+    await session.show({ queue: name, paused: false }, () => `queue ${name} is active\n`);
+  });
+}
+
+function addReset(queue: UsageCommand, session: CliSession): void {
+  const command = queue
+    .command('reset')
+    .summary('remove all limits and defaults of a queue, and resume it')
+    .argument('<queue>', 'name of the queue');
+  withExamples(command, [['synod queue reset mail', "the queue's jobs are kept"]]);
+  command.action(async (name: string) => {
+    await session.client.queues.reset(name);
+    await session.show({ queue: name, revision: 0 }, () => `queue ${name} is reset to the defaults\n`);
+  });
+}
+
+const REDRIVEN_AT_ONCE = 1_000;
+
+/** Adds to the error of a redrive how many jobs its earlier calls retried, as when the queue reaches its cap midway. */
+function withProgress(error: unknown, redriven: number): unknown {
+  if (redriven === 0 || !(error instanceof SynodClientError)) return error;
+  const progress = `only ${counted(redriven, 'job runs', 'jobs run')} again`;
+  return new SynodClientError(error.facts, `${progress}. ${error.message}`, { cause: error.cause });
+}
+
+function addDeadLetters(queue: UsageCommand, session: CliSession): void {
+  const list = queue
+    .command('dead-letters')
+    .summary('list failed and expired jobs of a queue, newest first')
+    .argument('<queue>', 'name of the queue')
+    .option('--limit <count>', 'maximum number of jobs to list (default 100)', checked('--limit', limit));
+  withExamples(list, [
+    ['synod queue dead-letters mail', 'then inspect a job with synod job show ID, or retry it with synod job retry ID'],
+  ]);
+  list.action(async (name: string, { limit: most = 100 }: { readonly limit?: number }) => {
+    const jobs: Job[] = [];
+    for await (const job of session.client.list({ states: ['failed', 'expired'], queue: name })) {
+      if (jobs.push(job) >= most) break;
+    }
+    const columns = [
+      { title: 'job', value: (job: Job) => job.jobId },
+      { title: 'state', value: (job: Job) => job.state },
+      ...purposeColumns(jobs),
+      {
+        title: 'finished',
+        value: (job: Job) => localTime(job.finishedAtMs),
+        narrow: (job: Job) => shortLocalTime(job.finishedAtMs),
+      },
+      { title: 'why', value: (job: Job) => job.parts?.failure || job.attempts.at(-1)?.message || '-', shrinks: true },
+    ];
+    await session.showList(jobs, columns, `queue ${name} has no dead letters`);
+  });
+  const redrive = queue
+    .command('redrive')
+    .summary("retry a queue's failed and expired jobs, oldest first")
+    .argument('<queue>', 'name of the queue')
+    .option('--limit <count>', 'maximum number of jobs to retry (default: all)', checked('--limit', limit));
+  withExamples(redrive, [['synod queue redrive mail --limit 1', 'retry a single job first']]);
+  redrive.action(async (name: string, { limit: most = Infinity }: { readonly limit?: number }) => {
+    let redriven = 0;
+    let filesExpired: number | undefined;
+    let duplicates: number | undefined;
+    let needOwnRetry: number | undefined;
+    let moreInHistory = false;
+    for (let more = true; more && redriven < most;) {
+      const answer = await session.client.queues
+        .redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) })
+        .catch((error: unknown) => {
+          throw withProgress(error, redriven);
+        });
+      redriven += answer.redriven;
+      filesExpired = answer.filesExpired;
+      duplicates = answer.duplicates;
+      needOwnRetry = answer.needOwnRetry;
+      moreInHistory = answer.moreInHistory === true;
+      more = answer.more && answer.redriven > 0;
+    }
+    if (duplicates !== undefined) {
+      session.note(
+        `${counted(duplicates, 'job was', 'jobs were')} left out: an unfinished job has the same unique key`,
+      );
+    }
+    if (needOwnRetry !== undefined) {
+      session.note(
+        `${counted(needOwnRetry, 'job was', 'jobs were')} left out because of durable steps or called jobs; ` +
+          `list them with synod queue dead-letters ${name}, and retry each with synod job retry ID`,
+      );
+    }
+    const leftOut =
+      filesExpired === undefined
+        ? ''
+        : `${counted(filesExpired, 'job was', 'jobs were')} left out: the files have expired, so submit again\n`;
+    const older = moreInHistory
+      ? `older dead letters have moved to the history, where redrive doesn't reach them; retry them with: synod bulk retry --queue ${name}\n`
+      : '';
+    await session.show(
+      {
+        queue: name,
+        redriven,
+        ...(filesExpired !== undefined && { filesExpired }),
+        ...(duplicates !== undefined && { duplicates }),
+        ...(needOwnRetry !== undefined && { needOwnRetry }),
+        ...(moreInHistory && { moreInHistory }),
+      },
+      () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}${older}`,
+    );
+  });
+}

@@ -1,0 +1,119 @@
+import { resolve } from 'node:path';
+import type { Caller } from '@synod/client';
+import { decodeText, option, readConfigFile, type UsageCommand } from '@synod/config';
+import { CliError } from '../../errors/failure.js';
+import { checked, withExamples } from '../../flags/flags.js';
+import { readAll } from '../../io/io.js';
+import { localTime } from '../../output/times.js';
+import { CONTEXT_NAME } from '../../session/contexts.js';
+import { KEYS_OF_FILE, type CliSession } from '../../session/session.js';
+
+const contextName = checked('the name', option.string({ summary: '', ...CONTEXT_NAME }));
+const MAX_TOKEN_BYTES = 4_096;
+
+/** Adds the commands that select a cluster and an identity: login, logout, whoami and context. */
+export function addLoginCommands(root: UsageCommand, session: CliSession): void {
+  const login = root
+    .command('login')
+    .summary('save the address, certificates and token of a cluster')
+    .description(
+      'Verifies the token and saves it, with the connection flags, as a context in ~/.config/synod. Later ' +
+        'commands use that context. If neither --token nor SYNOD_TOKEN is set, prompts for the token or reads it ' +
+        'from standard input.',
+    )
+    .argument(
+      '[name]',
+      'name of the context (default: the context in use for these addresses, otherwise "default")',
+      contextName,
+    );
+  withExamples(login, [
+    [
+      'synod login prod --address a:7401 --tls-ca ca.pem --tls-cert ann.pem --tls-key ann.key',
+      'prompt for the token and save the context prod',
+    ],
+  ]);
+  login.action((name?: string) => logIn(root, session, name));
+
+  const logout = root
+    .command('logout')
+    .summary('remove a saved context; its token stays valid')
+    .argument('[name]', 'name of the context (default: the current one)');
+  withExamples(logout, [['synod logout', 'later commands use the local cluster again']]);
+  logout.action(async (given?: string) => {
+    const name = given ?? session.globals.context ?? session.contexts.current() ?? 'default';
+    session.contexts.remove(name);
+    await session.show({ context: name }, () => `the context ${name} is forgotten\n`);
+  });
+
+  const whoami = root.command('whoami').summary('show your identity and role in the cluster');
+  withExamples(whoami, [
+    ['synod whoami --output json', 'print an object with access, principal, and token (with role and queues)'],
+  ]);
+  whoami.action(async () => session.show(await session.client.access.caller(), callerText));
+
+  addContextCommand(root, session);
+}
+
+function addContextCommand(root: UsageCommand, session: CliSession): void {
+  const context = root.command('context').summary('list and switch between the clusters saved by login');
+  const list = context.command('list').summary('list saved contexts');
+  withExamples(list, [['synod context list', 'the current context is marked with *']]);
+  list.action(async () => {
+    const { contexts } = session;
+    const rows = contexts.names().map((name) => ({
+      name,
+      current: name === contexts.current(),
+      addresses: [readConfigFile(contexts.fileOf(name), KEYS_OF_FILE).get('address')?.value ?? []].flat() as string[],
+    }));
+    await session.showList(
+      rows,
+      [
+        { title: 'context', value: ({ name, current }) => (current ? `${name} *` : name) },
+        { title: 'addresses', value: ({ addresses }) => addresses.join(',') },
+      ],
+      'no contexts: synod login makes one',
+    );
+  });
+  const use = context.command('use').summary('set the current context').argument('<name>', 'name of the context');
+  withExamples(use, [['synod context use prod', 'switch to prod; for a single command, pass --context prod instead']]);
+  use.action(async (name: string) => {
+    await session.contexts.use(name);
+    await session.show({ context: name }, () => `the context is ${name}\n`);
+  });
+}
+
+async function logIn(root: UsageCommand, session: CliSession, given: string | undefined): Promise<void> {
+  const { io, contexts } = session;
+  if (root.getOptionValue('token') === undefined && !io.env['SYNOD_TOKEN']) {
+    const typed = io.askHidden
+      ? await io.askHidden('token (none for an open cluster): ')
+      : decodeText(await readAll(io.stdin, MAX_TOKEN_BYTES), 'standard input');
+    if (typed.trim() !== '') session.useToken(typed.trim());
+  }
+  const { address, token, tlsCert, tlsKey, tlsCa, insecure, context } = session.globals;
+  const caller = await session.client.access.caller();
+  if (token !== undefined && caller.token === undefined) {
+    throw new CliError(
+      'tokenUnknown',
+      'this token is not valid for this cluster, which is open: give another, or none',
+    );
+  }
+  const name = given ?? context ?? 'default';
+  const files = Object.entries({ 'tls-cert': tlsCert, 'tls-key': tlsKey, 'tls-ca': tlsCa });
+  await contexts.save(name, {
+    address,
+    ...Object.fromEntries(files.flatMap(([key, file]) => (file ? [[key, resolve(file)]] : []))),
+    ...(insecure ? { insecure } : {}),
+    ...(token === undefined ? {} : { token }),
+  });
+  await contexts.use(name);
+  await session.show({ context: name, ...caller }, (shown) => `the context is ${name}: ${callerText(shown)}`);
+}
+
+function callerText({ access, principal, token }: Caller): string {
+  const open = access === 'open' ? '; the cluster is open, and needs no token' : '';
+  if (token === undefined) return `${principal || 'not known'}${open}\n`;
+  const queues = token.queues.length === 0 ? 'all queues' : `queues ${token.queues.join(', ')}`;
+  const end = token.expiresAtMs === undefined ? '' : `, until ${localTime(token.expiresAtMs)}`;
+  return `${principal}, role ${token.role}, ${queues}${end}${open}\n`;
+}
