@@ -300,11 +300,11 @@ export function clientTypesModules(root) {
   const results = declare(RESULTS, resultDeclaration).join('\n');
   const inputNames = [...Object.keys(ENUMS), ...Object.keys(INPUTS)];
   return {
-    'input-types.ts': [HEADER + importFor(inputs, SPEC_TYPES, '../spec-types.js'), inputs].join('\n'),
+    'input-types.ts': [HEADER + importFor(inputs, SPEC_TYPES, '../specs/spec-types.js'), inputs].join('\n'),
     'api-types.ts': [
       HEADER +
-        importFor(results, ['ScheduleSpec'], '../schedule-spec.js') +
-        importFor(results, SPEC_TYPES, '../spec-types.js') +
+        importFor(results, ['ScheduleSpec'], '../schedules/schedule-spec.js') +
+        importFor(results, SPEC_TYPES, '../specs/spec-types.js') +
         importFor(results, [...inputNames, 'JobSpec'], './input-types.js'),
       `export type { ${inputNames.join(', ')} } from './input-types.js';\n`,
       results,

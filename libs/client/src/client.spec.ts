@@ -1,7 +1,7 @@
 import type { Clock, Timers } from '@synod/base';
 import { failedPrecondition, rpcError } from '@synod/rpc';
 import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
-import type { UnavailableNotice } from './calls.js';
+import type { UnavailableNotice } from './connection/calls.js';
 import { SynodClient } from './client.js';
 import { SynodClientError } from './errors.js';
 import { FakeCoordinator, Signal, wireJob, type FakeBehaviour, type Writer } from './fake-coordinator.spec-support.js';

@@ -18,16 +18,16 @@ import {
   writeSimulatePlacementRequest,
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
-import { AccessClient } from './access.js';
-import { addressesOr, tokenOr, warnOfSingleAddress } from './addresses.js';
-import { Bundles } from './bundles.js';
-import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
-import { Channels, type ClientSecurity } from './channels.js';
+import { AccessClient } from './admin/access.js';
+import { addressesOr, tokenOr, warnOfSingleAddress } from './connection/addresses.js';
+import { Bundles } from './submit/bundles.js';
+import { Calls, type CallOptions, type UnavailableNotice } from './connection/calls.js';
+import { Channels, type ClientSecurity } from './connection/channels.js';
 import { checked, unknownField } from './convert/checks.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { abortedError, clientError } from './errors.js';
-import { toClientError } from './faults.js';
+import { toClientError } from './connection/faults.js';
 import type {
   Bundle,
   ClusterRelease,
@@ -56,40 +56,46 @@ import type {
   ValueRef,
   Worker,
 } from './generated/api-types.js';
-import { JobSets } from './job-sets.js';
-import { checkFence, getJob, listJobs, type ListOptions } from './jobs.js';
-import { packFiles, type UploadFilesOptions } from './local-files.js';
-import { outgoingMessage, recipientOf, type OutgoingMessage, type Recipient, type SendOptions } from './messages.js';
+import { JobSets } from './jobs/job-sets.js';
+import { checkFence, getJob, listJobs, type ListOptions } from './jobs/jobs.js';
+import { packFiles, type UploadFilesOptions } from './submit/local-files.js';
+import {
+  outgoingMessage,
+  recipientOf,
+  type OutgoingMessage,
+  type Recipient,
+  type SendOptions,
+} from './jobs/messages.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
-import { keyOf, submitUnderKey } from './own-keys.js';
-import { getLines } from './lines.js';
-import { readLogs } from './logs.js';
-import { Notifications } from './notifications.js';
-import { resultOf } from './job-result.js';
-import { readStream } from './read-stream.js';
-import { readProgress, type JobProgress, type ProgressOptions } from './progress.js';
-import { Definitions } from './definitions.js';
-import { QueuesClient } from './queues.js';
-import { Schedules } from './schedules.js';
-import { Secrets } from './secrets.js';
-import { signalJob, type SignalOptions } from './signals.js';
+import { keyOf, submitUnderKey } from './submit/own-keys.js';
+import { getLines } from './output/lines.js';
+import { readLogs } from './output/logs.js';
+import { Notifications } from './admin/notifications.js';
+import { resultOf } from './jobs/job-result.js';
+import { readStream } from './connection/read-stream.js';
+import { readProgress, type JobProgress, type ProgressOptions } from './output/progress.js';
+import { Definitions } from './admin/definitions.js';
+import { QueuesClient } from './admin/queues.js';
+import { Schedules } from './schedules/schedules.js';
+import { Secrets } from './admin/secrets.js';
+import { signalJob, type SignalOptions } from './jobs/signals.js';
 import { dataToUpload, uploadData } from './stored-values/large-messages.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
 import { sendSpecs } from './stored-values/send-specs.js';
 import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
-import { Workdays } from './workdays.js';
+import { Workdays } from './schedules/workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { STREAMED_END } from './submit/streamed-end.js';
-import { Submitter, type SubmitterOptions } from './submitter.js';
+import { Submitter, type SubmitterOptions } from './submit/submitter.js';
 import { systemTime } from './system-time.js';
 import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } from './types.js';
-import { JobWaits, type WaitOptions } from './wait.js';
-import { watch } from './watch.js';
-import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './workers.js';
+import { JobWaits, type WaitOptions } from './waiting/wait.js';
+import { watch } from './waiting/watch.js';
+import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './admin/workers.js';
 import { warningsField } from './convert/warnings.js';
 import { submitResultOf, submitResultsOf, type SubmitResult } from './submit/submit-results.js';
 

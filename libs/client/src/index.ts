@@ -1,11 +1,11 @@
-export type { CallOptions, UnavailableNotice } from './calls.js';
-export type { ClientSecurity } from './channels.js';
+export type { CallOptions, UnavailableNotice } from './connection/calls.js';
+export type { ClientSecurity } from './connection/channels.js';
 export { SynodClient } from './client.js';
 export type { SubmitResult } from './submit/submit-results.js';
 export type { CancelOptions, RetryOptions, SubmitOptions, SynodClientOptions } from './client.js';
-export type { ListOptions } from './jobs.js';
-export { container } from './container.js';
-export { script } from './script.js';
+export type { ListOptions } from './jobs/jobs.js';
+export { container } from './specs/container.js';
+export { script } from './specs/script.js';
 export type {
   AccessMode,
   AccessReport,
@@ -163,7 +163,7 @@ export type {
   Resources,
   WatchOptions,
 } from './types.js';
-export type { WorkerSchedulingChange } from './workers.js';
+export type { WorkerSchedulingChange } from './admin/workers.js';
 export { SynodClientError } from './errors.js';
 export type { FieldViolation, SynodClientErrorCode, SynodClientErrorFacts } from './errors.js';
 export type {
@@ -179,20 +179,20 @@ export type {
   SetScheduleResult,
   TriggerResult,
   WebhookDelivery,
-} from './schedule-types.js';
-export type { JobSelection, JobSetFilter, JobSets } from './job-sets.js';
-export type { Notification, Notifications, NotificationSpec, Trouble } from './notifications.js';
-export type { JobProgress, ProgressOptions } from './progress.js';
-export { readProgressLine } from './progress-line.js';
-export type { ProgressMark } from './progress-line.js';
-export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules.js';
-export type { Bundles, UploadedBundle } from './bundles.js';
+} from './schedules/schedule-types.js';
+export type { JobSelection, JobSetFilter, JobSets } from './jobs/job-sets.js';
+export type { Notification, Notifications, NotificationSpec, Trouble } from './admin/notifications.js';
+export type { JobProgress, ProgressOptions } from './output/progress.js';
+export { readProgressLine } from './output/progress-line.js';
+export type { ProgressMark } from './output/progress-line.js';
+export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from './schedules/schedules.js';
+export type { Bundles, UploadedBundle } from './submit/bundles.js';
 export type { ValueOwner } from './stored-values/transfers.js';
-export type { UploadFilesOptions } from './local-files.js';
-export type { Secrets, SecretUpdate } from './secrets.js';
+export type { UploadFilesOptions } from './submit/local-files.js';
+export type { Secrets, SecretUpdate } from './admin/secrets.js';
 export type { Secret, SecretChange, SecretDeletion, SecretsRekeying } from './generated/api-types.js';
-export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
-export type { ApplyOptions, Definitions, PlanDefinitionsOptions } from './definitions.js';
+export type { Workdays, WorkdaySet, WorkdaysSpec } from './schedules/workdays.js';
+export type { ApplyOptions, Definitions, PlanDefinitionsOptions } from './admin/definitions.js';
 export type {
   AppliedDefinition,
   Definition,
@@ -200,20 +200,20 @@ export type {
   DefinitionConflict,
   DefinitionKind,
   ShownDefinition,
-} from './definition-types.js';
+} from './admin/definition-types.js';
 export type { DurableMiddleware, Middleware, MiddlewareContext } from './middleware/attempts.js';
 export { AttemptStopped, isFailure } from './middleware/outcome-errors.js';
 export type { Submission, SubmitMiddleware } from './middleware/submissions.js';
 export type { AttemptEvent, AttemptOutcome, WorkerEvents } from './worker/core/attempt-events.js';
 export type { HandlerLogEntry, LogOutput } from './worker/core/log-output.js';
-export { readHttpResult } from './http-result.js';
-export { JobFailedError, resultOf } from './job-result.js';
-export { readJsonResult } from './json-result.js';
-export type { HttpResult } from './http-result.js';
-export type { Submitter, SubmitterOptions } from './submitter.js';
+export { readHttpResult } from './jobs/http-result.js';
+export { JobFailedError, resultOf } from './jobs/job-result.js';
+export { readJsonResult } from './jobs/json-result.js';
+export type { HttpResult } from './jobs/http-result.js';
+export type { Submitter, SubmitterOptions } from './submit/submitter.js';
 export { isFinal } from './types.js';
 export type { LoadResultOptions } from './stored-values/stored-results.js';
-export type { WaitOptions } from './wait.js';
+export type { WaitOptions } from './waiting/wait.js';
 export type {
   AbortReason,
   Handler,
@@ -232,12 +232,12 @@ export type { TypedContext } from './worker/handlers/typed-handler.js';
 export type { SafeguardName } from './worker/safeguards/all.js';
 export { SynodWorker } from './worker/worker.js';
 export type { SynodWorkerOptions } from './worker/worker.js';
-export type { QueuesClient } from './queues.js';
+export type { QueuesClient } from './admin/queues.js';
 export type { JobChange } from './client.js';
-export type { AccessClient } from './access.js';
-export type { SendOptions } from './messages.js';
-export type { SignalOptions } from './signals.js';
-export { waitForRun, waitForSignal, workflow } from './workflow.js';
+export type { AccessClient } from './admin/access.js';
+export type { SendOptions } from './jobs/messages.js';
+export type { SignalOptions } from './jobs/signals.js';
+export { waitForRun, waitForSignal, workflow } from './specs/workflow.js';
 export type {
   ItemOutcome,
   RangeWaitResult,
@@ -245,7 +245,7 @@ export type {
   StepOptions,
   WorkflowOptions,
   Workflow,
-} from './workflow.js';
+} from './specs/workflow.js';
 export { Retry, RetryRefused, UnrecoverableError } from './worker/handlers/retries.js';
 export { Snoozed } from './worker/handlers/snooze.js';
 export {

@@ -4,7 +4,7 @@ import { traceAttempts, traceSubmissions } from './opentelemetry.js';
 import { TestClient } from './testing.js';
 import { collectWarnings } from './values/warnings.spec-support.js';
 import { defineHandler } from './worker/handlers/define-handler.js';
-import { workflow } from './workflow.js';
+import { workflow } from './specs/workflow.js';
 
 const warnings = collectWarnings();
 const exporter = new InMemorySpanExporter();

@@ -3,8 +3,8 @@
 export { within } from './convert/checks.js';
 export { scheduleSpecOf, scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';
-export { setNotificationRequest } from './notifications.js';
-export { setQueueRequest } from './queues.js';
+export { setNotificationRequest } from './admin/notifications.js';
+export { setQueueRequest } from './admin/queues.js';
 export { detachLargePayloads } from './stored-values/large-payloads.js';
 export { detachSurplus, detachUnsendable, SIZE_REFUSAL, type Specs } from './stored-values/surplus-payloads.js';
-export { setWorkdaysRequest } from './workdays.js';
+export { setWorkdaysRequest } from './schedules/workdays.js';

@@ -1,5 +1,5 @@
 import { services, type WireJobSpecInput } from '@synod/wire';
-import type { CallOptions } from './calls.js';
+import type { CallOptions } from './connection/calls.js';
 import { SynodClient } from './client.js';
 import type { CancelOptions, RetryOptions, SubmitOptions } from './client.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
@@ -16,16 +16,16 @@ import type {
   SignalResult,
   ValueRef,
 } from './generated/api-types.js';
-import { packFiles, type UploadFilesOptions } from './local-files.js';
-import type { OutgoingMessage, Recipient } from './messages.js';
+import { packFiles, type UploadFilesOptions } from './submit/local-files.js';
+import type { OutgoingMessage, Recipient } from './jobs/messages.js';
 import { withMiddleware, type DurableMiddleware } from './middleware/attempts.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import type { SubmitMiddleware } from './middleware/submissions.js';
-import { keyOf } from './own-keys.js';
-import { signalRequest, type SignalOptions } from './signals.js';
+import { keyOf } from './submit/own-keys.js';
+import { signalRequest, type SignalOptions } from './jobs/signals.js';
 import { checkValueSize, type ValueOwner } from './stored-values/transfers.js';
 import type { SubmitResult } from './submit/submit-results.js';
-import type { Submitter } from './submitter.js';
+import type { Submitter } from './submit/submitter.js';
 import { clusterRules } from './testing/cluster-rules.js';
 import { NoChannels } from './testing/no-channels.js';
 import { readRequest } from './testing/read-request.js';
@@ -34,7 +34,7 @@ import { TestJobs } from './testing/test-jobs.js';
 import { TestSchedules } from './testing/test-schedules.js';
 import { testTime } from './testing/test-time.js';
 import type { JobSpec, LogOptions } from './types.js';
-import type { WaitOptions } from './wait.js';
+import type { WaitOptions } from './waiting/wait.js';
 import type { WorkerEvents } from './worker/core/attempt-events.js';
 import { handlersByName, type WorkerHandlers } from './worker/handlers/handlers.js';
 import { testClientSafeguards, type SafeguardName } from './worker/safeguards/all.js';

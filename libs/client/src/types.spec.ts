@@ -17,7 +17,7 @@ import type {
   ReadWorker,
 } from '@synod/wire';
 import type * as types from './index.js';
-import type { ScheduleSpec, ScheduleTiming } from './schedule-types.js';
+import type { ScheduleSpec, ScheduleTiming } from './schedules/schedule-types.js';
 
 type Forgotten<Published, Read> = Exclude<keyof Read, keyof Published>;
 type KeyOfAny<Union> = Union extends unknown ? keyof Union : never;

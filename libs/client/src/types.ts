@@ -1,8 +1,8 @@
 import type { JobOptions, JobState } from './generated/api-types.js';
-import type { HandlerTaskSpec } from './spec-types.js';
+import type { HandlerTaskSpec } from './specs/spec-types.js';
 
 export type { JobSpec } from './generated/input-types.js';
-export type { HandlerTaskSpec, NeededEnd, ParameterValue, ParameterValues, Resources } from './spec-types.js';
+export type { HandlerTaskSpec, NeededEnd, ParameterValue, ParameterValues, Resources } from './specs/spec-types.js';
 
 /**
  * A job spec whose handler returns a `Result`, as created by {@link defineHandler}. The `~result` property only carries

@@ -43,7 +43,7 @@ LEFT_OUT = {
 
 
 def body_of(class_name: str) -> str:
-    for path in TYPESCRIPT_SOURCES.glob("*.ts"):
+    for path in TYPESCRIPT_SOURCES.rglob("*.ts"):
         if match := re.search(rf"^export class {class_name}\b.*?^}}", path.read_text(encoding="utf-8"), re.M | re.S):
             return match[0]
     raise LookupError(f"there is no class {class_name} in {TYPESCRIPT_SOURCES}")

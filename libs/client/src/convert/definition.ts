@@ -1,8 +1,8 @@
 import type { ReadDefinition, ReadDefinitionChange, WireDefinitionInput } from '@synod/wire';
-import type { Definition, DefinitionChange, DefinitionKind, ShownDefinition } from '../definition-types.js';
-import { setNotificationRequest, type NotificationSpec } from '../notifications.js';
-import { setQueueRequest } from '../queues.js';
-import { setWorkdaysRequest } from '../workdays.js';
+import type { Definition, DefinitionChange, DefinitionKind, ShownDefinition } from '../admin/definition-types.js';
+import { setNotificationRequest, type NotificationSpec } from '../admin/notifications.js';
+import { setQueueRequest } from '../admin/queues.js';
+import { setWorkdaysRequest } from '../schedules/workdays.js';
 import { checked, invalid, required, within } from './checks.js';
 import { scheduleSpecOf, scheduleSpecToWire } from './schedule.js';
 

@@ -8,7 +8,13 @@ import type {
   WireScheduleSpecInput,
   WireTimingInput,
 } from '@synod/wire';
-import type { OnRequest, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
+import type {
+  OnRequest,
+  Schedule,
+  ScheduleDefinition,
+  ScheduleSpec,
+  ScheduleTiming,
+} from '../schedules/schedule-types.js';
 import { isObject, withoutUnset } from '../values/plain.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';

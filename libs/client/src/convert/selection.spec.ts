@@ -1,4 +1,4 @@
-import type { JobSelection } from '../job-sets.js';
+import type { JobSelection } from '../jobs/job-sets.js';
 import { TestClient } from '../testing.js';
 
 const labels = { customer: '42' };

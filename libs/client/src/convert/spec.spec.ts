@@ -1,4 +1,4 @@
-import { readJsonResult } from '../json-result.js';
+import { readJsonResult } from '../jobs/json-result.js';
 import type { JobSpec } from '../types.js';
 import { specsToWire, specToWire } from './spec.js';
 

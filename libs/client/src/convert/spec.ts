@@ -1,7 +1,7 @@
 import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, writeJobSpec } from '@synod/wire';
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { Job, StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
-import { HAS_DEFAULT_DUPLICATE_POLICY } from '../job-options.js';
+import { HAS_DEFAULT_DUPLICATE_POLICY } from '../submit/job-options.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
 import { placeInHandler } from '../values/field-warnings.js';
 import { jsonText } from '../values/write-json.js';

@@ -1,6 +1,6 @@
 import type { SynodClient } from '../client.js';
 import { invalid } from '../convert/checks.js';
-import { Submitter } from '../submitter.js';
+import { Submitter } from '../submit/submitter.js';
 import { TestClient } from '../testing.js';
 import type { JobSpec } from '../types.js';
 import { collectWarnings } from '../values/warnings.spec-support.js';

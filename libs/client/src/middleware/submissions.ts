@@ -1,5 +1,5 @@
 import { invalid, required } from '../convert/checks.js';
-import { snapshotOf } from '../job-options.js';
+import { snapshotOf } from '../submit/job-options.js';
 import type { JobSpec } from '../types.js';
 import { runChain } from './chain.js';
 import { OptionalLabels } from './optional-labels.js';

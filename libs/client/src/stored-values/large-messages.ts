@@ -1,11 +1,11 @@
 // A coordinator stores a message's data when that is needed. The client uploads only what is too large for a request.
 import { JOURNAL_VALUE_MAX_BYTES, SENT_DATA_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
-import type { CallOptions, Calls } from '../calls.js';
+import type { CallOptions, Calls } from '../connection/calls.js';
 import { invalid } from '../convert/checks.js';
 import type { SynodClientError } from '../errors.js';
-import { toClientError } from '../faults.js';
+import { toClientError } from '../connection/faults.js';
 import type { ValueRef } from '../generated/api-types.js';
-import type { OutgoingMessage, Recipient } from '../messages.js';
+import type { OutgoingMessage, Recipient } from '../jobs/messages.js';
 import { unlessThrown } from '../values/text-of.js';
 import { uploadValue } from './transfers.js';
 

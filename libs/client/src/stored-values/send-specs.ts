@@ -1,6 +1,6 @@
-import type { CallOptions, Calls } from '../calls.js';
+import type { CallOptions, Calls } from '../connection/calls.js';
 import { clientError, type SynodClientError } from '../errors.js';
-import { toClientError } from '../faults.js';
+import { toClientError } from '../connection/faults.js';
 import { inParallel } from './in-parallel.js';
 import { detachLargePayloads } from './large-payloads.js';
 import { detachAfterRefusal, detachUnsendable, type Specs } from './surplus-payloads.js';

@@ -2,7 +2,7 @@ import { unavailable } from '@synod/rpc';
 import type { SynodClient } from '../client.js';
 import { wireJob } from '../fake-coordinator.spec-support.js';
 import type { Job } from '../generated/api-types.js';
-import { resultOf } from '../job-result.js';
+import { resultOf } from '../jobs/job-result.js';
 import { FakeStore } from './fake-store.spec-support.js';
 import { refOf } from './large-payloads.js';
 

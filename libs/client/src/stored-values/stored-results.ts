@@ -1,6 +1,6 @@
-import type { Calls } from '../calls.js';
+import type { Calls } from '../connection/calls.js';
 import { clientError, type SynodClientError } from '../errors.js';
-import { toClientError } from '../faults.js';
+import { toClientError } from '../connection/faults.js';
 import type { Attempt, Job } from '../generated/api-types.js';
 import { readValue, type DownloadOptions } from './transfers.js';
 

@@ -2,10 +2,10 @@
 // time that the data takes.
 import { checkedValue, receiveValue, sendValue, sourceOfBytes, TRANSFER_STALL_MS } from '@synod/rpc';
 import { PAYLOAD_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
-import type { CallOptions, Calls, Outage } from '../calls.js';
+import type { CallOptions, Calls, Outage } from '../connection/calls.js';
 import { checked, invalid } from '../convert/checks.js';
 import { abortedError, type SynodClientError } from '../errors.js';
-import { toClientError, tooOldForValues } from '../faults.js';
+import { toClientError, tooOldForValues } from '../connection/faults.js';
 import type { ValueRef } from '../generated/api-types.js';
 import { inParallel } from './in-parallel.js';
 

@@ -9,9 +9,9 @@ import type {
   WireSubmitJobResponse,
   WireSubmitStreamResponse,
 } from '@synod/wire';
-import type { Coordinator } from '../channels.js';
+import type { Coordinator } from '../connection/channels.js';
 import { clientError, type SynodClientError } from '../errors.js';
-import { toClientError } from '../faults.js';
+import { toClientError } from '../connection/faults.js';
 import { realTimers } from '../real-time/timers.js';
 import { packSubmissions, type EncodedSubmission, type TimedSubmission } from './encoded-submission.js';
 

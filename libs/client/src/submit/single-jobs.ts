@@ -1,10 +1,10 @@
 import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import type { WireSubmitJobResponse } from '@synod/wire';
-import type { CallOptions, Calls } from '../calls.js';
-import type { Coordinator } from '../channels.js';
+import type { CallOptions, Calls } from '../connection/calls.js';
+import type { Coordinator } from '../connection/channels.js';
 import { SynodClientError } from '../errors.js';
-import { submitUnderKey } from '../own-keys.js';
-import { SHORT_WAIT_MS } from '../wait.js';
+import { submitUnderKey } from './own-keys.js';
+import { SHORT_WAIT_MS } from '../waiting/wait.js';
 import { decodeSubmission, encodeSubmission } from './encoded-submission.js';
 import type { EncodedSubmission, SingleJobRequest } from './encoded-submission.js';
 import { warnOfHandlerConflict } from './handler-conflict.js';

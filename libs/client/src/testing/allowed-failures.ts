@@ -1,4 +1,4 @@
-import type { ItemOutcome } from '../workflow.js';
+import type { ItemOutcome } from '../specs/workflow.js';
 import { hasFinished, hasStarted, type TestJob } from './test-job.js';
 
 // A cluster's rules for the steps with `allowFailure`.

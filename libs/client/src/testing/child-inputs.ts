@@ -1,5 +1,5 @@
 import type { WirePartInput } from '@synod/wire';
-import { parseResult } from '../job-result.js';
+import { parseResult } from '../jobs/job-result.js';
 import { isObject } from '../values/plain.js';
 import { asJson } from '../worker/stored-values/stored-inputs.js';
 import { allowsFailedItems, hasItems, hasSucceeded, outcomesText } from './allowed-failures.js';

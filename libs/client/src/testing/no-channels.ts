@@ -1,4 +1,4 @@
-import { Channels, type Coordinator } from '../channels.js';
+import { Channels, type Coordinator } from '../connection/channels.js';
 import { clientError } from '../errors.js';
 
 /** A test substitute for the client's connections to a cluster. Every call that would use a connection is rejected. */

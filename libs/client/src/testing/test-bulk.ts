@@ -2,7 +2,7 @@ import { services, writeCountJobsRequest, writeJobFilter, type GivenJobFilter } 
 import { checked } from '../convert/checks.js';
 import { checkedSelection } from '../convert/selection.js';
 import type { BulkResult, JobCounts, JobGrouping } from '../generated/api-types.js';
-import type { JobSelection, JobSetFilter } from '../job-sets.js';
+import type { JobSelection, JobSetFilter } from '../jobs/job-sets.js';
 import { clusterRules, type Selection } from './cluster-rules.js';
 import { readRequest } from './read-request.js';
 import { matches } from './test-filters.js';

@@ -9,18 +9,18 @@ import {
   type WireJobSpec,
   type WireJobSpecInput,
 } from '@synod/wire';
-import { unlessAborted } from '../calls.js';
+import { unlessAborted } from '../connection/calls.js';
 import { checked, invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
 import { specToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk, RetryResult, SignalResult } from '../generated/api-types.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
-import type { SignalRequest } from '../signals.js';
+import type { SignalRequest } from '../jobs/signals.js';
 import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
-import { withWaitLimits, type WaitOptions } from '../wait.js';
+import { withWaitLimits, type WaitOptions } from '../waiting/wait.js';
 import { AttemptEvents } from '../worker/core/attempt-events.js';
 import { AttemptRunner } from '../worker/core/runner.js';
 import type { Handler } from '../worker/handlers/context.js';

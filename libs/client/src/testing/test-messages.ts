@@ -2,7 +2,7 @@ import { JOURNAL_VALUE_MAX_BYTES, services, type WireJobSpec } from '@synod/wire
 import { invalid } from '../convert/checks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import type { SendResult } from '../generated/api-types.js';
-import type { OutgoingMessage, Recipient } from '../messages.js';
+import type { OutgoingMessage, Recipient } from '../jobs/messages.js';
 import { dataToUpload, tooLargeForSecretJob } from '../stored-values/large-messages.js';
 import { unlessThrown } from '../values/text-of.js';
 import { clusterRules } from './cluster-rules.js';

@@ -1,7 +1,7 @@
 import { TestClient } from '../testing.js';
 import type { JobSpec } from '../types.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
-import { waitForSignal, workflow } from '../workflow.js';
+import { waitForSignal, workflow } from '../specs/workflow.js';
 
 const echo = defineHandler<unknown, unknown>('echo');
 const square = defineHandler<undefined, number>('square');

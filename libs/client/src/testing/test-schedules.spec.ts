@@ -1,4 +1,4 @@
-import { resultOf } from '../job-result.js';
+import { resultOf } from '../jobs/job-result.js';
 import { TestClient } from '../testing.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
 

@@ -11,8 +11,8 @@ import type {
   ScheduleSpec,
   SetScheduleResult,
   TriggerResult,
-} from '../schedule-types.js';
-import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules.js';
+} from '../schedules/schedule-types.js';
+import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules/schedules.js';
 import { refusedValue } from '../values/text-of.js';
 import { clusterRules, type Parameter } from './cluster-rules.js';
 import { readRequest } from './read-request.js';

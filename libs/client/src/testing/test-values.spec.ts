@@ -1,9 +1,9 @@
 import { JOURNAL_MAX_ENTRIES, VALUE_MAX_BYTES } from '@synod/wire';
-import { resultOf } from '../job-result.js';
+import { resultOf } from '../jobs/job-result.js';
 import { TestClient } from '../testing.js';
 import { clientOf, finish, program } from '../worker/durable/programs.spec-support.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
-import { workflow } from '../workflow.js';
+import { workflow } from '../specs/workflow.js';
 
 const LARGE = 'x'.repeat(300_000);
 const echo = defineHandler<string, string>('echo');

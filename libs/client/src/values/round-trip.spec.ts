@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { SynodClientError } from '../errors.js';
 import { TestClient } from '../testing.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
-import { workflow } from '../workflow.js';
+import { workflow } from '../specs/workflow.js';
 import { collectWarnings } from './warnings.spec-support.js';
 
 const SEED = 55;

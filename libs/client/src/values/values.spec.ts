@@ -1,8 +1,8 @@
 import { runInNewContext } from 'node:vm';
 import { z } from 'zod';
-import type { Calls } from '../calls.js';
+import type { Calls } from '../connection/calls.js';
 import { specToWire } from '../convert/spec.js';
-import { signalJob } from '../signals.js';
+import { signalJob } from '../jobs/signals.js';
 import { TestClient } from '../testing.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
 import { parseEarlierResults } from '../worker/handlers/earlier-results.js';

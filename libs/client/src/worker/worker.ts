@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { CAPACITY_MAX } from '@synod/wire';
-import { addressesOr, tokenOr, warnOfSingleAddress } from '../addresses.js';
+import { addressesOr, tokenOr, warnOfSingleAddress } from '../connection/addresses.js';
 import { callGuarded } from '../callbacks.js';
-import type { ClientSecurity } from '../channels.js';
+import type { ClientSecurity } from '../connection/channels.js';
 import { clientError, invalidOption, type SynodClientError } from '../errors.js';
 import { withMiddleware, type DurableMiddleware } from '../middleware/attempts.js';
 import { checkedMiddleware } from '../middleware/chain.js';

@@ -1,12 +1,12 @@
 import type { Job } from '../../generated/api-types.js';
-import { resultOf } from '../../job-result.js';
+import { resultOf } from '../../jobs/job-result.js';
 import type { DurableMiddleware } from '../../middleware/attempts.js';
 import { isFailure } from '../../middleware/outcome-errors.js';
 import { TestClient, type TestClientOptions } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { defineHandler } from '../../worker/handlers/define-handler.js';
 import { CallFailed, SignalRejected, SignalTimedOut } from '../../worker/durable/errors.js';
-import { workflow } from '../../workflow.js';
+import { workflow } from '../../specs/workflow.js';
 
 const DAY = 86_400_000;
 const warnings = collectWarnings();

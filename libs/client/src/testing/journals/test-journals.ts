@@ -9,7 +9,7 @@ import type {
   WireWaitReason,
 } from '@synod/wire';
 import type { SignalResult } from '../../generated/api-types.js';
-import type { SignalRequest } from '../../signals.js';
+import type { SignalRequest } from '../../jobs/signals.js';
 import { hasFinished, triesLeftOf, type TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
 import { recordCancellation, recordSignalWait, recordStep, type Written } from './record-entries.js';

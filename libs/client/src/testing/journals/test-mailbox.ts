@@ -1,7 +1,7 @@
 import { MAILBOX_MAX_BYTES, MAILBOX_MAX_MESSAGES } from '@synod/wire';
 import type { WireJournalEntry, WireReceive } from '@synod/wire';
 import { clientError } from '../../errors.js';
-import type { OutgoingMessage } from '../../messages.js';
+import type { OutgoingMessage } from '../../jobs/messages.js';
 import type { TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
 import { bytesOfMessages, finishEntry, newEntry, type TestJournal, type TestMessage } from './test-journal.js';

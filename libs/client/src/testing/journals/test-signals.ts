@@ -2,7 +2,7 @@ import { GENERATED_KEY_PREFIX, type WireJournalEntry } from '@synod/wire';
 import { invalid } from '../../convert/checks.js';
 import { clientError, type SynodClientError } from '../../errors.js';
 import type { SignalResult } from '../../generated/api-types.js';
-import type { SignalRequest } from '../../signals.js';
+import type { SignalRequest } from '../../jobs/signals.js';
 import { isSignalName } from '../../worker/durable/entry-names.js';
 import { hasFinished, isCleaningUp, type TestJob } from '../test-job.js';
 import { checkData } from '../test-messages.js';

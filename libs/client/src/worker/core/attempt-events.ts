@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import type { Clock } from '@synod/base';
 import type { WireAttemptEndInput } from '@synod/wire';
 import { callGuarded } from '../../callbacks.js';
-import { parseResult } from '../../job-result.js';
+import { parseResult } from '../../jobs/job-result.js';
 import type { HeldAttempt } from './attempt.js';
 import { invalidOption } from '../../errors.js';
 import { plainValueOf } from '../handlers/plain-value.js';

@@ -21,7 +21,7 @@ import {
 import { services } from '@synod/wire';
 import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
 import { clientError, type SynodClientError } from '../../errors.js';
-import { toClientError } from '../../faults.js';
+import { toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';

@@ -1,4 +1,4 @@
-import { resultOf } from '../../job-result.js';
+import { resultOf } from '../../jobs/job-result.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { clientOf, finish, program, suspended, unavailable } from './programs.spec-support.js';
 

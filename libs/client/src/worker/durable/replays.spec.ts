@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { inherits, inspect } from 'node:util';
-import { resultOf } from '../../job-result.js';
+import { resultOf } from '../../jobs/job-result.js';
 import { TestClient } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { defineHandler } from '../handlers/define-handler.js';

@@ -17,8 +17,8 @@ import type {
 } from '@synod/wire';
 import { specToWire } from '../../convert/spec.js';
 import type { JobState } from '../../generated/api-types.js';
-import { parseResult } from '../../job-result.js';
-import { isTopic } from '../../messages.js';
+import { parseResult } from '../../jobs/job-result.js';
+import { isTopic } from '../../jobs/messages.js';
 import { detachLargePayloads } from '../../stored-values/large-payloads.js';
 import { detachSurplus } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';

@@ -1,4 +1,4 @@
-import type { WebhookDelivery } from '../../schedule-types.js';
+import type { WebhookDelivery } from '../../schedules/schedule-types.js';
 import type { JobSpec } from '../../types.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 

@@ -1,7 +1,7 @@
 import { VirtualClock } from '@synod/testkit';
 import { z } from 'zod';
 import { specToWire } from '../../convert/spec.js';
-import { workflow } from '../../workflow.js';
+import { workflow } from '../../specs/workflow.js';
 import { defineHandler } from './define-handler.js';
 import { HeldAttempt } from '../core/attempt.js';
 import type { NamedHandler } from './context.js';

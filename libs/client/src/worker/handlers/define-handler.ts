@@ -1,6 +1,6 @@
 import { invalid } from '../../convert/checks.js';
 import type { JobOptions } from '../../generated/api-types.js';
-import { mergedOptions, snapshotOf } from '../../job-options.js';
+import { mergedOptions, snapshotOf } from '../../submit/job-options.js';
 import type { HandlerJob } from '../../types.js';
 import { placeInHandler, type Place } from '../../values/field-warnings.js';
 import { warnOfDroppedFields, warnOfLastingChanges } from '../../values/schema-losses.js';

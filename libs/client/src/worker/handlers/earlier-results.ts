@@ -1,4 +1,4 @@
-import { parseResult } from '../../job-result.js';
+import { parseResult } from '../../jobs/job-result.js';
 import { warnOfRoundedNumbers } from '../../values/rounded-numbers.js';
 
 /** Parses the results of earlier steps. A result with rounded numbers causes a warning only if the handler reads it. */

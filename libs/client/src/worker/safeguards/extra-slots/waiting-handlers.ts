@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import { CAPACITY_MAX } from '@synod/wire';
 import type { Job } from '../../../generated/api-types.js';
-import { waitObservers, type ObservedWait, type WaitObserver } from '../../../observed-waits.js';
+import { waitObservers, type ObservedWait, type WaitObserver } from '../../../waiting/observed-waits.js';
 import { currentAttempt } from '../../core/attempt-scope.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import type { ExtraSlots } from '../../core/session.js';

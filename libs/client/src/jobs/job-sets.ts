@@ -1,0 +1,106 @@
+import { callUnary } from '@synod/rpc';
+import { readCountJobsResponse, readGetStatsResponse, writeCountJobsRequest, writeJobFilter } from '@synod/wire';
+import type { GivenJobFilter, WireBulkResult } from '@synod/wire';
+import type { CallOptions, Calls } from '../connection/calls.js';
+import { checked } from '../convert/checks.js';
+import { checkedSelection } from '../convert/selection.js';
+import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from '../generated/api-types.js';
+
+/** Selects the jobs that match all of the given conditions. */
+export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent'>;
+
+/** Selects the jobs that a bulk action applies to. */
+export interface JobSelection {
+  /**
+   * The ids of the jobs to select, at most 10,000. An empty list selects no jobs. If `filter` is also given, a job must
+   * be in this list and match the filter.
+   */
+  readonly jobIds?: readonly string[] | undefined;
+  /** A condition that is present but undefined or empty is refused, except for `labels: {}`. Leave it out instead. */
+  readonly filter?: JobSetFilter;
+  /**
+   * If true, returns the jobs that would be changed, without changing them. To then change exactly those jobs, and none
+   * submitted since, pass their ids as `jobIds` in a second call.
+   */
+  readonly dryRun?: boolean | undefined;
+  /** The `nextCursor` of the previous call, to continue with the older jobs that match the same filter. */
+  readonly cursor?: string | undefined;
+}
+
+const NOTHING: BulkResult = { jobIds: [], skipped: [], more: false };
+
+/**
+ * Counts and changes many jobs at once. Available as `client.bulk`. An action changes each job independently and is
+ * never retried automatically, so some jobs may have been changed even if the call fails.
+ */
+export class JobSets {
+  /** @internal Use `client.bulk`. */
+  constructor(private readonly calls: Calls) {}
+
+  /** Counts the jobs that match `filter`, including jobs in history. */
+  async count(
+    filter: JobSetFilter = {},
+    { groupBy, ...options }: CallOptions & { readonly groupBy?: JobGrouping | undefined } = {},
+  ): Promise<JobCounts> {
+    const request = writeCountJobsRequest(checked('CountJobsRequest', { filter: filter as GivenJobFilter, groupBy }));
+    return readCountJobsResponse(
+      await this.calls.withoutRetry(({ jobs }, once) => callUnary(jobs, 'countJobs', request, once), options),
+    );
+  }
+
+  /** Returns the outcomes, wait times and durations of finished jobs. */
+  async stats(query: StatsQuery = {}, options: CallOptions = {}): Promise<JobStats> {
+    const request = checked('GetStatsRequest', query);
+    return readGetStatsResponse(
+      await this.calls.withFailover(({ jobs }, once) => callUnary(jobs, 'getStats', request, once), options),
+    );
+  }
+
+  async cancel(
+    selection: JobSelection & { readonly reason?: string | undefined; readonly force?: boolean | undefined },
+    options: CallOptions = {},
+  ): Promise<BulkResult> {
+    return this.act('cancelJobs', checkedSelection('CancelJobsRequest', selection), options);
+  }
+
+  /**
+   * Retries the selected jobs. By default only failed and expired jobs are retried. To retry others, list their states
+   * in the filter.
+   */
+  async retry(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
+    return this.act('retryJobs', checkedSelection('RetryJobsRequest', selection), options);
+  }
+
+  async change(
+    selection: JobSelection & { readonly priority?: number | undefined; readonly queue?: string | undefined },
+    options: CallOptions = {},
+  ): Promise<BulkResult> {
+    return this.act('changeJobs', checkedSelection('ChangeJobsRequest', selection), options);
+  }
+
+  /**
+   * Deletes the selected jobs, as `client.delete` does. By default, jobs in all final states are deleted. Unfinished jobs
+   * are never deleted.
+   */
+  async delete(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
+    return this.act('deleteJobs', checkedSelection('DeleteJobsRequest', selection), options);
+  }
+
+  private async act(
+    method: 'cancelJobs' | 'retryJobs' | 'changeJobs' | 'deleteJobs',
+    { filter = {}, ...rest }: JobSelection,
+    options: CallOptions,
+  ): Promise<BulkResult> {
+    // An empty `jobIds` list must select no jobs, so don't send the request. Protobuf can't tell an empty list from a
+    // missing one, and the server would select every job that matches the filter.
+    if (rest.jobIds?.length === 0) return NOTHING;
+    const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
+    const answer: { readonly result: WireBulkResult | null } = await this.calls.withoutRetry(
+      ({ jobs }, once) => callUnary(jobs, method, request, once),
+      options,
+    );
+    if (answer.result === null) return NOTHING;
+    const { jobIds, skipped, more, nextCursor } = answer.result;
+    return { jobIds, skipped, more, ...(nextCursor !== undefined && { nextCursor }) };
+  }
+}

@@ -1,0 +1,341 @@
+import { callUnary, knownFieldsMetadata } from '@synod/rpc';
+import {
+  ENUM_NAMES,
+  readBackfillPlan,
+  readCalendarRow,
+  readGetDependentsResponse,
+  readListScheduleDaysResponse,
+  readTriggerScheduleResponse,
+  writeBackfillScheduleRequest,
+  writeTriggerScheduleRequest,
+} from '@synod/wire';
+import type { WireBackfillScheduleResponse } from '@synod/wire';
+import type { CallOptions, Calls } from '../connection/calls.js';
+import type { Coordinator } from '../connection/channels.js';
+import { checked } from '../convert/checks.js';
+import { givenValues } from '../convert/parameters.js';
+import { scheduleFromWire, scheduleSpecToWire, timingToWire } from '../convert/schedule.js';
+import { warningsField } from '../convert/warnings.js';
+import { clientError, type SynodClientError } from '../errors.js';
+import { toClientError } from '../connection/faults.js';
+import type {
+  CalendarQuery,
+  DaysQuery,
+  Dependents,
+  DependentsQuery,
+  OverlapPolicy,
+  ScheduleDays,
+} from '../generated/api-types.js';
+import type {
+  BackfillResult,
+  BackfillSpan,
+  CalendarRow,
+  ChangeWarnings,
+  Schedule,
+  ScheduleDefinition,
+  ScheduleSpec,
+  ScheduleTiming,
+  SetScheduleResult,
+  TriggerResult,
+} from './schedule-types.js';
+import { generateKey, submitUnderKey } from '../submit/own-keys.js';
+import { sendSpecs } from '../stored-values/send-specs.js';
+import type { ParameterValues } from '../types.js';
+
+export interface SetScheduleOptions extends CallOptions {
+  /**
+   * If set, the call rejects with `aborted` unless the schedule has this revision. Revision 0 matches a schedule that
+   * doesn't exist.
+   */
+  readonly ifRevision?: number;
+  /** If true, a newly created schedule starts paused. It has no effect on a schedule that already exists. */
+  readonly paused?: boolean;
+  /** The file that defines the schedule. Stored with the schedule and its jobs, for information only. */
+  readonly file?: string;
+}
+
+export interface TriggerOptions extends CallOptions {
+  /** Overrides the schedule's overlap policy for this run. A token with the role `runner` may not do that. */
+  readonly overlap?: OverlapPolicy;
+  /** Values for the schedule's parameters. The other parameters get their defaults. */
+  readonly params?: ParameterValues;
+  /** The day to run for, such as `2026-12-20`. Defaults to today in the schedule's time zone. */
+  readonly date?: string;
+  /** For 24 hours after a call has submitted a job, calls with the same schedule and key return that job. */
+  readonly idempotencyKey?: string;
+}
+
+export interface RevisionOptions extends CallOptions {
+  readonly ifRevision?: number;
+}
+
+/**
+ * Manages schedules, which submit jobs at recurring times or on request. Available as `client.schedules`. All errors
+ * are instances of {@link SynodClientError}.
+ */
+export class Schedules {
+  /** @internal Use `client.schedules`. */
+  constructor(
+    private readonly calls: Calls,
+    private readonly submitter: string,
+  ) {}
+
+  /**
+   * Creates a schedule or replaces its definition. Setting the same definition again changes nothing. For example:
+   * `set('backup', { cron: '30 2 * * *', timeZone: 'Europe/Berlin', job: { exec: { command: 'backup' } } })`.
+   */
+  async set(
+    scheduleId: string,
+    spec: ScheduleDefinition | ScheduleSpec,
+    { ifRevision, paused = false, file = '', ...options }: SetScheduleOptions = {},
+  ): Promise<SetScheduleResult> {
+    const { submitter } = this;
+    const definition = { spec: scheduleSpecToWire(spec), paused, submitter, file };
+    const request = { ...atRevision(scheduleId, ifRevision), ...definition };
+    const { revision, change, webhookKey, warnings } = await sendSpecs(this.calls, [request.spec.job], options, () =>
+      this.calls.change(
+        ({ schedules }, once) =>
+          callUnary(schedules, 'setSchedule', request, { ...once, metadata: knownFieldsMetadata('ScheduleSpec') }),
+        options,
+      ),
+    );
+    return {
+      revision: Number(revision),
+      change,
+      ...(webhookKey === undefined ? {} : { webhookKey }),
+      ...warningsField(warnings),
+    };
+  }
+
+  /**
+   * Returns a schedule.
+   * @throws SynodClientError `notFound` if the schedule doesn't exist
+   */
+  async get(scheduleId: string, options: CallOptions = {}): Promise<Schedule> {
+    const { schedule } = await this.calls.withFailover(
+      ({ schedules }, once) => callUnary(schedules, 'getSchedule', { scheduleId }, once),
+      options,
+    );
+    if (schedule === null)
+      throw clientError('internal', 'the coordinator answered without a schedule: is it of a newer version?');
+    return scheduleFromWire(schedule);
+  }
+
+  /** Iterates over all schedules, sorted by id. Pages are fetched on demand. */
+  async *list(options: CallOptions = {}): AsyncGenerator<Schedule, void, undefined> {
+    for (let pageToken = ''; ;) {
+      const token = pageToken;
+      const page = await this.calls.withFailover(
+        ({ schedules }, once) => callUnary(schedules, 'listSchedules', { pageToken: token }, once),
+        options,
+      );
+      yield* page.schedules.map(scheduleFromWire);
+      pageToken = page.nextPageToken;
+      if (pageToken === '') return;
+    }
+  }
+
+  /** Deletes a schedule. Jobs that it has already submitted continue. */
+  async delete(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<ChangeWarnings> {
+    const request = atRevision(scheduleId, ifRevision);
+    const { warnings } = await this.calls.change(
+      ({ schedules }, once) => callUnary(schedules, 'deleteSchedule', request, once),
+      options,
+    );
+    return warningsField(warnings);
+  }
+
+  async pause(
+    scheduleId: string,
+    { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
+  ): Promise<ChangeWarnings> {
+    const request = { ...atRevision(scheduleId, ifRevision), reason };
+    // Pausing may be urgent, so use `withFailover`, which soon retries on another coordinator. With `ifRevision`, use
+    // the more patient `change` instead. A first try that timed out may still have changed the revision, and the retry
+    // would then fail.
+    const how = ifRevision === undefined ? 'withFailover' : 'change';
+    const { warnings } = await this.calls[how](
+      ({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once),
+      options,
+    );
+    return warningsField(warnings);
+  }
+
+  /** Resumes a paused schedule. Times that passed while it was paused don't fire. */
+  async resume(scheduleId: string, { ifRevision, ...options }: RevisionOptions = {}): Promise<void> {
+    const request = atRevision(scheduleId, ifRevision);
+    await this.calls.change(({ schedules }, once) => callUnary(schedules, 'resumeSchedule', request, once), options);
+  }
+
+  /**
+   * Fires a schedule now, even if it is paused. The call is retried automatically only if it has an idempotency key.
+   * If a call without a key rejects with `unavailable` or `deadlineExceeded`, check the schedule's history
+   * (`Schedule.ledger`) to see whether it fired.
+   */
+  async trigger(
+    scheduleId: string,
+    { overlap, idempotencyKey, params = {}, date, ...options }: TriggerOptions = {},
+  ): Promise<TriggerResult> {
+    const request = writeTriggerScheduleRequest(
+      checked('TriggerScheduleRequest', {
+        scheduleId,
+        overlap,
+        idempotencyKey,
+        params: givenValues(params, 'params'),
+        date,
+      }),
+    );
+    const response = idempotencyKey
+      ? await submitUnderKey(this.calls, idempotencyKey, options, ({ schedules }, once) =>
+          callUnary(schedules, 'triggerSchedule', request, once),
+        )
+      : await this.once(scheduleId, options, (schedules, once) =>
+          callUnary(schedules, 'triggerSchedule', request, once),
+        );
+    return readTriggerScheduleResponse(response);
+  }
+
+  /**
+   * Fires a schedule once for each of its scheduled times in a past period, which includes both ends. The call is
+   * retried automatically only with `downstream`, `dryRun` or an idempotency key.
+   */
+  async backfill(scheduleId: string, span: BackfillSpan, options: CallOptions = {}): Promise<BackfillResult> {
+    // Older clusters refuse a key, so only a request that they would refuse anyway gets a generated one.
+    const idempotencyKey = span.idempotencyKey || (span.downstream && !span.dryRun ? generateKey() : undefined);
+    const request = writeBackfillScheduleRequest(
+      checked('BackfillScheduleRequest', {
+        scheduleId,
+        ...span,
+        overlap: span.overlap ?? 'bufferAll',
+        params: givenValues(span.params ?? {}, 'params'),
+        idempotencyKey,
+      }),
+    );
+    const send = (schedules: Coordinator['schedules'], once: { deadlineMs: number }) =>
+      callUnary(schedules, 'backfillSchedule', request, once);
+    const sendTo = ({ schedules }: Coordinator, once: { deadlineMs: number }) => send(schedules, once);
+    // A search for missing times can be slow, and a new try would start it from the beginning.
+    const patiently = { ...options, enoughMs: Math.floor((options.deadlineMs ?? this.calls.deadlineMs) / 2) };
+    let response: WireBackfillScheduleResponse;
+    if (span.dryRun) response = await this.calls.withFailover(sendTo, patiently);
+    else if (idempotencyKey) response = await submitUnderKey(this.calls, idempotencyKey, patiently, sendTo);
+    else response = await this.once(scheduleId, options, send);
+    const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished, plan, warnings } = response;
+    return {
+      fired: Number(fired),
+      skipped: Number(skipped),
+      ...(firstFiredMs === undefined ? {} : { firstFiredMs: Number(firstFiredMs), lastFiredMs: Number(lastFiredMs) }),
+      ...(succeeded === undefined ? {} : { succeeded: Number(succeeded), unfinished: Number(unfinished) }),
+      ...((span.downstream || span.dryRun) && { plan: plan.map(readBackfillPlan) }),
+      ...(warnings.length > 0 && { warnings }),
+    };
+  }
+
+  /**
+   * Returns the next times at which a schedule will fire. The parameter `of` is either the id of an existing schedule,
+   * or a cron expression or interval to try out. With the latter, `workdays` and `onDayOff` work as in a schedule.
+   */
+  async preview(
+    of: string | ScheduleTiming,
+    {
+      count = 10,
+      afterMs,
+      workdays,
+      onDayOff,
+      ...options
+    }: CallOptions & { readonly count?: number; readonly afterMs?: number } & Pick<
+        ScheduleSpec,
+        'workdays' | 'onDayOff'
+      > = {},
+  ): Promise<readonly number[]> {
+    const what = typeof of === 'string' ? { scheduleId: of } : { timing: timingToWire(of) };
+    const given = checked('PreviewScheduleRequest', { count, afterMs, workdays, onDayOff });
+    const request = { ...given, onDayOff: onDayOff && ENUM_NAMES.DayOffPolicy[onDayOff], ...what };
+    const { nominalMs } = await this.calls.withFailover(
+      ({ schedules }, once) => callUnary(schedules, 'previewSchedule', request, once),
+      options,
+    );
+    return nominalMs.map(Number);
+  }
+
+  /**
+   * Returns the schedules that wait for this schedule, and those of their runs that have used the given days. Running
+   * a day again makes such runs outdated, and `backfill` with `downstream` repeats them.
+   */
+  async dependents(scheduleId: string, days: DependentsQuery = {}, options: CallOptions = {}): Promise<Dependents> {
+    const request = checked('GetDependentsRequest', { scheduleId, ...days });
+    const response = await this.calls.withFailover(
+      ({ schedules }, once) => callUnary(schedules, 'getDependents', request, once),
+      options,
+    );
+    return readGetDependentsResponse(response);
+  }
+
+  /**
+   * Returns how each of a schedule's times stands, day by day. A single day also lists its times and runs. The default
+   * is today and the 30 days before.
+   */
+  async days(scheduleId: string, days: DaysQuery = {}, options: CallOptions = {}): Promise<ScheduleDays> {
+    const request = checked('ListScheduleDaysRequest', { scheduleId, ...days });
+    const response = await this.calls.withFailover(
+      ({ schedules }, once) => callUnary(schedules, 'listScheduleDays', request, once),
+      options,
+    );
+    return readListScheduleDaysResponse(response);
+  }
+
+  /** Iterates over the schedules in order of id. Each row has a schedule's past runs and its upcoming times. */
+  async *calendar(query: CalendarQuery = {}, options: CallOptions = {}): AsyncGenerator<CalendarRow, void, undefined> {
+    let pageToken = '';
+    do {
+      const request = { ...checked('GetCalendarRequest', query), pageToken };
+      const page = await this.calls.withFailover(
+        ({ schedules }, once) => callUnary(schedules, 'getCalendar', request, once),
+        options,
+      );
+      for (const { past, ...row } of page.schedules.map(readCalendarRow))
+        yield { ...row, past: past.flatMap(({ decision, jobState }) => (decision ? { ...decision, jobState } : [])) };
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+  }
+
+  /**
+   * Runs `call` exactly once, without retries. It first reads the schedule, only to find a coordinator that responds,
+   * and then sends the call to that coordinator.
+   */
+  private async once<Answer>(
+    scheduleId: string,
+    options: CallOptions,
+    call: (
+      schedules: ReturnType<Calls['channels']['current']>['schedules'],
+      once: { deadlineMs: number; signal: AbortSignal | undefined },
+    ) => Promise<Answer>,
+  ): Promise<Answer> {
+    await this.get(scheduleId, options);
+    const { deadlineMs = this.calls.deadlineMs, signal } = options;
+    try {
+      return await call(this.calls.channels.current().schedules, { deadlineMs, signal });
+    } catch (error) {
+      throw unknownOutcome(scheduleId, toClientError(error));
+    }
+  }
+}
+
+/**
+ * Handles the error of a call that fires a schedule. After `unavailable` or `deadlineExceeded`, the schedule may have
+ * fired anyway, so advice for the user is added to the error. Any other error means that the schedule didn't fire, and
+ * is returned unchanged.
+ */
+function unknownOutcome(scheduleId: string, fault: SynodClientError): SynodClientError {
+  if (fault.code !== 'unavailable' && fault.code !== 'deadlineExceeded') return fault;
+  const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;
+  return clientError(fault.code, message, { reason: fault.facts.reason, cause: fault });
+}
+
+/**
+ * Builds the common fields of a request about one schedule.
+ * @throws SynodClientError `invalidArgument`
+ */
+function atRevision(scheduleId: string, ifRevision: number | undefined) {
+  return checked('DeleteScheduleRequest', { scheduleId, ifRevision });
+}

@@ -1,0 +1,224 @@
+import type { SynodClient } from '../client.js';
+import { invalid } from '../convert/checks.js';
+import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from '../generated/api-types.js';
+import { mergedOptions, snapshotOf } from '../submit/job-options.js';
+import { JobFailedError, resultOf } from '../jobs/job-result.js';
+import type { JobSpec, NeededEnd } from '../types.js';
+import { warnOfField } from '../values/field-warnings.js';
+import { writeJson } from '../values/write-json.js';
+import type { HandlerContext } from '../worker/handlers/context.js';
+
+type Names<Results> = keyof Results & string;
+
+/**
+ * The union of the dotted property paths in `Value`, such as `a.b`, that lead to a property of type `Wanted`. Paths are
+ * at most three levels deep. If `Value` is `unknown`, any path is allowed.
+ */
+type PathsTo<Wanted, Value, Path extends string, Depth extends readonly 0[] = []> = unknown extends Value
+  ? Path | `${Path}.${string}`
+  : Value extends Wanted
+    ? Path
+    : Value extends readonly unknown[]
+      ? `${Path}.length`
+      : Value extends object
+        ? Depth['length'] extends 3
+          ? `${Path}.${string}`
+          : { [Key in Names<Value>]: PathsTo<Wanted, Value[Key], `${Path}.${Key}`, [...Depth, 0]> }[Names<Value>]
+        : never;
+
+type ResultPath<Results, Wanted> = { [Name in Names<Results>]: PathsTo<Wanted, Results[Name], Name> }[Names<Results>];
+
+/** The path of a parameter. Its name and type are checked when the workflow is submitted. */
+type ParameterPath<Results> = 'params' extends Names<Results> ? never : `params.${string}`;
+
+type Comparison<Results> =
+  | `${ResultPath<Results, string | number | boolean> | ParameterPath<Results>} ${'==' | '!='} ${string}`
+  | `${ResultPath<Results, number> | ParameterPath<Results>} ${'<' | '<=' | '>' | '>='} ${number}`;
+
+/** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
+export interface StepOptions<Results> {
+  readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
+  /** Comparisons, combined with `and`, `or`, `not` and parentheses. Only a leading comparison is type-checked. */
+  readonly when?:
+    | Comparison<Results>
+    | `${Comparison<Results>} ${'and' | 'or'} ${string}`
+    | `not ${string}`
+    | `${'not' | ''}(${string}`;
+  /**
+   * Runs the step's job once for each item of a list. Give the list itself, or the path to a list in an earlier step's
+   * result or in a parameter. Items that aren't strings are passed to the job as JSON.
+   */
+  readonly forEach?: ResultPath<Results, readonly unknown[] | string> | ParameterPath<Results> | readonly unknown[];
+  /**
+   * Runs the step also after the workflow was cancelled or timed out. The steps that `needs` gives as a list then only
+   * have to finish, with any outcome.
+   */
+  readonly always?: boolean;
+  /**
+   * Lets the workflow go on and succeed although the step fails. If the step runs once for each item, this applies to
+   * each item, and the step's result has `null` for those that failed. See {@link Workflow.outcomesIn}.
+   */
+  readonly allowFailure?: boolean;
+}
+
+/** How one item of a step with `allowFailure` has ended. */
+export interface ItemOutcome {
+  /** The item's position, also in the step's result. */
+  readonly index: number;
+  /** The item of a `forEach`, or the worker of a broadcast. Absent in an array, and if the item was skipped. */
+  readonly item?: string;
+  readonly state: 'succeeded' | 'failed' | 'cancelled' | 'skipped';
+}
+
+type OneResult<Spec> = Spec extends { readonly '~result'?: infer Result } ? Result : unknown;
+type Repeats = { readonly forEach: unknown } | { readonly array: unknown } | { readonly broadcast: true };
+type MaySkip = { readonly when: unknown } | { readonly needs: Readonly<Record<string, unknown>> };
+type IfMayFail<Options, Missing> = Options extends { readonly allowFailure: true } ? Missing : never;
+type StepResult<Spec, Options> =
+  | (Spec & Options extends Repeats
+      ? readonly (OneResult<Spec> | IfMayFail<Options, null>)[]
+      : OneResult<Spec> | IfMayFail<Options, undefined>)
+  | (Options extends MaySkip ? undefined : never);
+
+/** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
+export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'steps'> {}
+
+/** An immutable workflow builder. Each call to `step` returns a new builder. */
+export class Workflow<Results = object> {
+  constructor(
+    private readonly options: WorkflowOptions,
+    private readonly steps: readonly StepSpec[],
+  ) {}
+
+  /** Returns the workflow with one more step. For a job from `defineHandler`, the step's result type is inferred. */
+  step<Name extends string, Spec extends JobSpec, const Options extends StepOptions<Results> = object>(
+    name: Name,
+    job: Spec,
+    options?: Options,
+  ): Workflow<Results & { readonly [Key in Name]: StepResult<Spec, Options> }> {
+    return new Workflow(this.options, [...this.steps, stepOf(name, snapshotOf(job), options ?? {})]);
+  }
+
+  /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
+  job(options?: WorkflowOptions): JobSpec {
+    const { env, cwd, secrets, secretEnv, files, image, ...jobOptions } = mergedOptions(this.options, options);
+    const inherited = { env, cwd, secrets, secretEnv, files, image };
+    const given = Object.entries(inherited).filter(([, value]) => value !== undefined);
+    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: [...this.steps] } };
+  }
+
+  /** Returns the typed results of earlier steps. Call it in a step's handler, with the handler's context. */
+  resultsIn({ results }: Pick<HandlerContext, 'results'>): Partial<Results> {
+    return results as Partial<Results>;
+  }
+
+  /**
+   * Returns how each item of an earlier step with `allowFailure` has ended, in the order of that step's result. Returns
+   * undefined for any other step, and for one that was skipped.
+   */
+  outcomesIn({ results }: Pick<HandlerContext, 'results'>, name: Names<Results>): readonly ItemOutcome[] | undefined {
+    return results[`${name}.outcomes`] as readonly ItemOutcome[] | undefined;
+  }
+
+  /**
+   * Waits for one step of a submitted workflow, and returns its result. The result is a list if the step ran once per
+   * item, with `null` for the items that were allowed to fail, and without the skipped ones. It is undefined if the
+   * step was skipped.
+   * @throws JobFailedError if the step failed or was cancelled
+   */
+  async result<Name extends Names<Results>>(
+    client: Pick<SynodClient, 'wait' | 'list'>,
+    jobId: string,
+    name: Name,
+  ): Promise<Results[Name]> {
+    const step = await client.wait(`${jobId}.${name}`);
+    if (step.skipped) return undefined as Results[Name];
+    if (step.state !== 'succeeded') throw new JobFailedError(step);
+    if (step.parts === undefined) return resultOf(step);
+    const results: unknown[] = [];
+    for await (const item of client.list({ parent: step.jobId })) {
+      const isStored = item.attempts.at(-1)?.resultRef !== undefined;
+      results.push(item.state === 'succeeded' ? resultOf(isStored ? await client.wait(item.jobId) : item) : null);
+    }
+    return results as Results[Name];
+  }
+}
+
+/** Starts building a workflow. `options` apply to the workflow as a whole. */
+export function workflow(options: WorkflowOptions = {}): Workflow {
+  return new Workflow(snapshotOf(options), []);
+}
+
+/**
+ * Returns the job of a step that waits for {@link SynodClient.signal}. `Data` is the type of the signal's data, which
+ * becomes the step's result. It is not checked at run time.
+ */
+export function waitForSignal<Data = unknown>(wait: WaitTaskSpec = {}): JobSpec & { readonly '~result'?: Data } {
+  return { wait };
+}
+
+/** The result of a step that has waited for the run of a schedule. */
+export interface RunWaitResult {
+  readonly schedule: string;
+  /** The day that the step has waited for, such as `2026-12-20`. */
+  readonly date: string;
+  /** It is `first` if the step's own schedule had no run that early, and `overridden` after a signal. */
+  readonly outcome: 'succeeded' | 'first' | 'overridden';
+  /** The data of that signal, if it had any. */
+  readonly data?: unknown;
+}
+
+/** The result of a step that has waited for a range of days. Its outcome is `first` if any of them was too early. */
+export interface RangeWaitResult extends Omit<RunWaitResult, 'date'> {
+  /** The earliest day of the range. */
+  readonly firstDate: string;
+  /** The latest day of the range. */
+  readonly lastDate: string;
+}
+
+/**
+ * Returns the job of a step that waits until a schedule's run has succeeded. That is the run for the same day as the
+ * step's own run, or for `daysBefore` days earlier. With `throughDaysBefore`, the step waits for a range of days, such
+ * as the last week for `{ daysBefore: 1, throughDaysBefore: 7 }`. Only a schedule's workflow can have such a step.
+ */
+export function waitForRun(
+  schedule: string,
+  options: Pick<WaitTaskSpec, 'daysBefore' | 'timeoutMs'> & { readonly throughDaysBefore: number },
+): JobSpec & { readonly '~result'?: RangeWaitResult };
+/** Returns the job of a step that waits until a schedule's run for one day has succeeded. */
+export function waitForRun(
+  schedule: string,
+  options?: Pick<WaitTaskSpec, 'daysBefore' | 'timeoutMs'>,
+): JobSpec & { readonly '~result'?: RunWaitResult };
+export function waitForRun(schedule: string, options: WaitTaskSpec = {}): JobSpec {
+  return { wait: { schedule, ...options } };
+}
+
+interface PlainOptions {
+  readonly needs?: object;
+  readonly when?: string;
+  readonly forEach?: string | readonly unknown[];
+  readonly always?: boolean;
+  readonly allowFailure?: boolean;
+}
+
+function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {
+  const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
+  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : { ...needs };
+  const step = { ...rest, name, job, needs: ends as Record<string, NeededEnd> };
+  if (forEach === undefined) return step;
+  if (typeof forEach === 'string') return { ...step, forEach };
+  if (!Array.isArray(forEach)) throw invalid('forEach', `of ${name} must be an array, or the path to a list`);
+  if (forEach.length === 0) throw invalid('forEach', `of ${name} is empty: leave the step out`);
+  return { ...step, items: Array.from(forEach, (item, index) => itemText(name, item, index)) };
+}
+
+function itemText(step: string, item: unknown, index: number): string {
+  if (typeof item === 'string' || typeof item === 'bigint') return String(item);
+  // The item is encoded inside an array, where JSON has a text for `undefined` too.
+  const { text, changes } = writeJson([item], 'forEach');
+  for (const { path, problem } of changes) {
+    warnOfField({ name: 'forEach', owner: `the step ${step}` }, path.with(0, index), problem);
+  }
+  return text.slice(1, -1);
+}

@@ -1,0 +1,61 @@
+import { types } from 'node:util';
+import type { JobOptions } from '../generated/api-types.js';
+import { placeInHandler } from '../values/field-warnings.js';
+import { isPlainObject, isUnset, withoutUnset, type Fields } from '../values/plain.js';
+import { jsonText } from '../values/write-json.js';
+
+/**
+ * Marks a job whose `onDuplicate` and `maxDelayMs` are only defaults. They are left out if the job is sent without a
+ * unique key. Until then they stay, because the caller or a middleware may still add a key.
+ */
+export const HAS_DEFAULT_DUPLICATE_POLICY = Symbol.for('synod.hasDefaultDuplicatePolicy');
+
+/**
+ * Returns a deep copy of `defaults`, in which `overrides` replace the options of the same name. An option that is
+ * undefined or null counts as not given, so its default stays.
+ */
+export function mergedOptions<Options extends JobOptions>(defaults: Options, overrides: Options | undefined): Options {
+  const merged: Record<string | symbol, unknown> = {};
+  for (const [name, value] of Object.entries(defaults)) {
+    if (!isUnset(value)) merged[name] = snapshotOf(value);
+  }
+  for (const [name, value] of Object.entries(overrides ?? {})) {
+    // The job of `onFailure` is not a group of options: it replaces the default job as a whole.
+    const isGroup = name !== 'onFailure' && isPlainObject(value);
+    const given: unknown = isGroup ? withDefaultFields(value, merged[name]) : value;
+    if (!isUnset(given)) merged[name] = snapshotOf(given);
+  }
+  if (defaults.onDuplicate && isUnset(merged['uniqueKey'] ?? overrides?.onDuplicate ?? overrides?.maxDelayMs))
+    merged[HAS_DEFAULT_DUPLICATE_POLICY] = true;
+  return merged as Options;
+}
+
+/**
+ * An option such as `retry` replaces its default as a whole, but its undefined fields keep their defaults. If all of
+ * its fields are undefined, the option counts as not given.
+ */
+function withDefaultFields(given: Fields, defaults: unknown): Fields | undefined {
+  const values = Object.values(given);
+  if (!values.some(isUnset)) return given;
+  if (defaults !== undefined && values.every(isUnset)) return undefined;
+  if (!isPlainObject(defaults)) return withoutUnset(given);
+  return withoutUnset(Object.fromEntries(Object.entries(given).map(([key, value]) => [key, value ?? defaults[key]])));
+}
+
+/**
+ * Returns a deep copy of a job spec or of an option, so that the caller can reuse its objects.
+ * @throws SynodClientError `invalidArgument` if a handler's `json` can't be written as JSON
+ */
+export function snapshotOf<Value>(value: Value): Value {
+  if (typeof value !== 'object') return value;
+  if (Array.isArray(value)) return value.map(snapshotOf) as Value;
+  if (types.isUint8Array(value)) return Buffer.from(value) as Value;
+  if (!isPlainObject(value)) return value;
+  const copy: Record<string, unknown> = { ...value };
+  const { handler } = copy;
+  for (const [key, field] of Object.entries(copy)) {
+    const isPayload = key === 'json' && typeof handler === 'string' && field !== undefined;
+    copy[key] = isPayload ? JSON.parse(jsonText(field, placeInHandler('payload', handler))) : snapshotOf(field);
+  }
+  return copy as Value;
+}
