@@ -7,16 +7,20 @@ import { ROOT } from '../lib/workspace.mjs';
 import { CLUSTER } from './cluster.mjs';
 import { COMMANDS } from './commands.mjs';
 import { JOBS } from './jobs.mjs';
+import { PYTHON } from './python.mjs';
 import { SCHEDULES } from './schedules.mjs';
 import { STORAGE } from './storage.mjs';
 import { WORKERS } from './workers.mjs';
 import { WORKFLOWS } from './workflows.mjs';
 
-const SECTIONS = [...JOBS, ...SCHEDULES, ...WORKFLOWS, ...COMMANDS, ...WORKERS, ...STORAGE, ...CLUSTER];
+const SECTIONS = [...JOBS, ...SCHEDULES, ...WORKFLOWS, ...COMMANDS, ...WORKERS, ...PYTHON, ...STORAGE, ...CLUSTER];
 
 export async function limitsPage() {
   const figures = SECTIONS.flatMap(({ rows }) => rows.flat()).filter((part) => typeof part !== 'string');
-  const values = await valuesOf(figures);
+  const values = new Map([
+    ...(await typeScriptValues(figures.filter((figure) => !isPython(figure)))),
+    ...figures.filter(isPython).map((figure) => [figure, pythonValue(figure)]),
+  ]);
   const textOf = (part) => (typeof part === 'string' ? part : part.format(values.get(part)));
   const sections = SECTIONS.map(({ title, rows }) => {
     const lines = rows.map(([what, ...limit]) => `| ${what} | ${limit.map(textOf).join('')} |`);
@@ -32,8 +36,20 @@ These figures come from the constants in the source. A request beyond a limit is
 ${sections.join('\n')}`;
 }
 
+function isPython({ file }) {
+  return file.endsWith('.py');
+}
+
+/** Reads a constant such as `16 * 1024` from the source's text, because `npm test` must work without Python. */
+function pythonValue({ file, name }) {
+  const definition = new RegExp(String.raw`^${name} = ([\d_]+(?: \* [\d_]+)*)$`, 'm');
+  const expression = definition.exec(readFileSync(join(ROOT, file), 'utf8'))?.[1];
+  if (expression === undefined) throw new Error(`${name} in ${file} is not an integer or a product of integers`);
+  return expression.split('*').reduce((product, factor) => product * Number(factor.replaceAll('_', '')), 1);
+}
+
 /** Reads the constants, or their properties. One that its module keeps private is exported in this bundle only. */
-async function valuesOf(figures) {
+async function typeScriptValues(figures) {
   const plugin = {
     name: 'export-limits',
     setup(build) {

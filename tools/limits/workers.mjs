@@ -13,6 +13,13 @@ export const WORKERS = [
       ],
       ['Handlers that one worker offers', count(WIRE, 'HANDLERS_MAX')],
       ['Capacity of one worker', count(WIRE, 'CAPACITY_MAX')],
+      [
+        'Extra slots while handlers [wait for other jobs](safeguards.md)',
+        count('libs/client/src/worker/safeguards/extra-slots/waiting-handlers.ts', 'MAX_EXTRA_SLOTS'),
+        ' in TypeScript, and ',
+        count('sdks/python/src/synod/worker/safeguards/extra_slots/in_supervisor.py', '_MAX_EXTRA_SLOTS'),
+        ' in Python',
+      ],
     ],
   },
   {
