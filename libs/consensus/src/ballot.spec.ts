@@ -1,13 +1,5 @@
 import fc from 'fast-check';
-import {
-  ballotOwner,
-  compareBallots,
-  equalBallots,
-  formatBallot,
-  isZeroBallot,
-  maxBallot,
-  ZERO_BALLOT,
-} from './ballot.js';
+import { ballotOwner, compareBallots, equalBallots, formatBallot, isZeroBallot, ZERO_BALLOT } from './ballot.js';
 import { ballot } from './cluster.spec-support.js';
 
 const anyBallot = fc.record({
@@ -41,17 +33,6 @@ describe('ballots', () => {
 
   it('of two nodes are never equal, so that no ballot has two users', () => {
     expect(equalBallots(ballot(3, 'a'), ballot(3, 'b'))).toBe(false);
-  });
-
-  it('maximum is one of the two and not below either', () => {
-    fc.assert(
-      fc.property(anyBallot, anyBallot, (a, b) => {
-        const highest = maxBallot(a, b);
-        expect([a, b]).toContain(highest);
-        expect(compareBallots(highest, a)).toBeGreaterThanOrEqual(0);
-        expect(compareBallots(highest, b)).toBeGreaterThanOrEqual(0);
-      }),
-    );
   });
 
   it('zero is below every ballot that a node can hold, and has no owner', () => {

@@ -18,10 +18,6 @@ export function equalBallots(left: Ballot, right: Ballot): boolean {
   return left === right || compareBallots(left, right) === 0;
 }
 
-export function maxBallot(left: Ballot, right: Ballot): Ballot {
-  return compareBallots(left, right) >= 0 ? left : right;
-}
-
 export function isZeroBallot(ballot: Ballot): boolean {
   return ballot.round === 0 && ballot.nodeId === '';
 }

@@ -1,21 +1,6 @@
-export {
-  ballotOwner,
-  compareBallots,
-  equalBallots,
-  formatBallot,
-  isZeroBallot,
-  maxBallot,
-  ZERO_BALLOT,
-} from './ballot.js';
+export { compareBallots, equalBallots, formatBallot, ZERO_BALLOT } from './ballot.js';
 export type { ReplicaCounters } from './counters.js';
-export {
-  COMMAND_OVERHEAD_BYTES,
-  ENTRY_OVERHEAD_BYTES,
-  commandsOf,
-  entrySizeBytes,
-  equalEntries,
-  NOOP,
-} from './entry.js';
+export { commandsOf, entrySizeBytes, equalEntries, NOOP } from './entry.js';
 export type {
   DurableState,
   Effect,
@@ -29,34 +14,9 @@ export type {
   Role,
   TransferOutcome,
 } from './io.js';
-export type {
-  AcceptBody,
-  AcceptedBody,
-  ChosenBody,
-  ConfirmBody,
-  ConfirmedBody,
-  FetchBody,
-  FetchedBody,
-  HandOverBody,
-  MembersBody,
-  MemberReport,
-  Message,
-  MessageBody,
-  MessageHeader,
-  NackedBody,
-  PollBody,
-  PollReplyBody,
-  PrepareBody,
-  PromisedBody,
-  RejectedBody,
-} from './messages.js';
+export type { MemberReport, Message, MessageBody, MessageHeader } from './messages.js';
 export { equalMembers, MAX_MEMBERS, memberSet } from './membership.js';
-export {
-  assertReplicaOptions,
-  DEFAULT_REPLICA_OPTIONS,
-  MAX_TICK_INTERVAL_MS,
-  MESSAGE_FORMAT_VERSION,
-} from './options.js';
+export { DEFAULT_REPLICA_OPTIONS, MAX_TICK_INTERVAL_MS, MESSAGE_FORMAT_VERSION } from './options.js';
 export type { ReplicaOptions } from './options.js';
 export { createReplica } from './replica.js';
 export type { Replica, ReplicaConfig } from './replica.js';
