@@ -1,8 +1,10 @@
 import * as currentLibrary from '@synod/client';
 import { earlierApps, earlierLibrary, KEEP_JOBS } from '../harness/earlier.js';
 import { LoadUnderTest } from '../harness/load-under-test.js';
-import { LocalCluster } from '../index.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
+import { LocalCluster, until } from '../index.js';
 import { DurableOrders } from './durable-orders.js';
+import { LargeJobs } from './large-jobs.js';
 import { upgradeUnderLoad } from './rolling-upgrade.spec-support.js';
 import { FINISHED_ORDER, leaveOrdersSleeping } from './sleeping-orders.spec-support.js';
 import type { SleepingOrders } from './sleeping-orders.spec-support.js';
@@ -10,28 +12,55 @@ import { WaitingConsumers } from './waiting-consumers.js';
 
 const released = earlierApps('4b0fa33ff3029c80fa487ca20042dacb329b345b');
 const RELEASED_LEVEL = 14;
+const DAY_MS = 86_400_000;
+const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
 
 (released === undefined ? describe.skip : describe)('an upgrade from feature level 14', () => {
   let cluster: LocalCluster;
   let orders: DurableOrders;
   let consumers: WaitingConsumers;
   let sleeping: SleepingOrders;
+  let largeJobs: LargeJobs;
+  let finishedLargeJobs: string[];
+  let delayedLargeJob: string;
 
   afterEach(() => {
     LoadUnderTest.abortAll();
   });
 
-  afterAll(() => cluster.stop());
+  afterAll(async () => {
+    await largeJobs.stop();
+    await cluster.stop();
+  });
 
   it('needs no pause: a running job runs once, and the members agree whichever version leads', async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 0, apps: released });
+    const coordinatorArgs = ['--value-store', createWorkDirectory('synod-values-')];
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 0, apps: released, coordinatorArgs });
+    largeJobs = new LargeJobs(cluster, earlierLibrary(released ?? ''));
     await cluster.startAgent('w1', KEEP_JOBS);
     orders = new DurableOrders(cluster);
     sleeping = await leaveOrdersSleeping(orders, released ?? '');
     consumers = new WaitingConsumers(cluster, earlierLibrary(released ?? ''));
     await consumers.leaveWaiting('by-id', 'id');
     await consumers.leaveWaiting('by-key', 'key');
-    await upgradeUnderLoad(cluster, RELEASED_LEVEL);
+
+    await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
+    await largeJobs.start();
+    delayedLargeJob = await largeJobs.submit(DAY_MS);
+    const finishedBefore = await largeJobs.submit();
+    await cluster.client.wait(finishedBefore);
+
+    const finishedDuring = await largeJobs.runDuring(upgradeUnderLoad(cluster, RELEASED_LEVEL));
+    finishedLargeJobs = [finishedBefore, ...finishedDuring];
+  });
+
+  it('results that were stored before and during the upgrade are whole', async () => {
+    for (const jobId of finishedLargeJobs) expect(await largeJobs.outcome(jobId)).toEqual(RIGHT_AT_ONCE);
+  });
+
+  it('a job that the release left waiting gets its stored payload', async () => {
+    await cluster.client.retry(delayedLargeJob);
+    expect(await largeJobs.outcome(delayedLargeJob)).toEqual(RIGHT_AT_ONCE);
   });
 
   it.each(['id', 'key'])(
