@@ -123,17 +123,31 @@ describe('a report', () => {
       overTheWire('AttemptReport', { ...attemptRefToWire(REF), end: { outcome: 'ATTEMPT_STATE_FAILED', ...end } }),
     ])[0]!;
 
-  it('is refused where it does not say how the attempt ended', () => {
-    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_RUNNING' }))).toEqual(['reports.reports[0].end.outcome']);
-    expect(violatedFields(report({ outcome: 'ATTEMPT_STATE_UNSPECIFIED' }))).toEqual([
-      'reports.reports[0].end.outcome',
-    ]);
+  const success = { outcome: 'ATTEMPT_STATE_SUCCEEDED' } as const;
+  const failure = { outcome: 'ATTEMPT_STATE_FAILED' } as const;
+  const tooLarge = Buffer.alloc(RESULT_MAX_BYTES + 1);
+  const read = (...reports: object[]) =>
+    attemptReportsFromWire(reports.map((it) => overTheWire('AttemptReport', { ...attemptRefToWire(REF), ...it })));
+
+  it.each([
+    ['end.outcome', { end: { outcome: 'ATTEMPT_STATE_RUNNING' } }],
+    ['end.outcome', { end: {} }],
+    ['end.result', { end: { ...success, result: tooLarge } }],
+    ['end.result', { end: { ...failure, result: tooLarge, snoozeMs: 1 } }],
+    ['end.result', { end: { ...failure, result: tooLarge, restart: {} } }],
+    ['end.signal', { end: { ...failure, signal: 'S'.repeat(33) } }],
+    ['started_at_ms', { startedAtMs: -1, end: success }],
+    ['finished_at_ms', { finishedAtMs: '1800000000000000000', end: success }],
+  ])('an invalid %s fails its own attempt, and no other of its message', (field, invalid) => {
+    const [failed, other] = read(invalid, { end: success });
+    const message = expect.stringContaining(`invalid report: ${field}: `) as string;
+    const end = { outcome: 'failed', message, signal: '', result: '', stdoutTail: '', stderrTail: '' };
+    expect(failed).toEqual({ ...REF, end });
+    expect(other?.end?.outcome).toBe('succeeded');
   });
 
-  it('is refused with too large a result, as half a result would be a wrong one', () => {
-    expect(violatedFields(report({ result: Buffer.alloc(RESULT_MAX_BYTES + 1) }))).toEqual([
-      'reports.reports[0].end.result',
-    ]);
+  it('a start with an invalid time does not end the attempt, which is still running', () => {
+    expect(read({ startedAtMs: -1 })).toEqual([REF]);
   });
 
   it('keeps the end of a long output and the start of a long message', () => {

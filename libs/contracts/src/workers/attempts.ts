@@ -74,7 +74,8 @@ export function attemptRefToWire(ref: AttemptRef): WireAttemptRefInput {
 
 /**
  * Reads the attempt reports of one message, at most {@link REPORTS_MAX}. Messages and output tails that are too long are
- * truncated. A result that is too long is rejected instead, because a truncated result would be wrong.
+ * truncated. Any other invalid part of an end fails its attempt, because the worker would resend a refused report
+ * forever. Throws only if there are too many reports, or if one names no attempt.
  */
 export function attemptReportsFromWire(
   wires: readonly WireAttemptReport[],
@@ -91,24 +92,24 @@ export function attemptReportsFromWire(
 
 function readReport(wire: WireAttemptReport, prefix: string, violations: Violations): AttemptReport {
   const { jobId, attempt, fencingToken } = readRef(wire, prefix, violations);
+  const problems = new Violations();
   const report: AttemptReport = {
     jobId,
     attempt,
     fencingToken,
-    startedAtMs: optionalTime(wire.startedAtMs, prefix, 'started_at_ms', violations),
-    finishedAtMs: optionalTime(wire.finishedAtMs, prefix, 'finished_at_ms', violations),
-    end: wire.end ? readEnd(wire.end, prefix, violations) : undefined,
+    startedAtMs: optionalTime(wire.startedAtMs, 'started_at_ms', problems),
+    finishedAtMs: optionalTime(wire.finishedAtMs, 'finished_at_ms', problems),
+    end: wire.end ? readEnd(wire.end, problems) : undefined,
     // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
     ...(wire.causedByHost ? { causedByHost: true } : {}),
   };
-  if (wire.end?.restart && report.end?.outcome === 'failed')
+  if (wire.end?.restart && report.end?.outcome === 'failed' && !problems.any)
     return Object.assign(report, readRestart(wire.end.restart, report.end));
   const advice = wire.end?.retryAdvice;
   return advice && report.end ? Object.assign(report, readRetryAdvice(advice, report.end)) : report;
 }
 
-/** An invalid payload fails the attempt, because the worker would resend a refused report forever. */
 function readRestart(
   { payload, payloadRef }: NonNullable<WireAttemptEnd['restart']>,
   reported: AttemptEnd,
@@ -127,29 +128,28 @@ function readRestart(
   return { end: { ...end, message } };
 }
 
-function optionalTime(
-  value: string | undefined,
-  prefix: string,
-  field: string,
-  violations: Violations,
-): number | undefined {
-  return value === undefined ? undefined : violations.unsigned(prefix, field, value);
+/** An invalid time is left out, so the cluster records its own. That ends no attempt that is still running. */
+function optionalTime(value: string | undefined, field: string, problems: Violations): number | undefined {
+  if (value === undefined) return undefined;
+  const timeMs = problems.unsigned('', field, value);
+  return problems.any ? undefined : timeMs;
 }
 
-function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): AttemptEnd {
+function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {
   const outcome = attemptOutcomes.fromWire(wire.outcome);
-  if (outcome === undefined) violations.add(prefix, 'end.outcome', `is not how an attempt can end: ${wire.outcome}`);
+  if (outcome === undefined) problems.add('end', 'outcome', `is not how an attempt can end: ${wire.outcome}`);
   const end: AttemptEnd = {
     outcome: outcome ?? 'failed',
     exitCode: wire.exitCode,
-    signal: violations.text(prefix, 'end.signal', wire.signal, SIGNAL_RULE),
+    signal: problems.text('end', 'signal', wire.signal, SIGNAL_RULE),
     message: wire.message.slice(0, MESSAGE_MAX_CHARACTERS),
-    result: base64FromBytes(violations.bytes(prefix, 'end.result', wire.result, RESULT_MAX_BYTES)),
+    result: base64FromBytes(problems.bytes('end', 'result', wire.result, RESULT_MAX_BYTES)),
     stdoutTail: base64FromBytes(truncateTail(wire.stdoutTail)),
     stderrTail: base64FromBytes(truncateTail(wire.stderrTail)),
     // Keep the spread last: on Node 20, each property after a leading spread takes about a microsecond.
     ...(wire.errorType === '' ? {} : { errorType: wire.errorType.slice(0, ERROR_TYPE_MAX_CHARACTERS) }),
   };
+  if (problems.any) return invalidReportEnd(end, problems);
   if (outcome === 'succeeded' && (wire.resultRef || wire.outputs.length > 0)) return withStoredResults(end, wire);
   if (wire.waitsForValueStore && outcome === 'failed') return { waitsForValueStore: true, ...end };
   // A name has up to two UTF-16 code units for each character.
@@ -161,7 +161,6 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
   return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
 }
 
-/** An invalid reference fails the attempt, because the worker would resend a refused report forever. */
 function withStoredResults(end: AttemptEnd, wire: WireAttemptEnd): AttemptEnd {
   const problems = new Violations();
   const stored = readStoredResults(wire, problems);
@@ -170,7 +169,7 @@ function withStoredResults(end: AttemptEnd, wire: WireAttemptEnd): AttemptEnd {
 
 function invalidReportEnd(end: AttemptEnd, problems: Violations): AttemptEnd {
   const message = `its worker sent an invalid report: ${problems.summary}`.slice(0, MESSAGE_MAX_CHARACTERS);
-  return { ...end, outcome: 'failed', message, result: '' };
+  return { ...end, outcome: 'failed', message, signal: '', result: '' };
 }
 
 function truncateTail(tail: Buffer): Buffer {
