@@ -43,6 +43,19 @@ describe('the OpenAPI document', () => {
     }
   });
 
+  it('uploads and downloads are described as binary strings, which generators turn into files', () => {
+    const bytes = { content: { 'application/octet-stream': { schema: { type: 'string', format: 'binary' } } } };
+    const upload = { post: { requestBody: bytes } };
+    const download = { get: { responses: { 200: bytes } } };
+    expect(document.paths).toMatchObject({
+      '/v1/values': upload,
+      '/v1/bundles': upload,
+      '/v1/bundles/{sha256}': download,
+      '/v1/jobs/{jobId}/values/{sha256}': download,
+      '/v1/schedules/{scheduleId}/values/{sha256}': download,
+    });
+  });
+
   it('has every method that clients have over gRPC', () => {
     const operations = new Set(operationsOf(document).map(({ operation }) => operation.operationId));
     const client = [

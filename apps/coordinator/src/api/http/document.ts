@@ -1,5 +1,6 @@
 import type { JsonSchema } from './message-schemas.js';
 import { PROBLEM_TYPE } from './problems.js';
+import { BYTES_SCHEMA, BYTES_TYPE } from './route.js';
 import type { Operation, Parameter, RouteResponse } from './route.js';
 
 /** An OpenAPI 3.1 document. Only the fields that this code reads have precise types. */
@@ -110,7 +111,7 @@ function operationOf(route: Operation): Record<string, unknown> {
             content: { 'application/json': { schema: body.schema, example: body.example } },
           },
         }),
-    ...(rawBody && { requestBody: { required: true, content: { [rawBody.mediaTypes[0]]: {} } } }),
+    ...(rawBody && { requestBody: { required: true, content: { [BYTES_TYPE]: { schema: BYTES_SCHEMA } } } }),
     responses: responsesOf(route),
   };
 }

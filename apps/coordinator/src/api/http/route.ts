@@ -71,7 +71,7 @@ export interface RouteBody {
 
 /** A body that is a file rather than JSON. */
 export interface RawBody {
-  /** The accepted media types. The OpenAPI document names the first. */
+  /** The accepted media types. They must include {@link BYTES_TYPE}, which the OpenAPI document names. */
   readonly mediaTypes: readonly [string, ...string[]];
   readonly maxBytes: number;
   /** If true, the route reads the body while it arrives, and accepts any media type. */
@@ -120,3 +120,7 @@ export const JOBS_BODY_MAX_BYTES = 8 * 1024 * 1024;
 
 /** The OpenAPI tag of the monitoring routes, such as health checks and metrics. */
 export const OPERATIONS_TAG = 'operations';
+
+export const BYTES_TYPE = 'application/octet-stream';
+/** Describes a body of bytes. Some generators drop a body without this schema, or without {@link BYTES_TYPE}. */
+export const BYTES_SCHEMA: JsonSchema = { type: 'string', format: 'binary' };

@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { BUNDLE_LIMITS } from '@synod/bundles';
 import type { WireDownloadBundleResponse } from '@synod/wire';
 import { jsonFromWire } from '../../api/http/message-json.js';
+import { BYTES_SCHEMA, BYTES_TYPE } from '../../api/http/route.js';
 import type { Route } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
 
@@ -20,7 +21,7 @@ export function uploadRoute({ schemas, call }: RouteTools): Route {
       'The body is a gzipped tar archive. The caller may then name the returned sha256 in the `files` of jobs and schedules. ' +
       'The request can be repeated safely: content that the cluster has is not stored again.',
     rawBody: {
-      mediaTypes: [GZIP_TYPE, 'application/x-gzip', 'application/octet-stream'],
+      mediaTypes: [GZIP_TYPE, 'application/x-gzip', BYTES_TYPE],
       // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
       maxBytes: 2 * BUNDLE_LIMITS.maxArchiveBytes,
     },
@@ -46,7 +47,12 @@ export function downloadRoute({ unaryRoute, call }: RouteTools): Route {
       inPath: ['sha256'],
       problems: [404],
     }),
-    responses: { 200: { description: 'The gzipped tar archive.', content: { [GZIP_TYPE]: {} } } },
+    responses: {
+      200: {
+        description: 'The gzipped tar archive.',
+        content: { [GZIP_TYPE]: BYTES_SCHEMA, [BYTES_TYPE]: BYTES_SCHEMA },
+      },
+    },
     async handle(input) {
       const { archive } = (await call('downloadBundle', input.path, input)) as WireDownloadBundleResponse;
       return { status: 200, chunks: Readable.from([archive]), contentType: GZIP_TYPE };

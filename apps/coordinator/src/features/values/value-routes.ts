@@ -4,13 +4,13 @@ import type { CallContext } from '@synod/rpc';
 import { VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireDownloadValueRequest } from '@synod/wire';
 import { jsonFromWire } from '../../api/http/message-json.js';
+import { BYTES_SCHEMA, BYTES_TYPE } from '../../api/http/route.js';
 import type { Route, RouteAnswer } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
 import type { ValueSink } from './value-downloads.js';
 import type { Upload } from './value-uploads.js';
 
 export const VALUES_TAG = 'values';
-const BYTES_TYPE = 'application/octet-stream';
 
 export type UploadValue = (upload: Upload, call: CallContext) => Promise<ValueRef>;
 export type DownloadValue = (request: WireDownloadValueRequest, call: CallContext, sink: ValueSink) => Promise<void>;
@@ -51,7 +51,7 @@ export function downloadRoutes({ unaryRoute }: RouteTools, download: DownloadVal
       inPath: [`${owner}Id`, 'sha256'],
       problems: [404, 409],
     }),
-    responses: { 200: { description: 'The value.', content: { [BYTES_TYPE]: {} } } },
+    responses: { 200: { description: 'The value.', content: { [BYTES_TYPE]: BYTES_SCHEMA } } },
     handle({ path: { jobId = '', scheduleId = '', sha256 = '' }, call }) {
       return streamedAnswer(call, (sink) => download({ jobId, scheduleId, sha256 }, call, sink));
     },
