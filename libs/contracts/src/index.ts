@@ -57,6 +57,7 @@ export {
 } from './integers.js';
 export {
   addJournalPlaceholders,
+  addPayloadPlaceholders,
   journalRefs,
   outputRefs,
   payloadAndResultRefs,

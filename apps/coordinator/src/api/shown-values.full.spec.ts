@@ -31,12 +31,36 @@ afterAll(async () => {
 });
 
 describe('a gRPC client that does not know references', () => {
-  it('is refused a job, a full list and a schedule with a stored payload', async () => {
+  it('is refused a job and a schedule with a stored payload', async () => {
     await expect(callPatiently(older, 'getJob', { jobId })).rejects.toMatchObject(TOO_OLD);
-    await expect(callPatiently(older, 'listJobs', { view: 'JOB_VIEW_FULL' })).rejects.toMatchObject(TOO_OLD);
     const schedules = new services.ScheduleService(address, credentials.createInsecure());
     await expect(callPatiently(schedules, 'getSchedule', { scheduleId: 'yearly' })).rejects.toMatchObject(TOO_OLD);
     schedules.close();
+  });
+
+  it('lists of jobs and schedules show a placeholder for a stored payload, which cannot be submitted', async () => {
+    const { jobs } = await callPatiently(older, 'listJobs', {});
+    const payload = jobs[0]?.spec?.handler?.payload;
+    expect(payload?.toString()).toContain(`${KNOWN_FIELDS_HEADER}: ValueRef.sha256`);
+
+    const client = new services.ScheduleService(address, credentials.createInsecure());
+    const { schedules } = await callPatiently(client, 'listSchedules', {});
+    client.close();
+    expect(schedules[0]?.spec?.job?.handler?.payload).toEqual(payload);
+
+    const copy = callPatiently(older, 'submitJob', { spec: { handler: { handler: 'resize', payload } } });
+    await expect(copy).rejects.toThrow('spec.handler.payload: is the placeholder');
+  });
+
+  it('a list shows placeholders for the payloads of steps and on-failure jobs, but refuses a stored result', () => {
+    const view = { values: { find: () => ({}) } };
+    const list = (job: object) => showValuesOfJob(view as never, job, { metadata: new Metadata() } as never, true);
+    const stored = () => ({ handler: { payloadRef: refOf(PAYLOAD), payload: Buffer.alloc(0) } });
+    const step = stored();
+    const onFailure = stored();
+    list({ spec: { workflow: { steps: [{ job: step }] }, onFailure } });
+    for (const { handler } of [step, onFailure]) expect(handler.payload.toString()).toContain('[synod:stored');
+    expect(() => list({ attempts: [{ resultRef: refOf(PAYLOAD) }] })).toThrow('ValueRef.sha256');
   });
 
   it('still lists summaries, and reads a job that only has outputs', async () => {

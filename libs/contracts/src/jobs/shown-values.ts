@@ -1,7 +1,9 @@
 import type { WireJobInput, WireJobSpecInput, WireValueRefInput } from '@synod/wire';
 
-/** What a journal shows in place of a stored result, to a client that doesn't know references. It is JSON text. */
-const STORED_PLACEHOLDER = '"[synod:stored; upgrade this client to read the value]"';
+/** What a client that doesn't know references sees in place of a stored value. It is JSON text. */
+const STORED_PLACEHOLDER =
+  '"[synod:stored; upgrade this client to read the value, or send the header synod-known-fields: ValueRef.sha256]"';
+export const STORED_PLACEHOLDER_BASE64 = btoa(STORED_PLACEHOLDER);
 
 /** Returns the references to payloads and results in a converted job. They are the job's own objects, not copies. */
 export function payloadAndResultRefs({ spec, attempts = [] }: WireJobInput): WireValueRefInput[] {
@@ -37,6 +39,13 @@ export function payloadRefs(spec: WireJobSpecInput | null | undefined): WireValu
   if (spec?.onFailure?.handler?.payloadRef) refs.push(spec.onFailure.handler.payloadRef);
   for (const { job } of spec?.workflow?.steps ?? []) if (job?.handler?.payloadRef) refs.push(job.handler.payloadRef);
   return refs;
+}
+
+/** Puts a placeholder beside each reference that {@link payloadRefs} finds, so that its payload doesn't look empty. */
+export function addPayloadPlaceholders(spec: WireJobSpecInput | null | undefined): void {
+  if (spec?.handler?.payloadRef) spec.handler.payload = Buffer.from(STORED_PLACEHOLDER);
+  if (spec?.onFailure) addPayloadPlaceholders(spec.onFailure);
+  for (const { job } of spec?.workflow?.steps ?? []) addPayloadPlaceholders(job);
 }
 
 export function outputRefs({ attempts = [] }: WireJobInput): WireValueRefInput[] {

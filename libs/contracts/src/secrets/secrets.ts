@@ -2,6 +2,7 @@ import { SECRET_MASK, SECRET_MASK_BASE64, secretNameOf, secretNamesIn } from '@s
 import type { Base64 } from '@synod/jobs';
 import { ENV_MAX, HTTP_HEADERS_MAX, SECRET_NAME_MAX_CHARACTERS, SECRETS_MAX } from '@synod/wire';
 import type { FieldViolation } from '@synod/wire';
+import { STORED_PLACEHOLDER_BASE64 } from '../jobs/shown-values.js';
 import type { Rule } from '../validation/reader.js';
 import { shown } from '../validation/violations.js';
 import type { Violations } from '../validation/violations.js';
@@ -17,6 +18,7 @@ const NO_FILE_NAME =
 export const SECRET_NAME = /^\w[\w.-]*$/;
 const NO_SECRET_NAME = 'must have the name of a secret after "cluster:": letters, digits, "_", "." or "-"';
 export const IS_MASK = `is ${SECRET_MASK}, which was shown in place of a secret: give the value itself`;
+const IS_STORED = 'is the placeholder that a list showed in place of a stored payload: give the payload itself';
 
 /** Whether a violation is about a value that is the placeholder of a secret. */
 export function isMaskViolation({ description }: FieldViolation): boolean {
@@ -101,13 +103,14 @@ export function checkNamedValues(
 }
 
 /**
- * Wraps the validation rule for a task's stdin, body or payload. The new rule also rejects the placeholder that is
- * shown in place of a secret.
+ * Wraps the validation rule for a task's stdin, body or payload. The new rule also rejects the placeholders that are
+ * shown in place of a secret or a stored payload.
  */
 export const unmasked =
   (rule: Rule<Base64>): Rule<Base64> =>
   (value, violations, prefix, field) => {
     const content = rule(value, violations, prefix, field);
     if (content === SECRET_MASK_BASE64) violations.add(prefix, field, IS_MASK);
+    if (content === STORED_PLACEHOLDER_BASE64) violations.add(prefix, field, IS_STORED);
     return content;
   };

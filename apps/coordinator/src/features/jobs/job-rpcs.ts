@@ -265,7 +265,7 @@ async function listVisible(
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
   const visible = jobs.filter(({ spec }) => isVisible(spec));
-  if (!query.summary) for (const job of visible) showValuesOfJob(modules.view, job, call);
+  if (!query.summary) for (const job of visible) showValuesOfJob(modules.view, job, call, true);
   return {
     jobs: await withPendingReasons(explainingViewOfCaller(modules.view, call, modules.wallMs()), visible),
     nextPageToken,

@@ -158,7 +158,9 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         await workingMemory
           .beginRead(() => patienceOf(call))
           .count(visible.reduce((sum, it) => sum + estimateListed(it), 0));
-        return { schedules: await allToWire(modules, visible), nextPageToken };
+        const schedules = await allToWire(modules, visible);
+        for (const schedule of schedules) showValuesOfSchedule(view, schedule, call, true);
+        return { schedules, nextPageToken };
       }),
     },
 
