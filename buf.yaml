@@ -12,6 +12,9 @@ breaking:
     - FILE
     - FIELD_NO_DELETE_UNLESS_NAME_RESERVED
     - FIELD_NO_DELETE_UNLESS_NUMBER_RESERVED
+  except:
+    # No Go module is published, so the path in go_package is a placeholder that no program imports.
+    - FILE_SAME_GO_PACKAGE
   ignore:
     - proto/google
   ignore_only:

@@ -31,22 +31,31 @@ describe('health and reflection', () => {
   });
 
   it('describes a type by the file that declares it, and the files of its imports', async () => {
-    const address = await bench.serve({});
-    const definition = reflectionDefinition();
-    const Reflection = makeGenericClientConstructor(definition, 'Reflection');
-    const client = bench.keep(new Reflection(address, credentials.createInsecure()));
-    const stream = (client['info'] as () => ClientDuplexStream<Buffer, Buffer>).call(client);
-    const answer = new Promise<Buffer>((resolve, reject) => stream.once('data', resolve).once('error', reject));
-    // Encode this protobuf request by hand: ServerReflectionRequest { file_containing_symbol: "synod.v1.AttemptEnd" }.
-    const symbol = Buffer.from('synod.v1.AttemptEnd');
-    stream.write(Buffer.concat([Buffer.from([0x22, symbol.length]), symbol]));
-    const text = (await answer).toString('latin1');
+    const text = await reflect(FILE_CONTAINING_SYMBOL, 'synod.v1.AttemptEnd');
     expect(text).toContain('synod/v1/agent_service.proto');
     expect(text).toContain('synod/v1/job.proto');
     expect(text).toContain('stdout_tail');
-    stream.end();
+  });
+
+  it('reflection lists and describes the health service', async () => {
+    expect(await reflect(LIST_SERVICES, '*')).toContain('grpc.health.v1.Health');
+    expect(await reflect(FILE_CONTAINING_SYMBOL, 'grpc.health.v1.Health')).toContain('HealthCheckResponse');
   });
 });
+
+/** The protobuf tags of two fields of ServerReflectionRequest. */
+const FILE_CONTAINING_SYMBOL = 0x22;
+const LIST_SERVICES = 0x3a;
+
+/** Sends a reflection request with one field to a new server, and returns the encoded answer as text. */
+async function reflect(tag: number, value: string): Promise<string> {
+  const Reflection = makeGenericClientConstructor(reflectionDefinition(), 'Reflection');
+  const client = bench.keep(new Reflection(await bench.serve({}), credentials.createInsecure()));
+  const stream = (client['info'] as () => ClientDuplexStream<Buffer, Buffer>).call(client);
+  const answer = new Promise<Buffer>((resolve, reject) => stream.once('data', resolve).once('error', reject));
+  stream.end(Buffer.concat([Buffer.from([tag, value.length]), Buffer.from(value)]));
+  return (await answer).toString('latin1');
+}
 
 /**
  * Defines gRPC's reflection service with raw bytes as its messages. The test only checks that the service answers, so

@@ -317,6 +317,9 @@ const schema: unknown = {
     "synod": {
       "nested": {
         "v1": {
+          "options": {
+            "go_package": "example.org/synod/v1;synodv1"
+          },
           "nested": {
             "AccessService": {
               "methods": {
