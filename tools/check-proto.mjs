@@ -2,6 +2,7 @@
 // main branch.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { baselineOf, frozenSeries } from './lib/baselines.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
 const BUF = join(ROOT, 'node_modules/@bufbuild/buf/bin/buf');
@@ -12,7 +13,8 @@ function buf(...args) {
 }
 
 buf('lint');
-buf('breaking', 'proto', '--against', 'proto/baseline.binpb');
+// A baseline is recorded only if it is compatible with all earlier ones, so the last baseline stands for them all.
+buf('breaking', 'proto', '--against', baselineOf(frozenSeries().at(-1)));
 
 const hasMainBranch = spawnSync('git', ['cat-file', '-e', 'main:buf.yaml'], { cwd: ROOT }).status === 0;
 if (hasMainBranch) buf('breaking', '--against', '.git#branch=main');

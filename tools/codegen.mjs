@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import protobuf from 'protobufjs';
-import { addedFieldsModule } from './lib/added-fields.mjs';
+import { addedFieldsModule, frozenFieldsModule } from './lib/added-fields.mjs';
 import { clientTypesModules } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
 import { formatted } from './lib/formatted.mjs';
@@ -161,6 +161,7 @@ try {
   writeFileSync(join(fresh, 'comments.ts'), commentsModule());
   writeFileSync(join(fresh, 'file_descriptors.ts'), fileDescriptorsModule());
   writeFileSync(join(fresh, 'added_fields.ts'), addedFieldsModule());
+  writeFileSync(join(fresh, 'frozen_fields.ts'), frozenFieldsModule());
   rmSync(wireDir, { recursive: true, force: true });
   renameSync(fresh, wireDir);
 } finally {

@@ -1,5 +1,5 @@
 // npm run sync: updates the projects' package.json dependencies and tsconfig references to match their imports, and
-// sets the version of each package.json and of the Python library from libs/base/src/version.ts.
+// copies the version from libs/base/src/version.ts to each package.json and to the places in lib/version.mjs.
 //   --check   write nothing; list the differences and exit with status 1 if there are any
 // A project imported by source files becomes a dependency. One imported only by spec files becomes a devDependency.
 // npm packages are only checked here. Add them by hand to the package.json of the project that imports them.
@@ -9,14 +9,14 @@ import { builtinModules } from 'node:module';
 import { join, relative } from 'node:path';
 import ts from 'typescript';
 import { formatted } from './lib/formatted.mjs';
-import { PYTHON_PACKAGE, ROOT, filesUnder, isTestFile, projects, readJson } from './lib/workspace.mjs';
+import { VERSION as version, VERSION_COPIES } from './lib/version.mjs';
+import { ROOT, filesUnder, isTestFile, projects, readJson } from './lib/workspace.mjs';
 
 const check = process.argv.includes('--check');
 const SCOPE = '@synod/';
 
 const all = projects();
 const byPackage = new Map(all.map((project) => [project.manifest.name, project]));
-const [, version] = /VERSION = '(.+)'/.exec(readFileSync(join(ROOT, 'libs/base/src/version.ts'), 'utf8'));
 const problems = [];
 let manifestsChanged = false;
 
@@ -96,8 +96,11 @@ async function syncReferences(project, imports) {
   await write('tsconfig.spec.json', both, hasSources ? [{ path: './tsconfig.lib.json' }] : []);
 }
 
-const pyproject = join(PYTHON_PACKAGE, 'pyproject.toml');
-putText(pyproject, readFileSync(pyproject, 'utf8').replace(/^version = .*$/m, `version = "${version}"`));
+for (const { file, pattern, value } of VERSION_COPIES) {
+  const text = readFileSync(join(ROOT, file), 'utf8');
+  if (text.match(pattern) === null) throw new Error(`${file} no longer has the version: correct tools/lib/version.mjs`);
+  putText(join(ROOT, file), text.replace(pattern, value));
+}
 
 const rootManifest = join(ROOT, 'package.json');
 if (await put(rootManifest, { ...readJson(rootManifest), version })) manifestsChanged = true;

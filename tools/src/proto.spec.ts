@@ -29,7 +29,7 @@ class ChangedSchema {
   }
 
   breaking() {
-    return this.buf('breaking', 'proto', '--against', join(ROOT, 'proto/baseline.binpb'));
+    return this.buf('breaking', 'proto', '--against', join(ROOT, 'proto/releases/0.4.binpb'));
   }
 }
 
@@ -39,7 +39,7 @@ describe('a change of the schema', () => {
     ['a field with another number', 'bool replayed = 2;', 'bool replayed = 20;'],
     ['a field of another type', 'uint32 page_size = 1;', 'string page_size = 1;'],
     ['a call taken away', 'rpc CancelJob(CancelJobRequest) returns (CancelJobResponse);', ''],
-  ])('%s is refused against the last release', (_what, from, to) => {
+  ])('%s is refused against a release', (_what, from, to) => {
     const { status, output } = new ChangedSchema('job_service.proto', from, to).breaking();
     expect(status).not.toBe(0);
     expect(output).toContain('job_service.proto');

@@ -9,7 +9,7 @@ if (existsSync(bundle)) {
   require(bundle);
 } else {
   process.stderr.write(
-    'synod: not built yet; in a checkout run `npm start` first, else install it without --ignore-scripts\n',
+    'synod: not built yet; in a checkout run `npm start` first, else install synod-cli-VERSION.tgz of a release\n',
   );
   process.exitCode = 1;
 }

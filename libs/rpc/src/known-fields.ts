@@ -66,8 +66,8 @@ export function clientTooOld(subject: string, dropped: readonly string[]): RpcEr
 /** Whether the caller looks for a reference when a payload or a result is empty. */
 export function knowsValueRefs(call: Pick<CallContext, 'metadata'>): boolean {
   if (call.metadata.get('user-agent').some((agent) => agent.toString().startsWith(USER_AGENT_PREFIX))) return true;
-  const known = fieldsInHeader(call, KNOWN_FIELDS_HEADER);
-  return known.includes(ALL_FIELDS) || known.includes(VALUE_REF_FIELD);
+  const known = knownFieldsOf(call);
+  return known.has(ALL_FIELDS) || known.has(VALUE_REF_FIELD);
 }
 
 /** The refusal to show `subject`, such as "Job j1", to a caller for whom {@link knowsValueRefs} is false. */

@@ -2,6 +2,7 @@ export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
 export { withChildName } from './child-output.js';
 export { inheritedEnvironment } from './environment.js';
 export type { Environment } from './environment.js';
+export { FROZEN_FIELDS } from './generated/frozen_fields.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageBytes } from './message-bytes.js';

@@ -150,3 +150,7 @@ describe('replacing a schedule that has fields added after the first 0.2 release
 it('a notification has no new field, which would need the same protection from older clients as a schedule', () => {
   expect(addedFieldsOf('SetNotificationRequest')).toEqual([]);
 });
+
+it('working days have only their first fields, because a later one would need the same protection', () => {
+  expect(addedFieldsOf('WorkdaysSpec')).toEqual(['WorkdaysSpec.also', 'WorkdaysSpec.except', 'WorkdaysSpec.weekdays']);
+});

@@ -20,7 +20,7 @@ from synod.models import ValueRef
 from synod.worker.durable.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
 
 _USER_AGENT = "synod-python/0.5"
-"""Tells coordinators which fields of schedules and queues this library knows, so that an edit drops no others."""
+"""Tells coordinators which fields this library knows, so that an edit drops no others. `npm run sync` sets it."""
 
 _MAX_SENT_DATA_BYTES = 2 * 1024 * 1024
 """A message's data is uploaded if it is larger. Escaping can triple its size, and a request's body may have 8 MiB."""
