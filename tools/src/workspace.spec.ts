@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { evaluate } from './evaluate.spec-support.js';
 
 const ROOT = join(__dirname, '../..');
 
@@ -19,6 +20,7 @@ interface Manifest {
   readonly nx?: {
     readonly name: string;
     readonly tags: readonly string[];
+    readonly implicitDependencies?: readonly string[];
     readonly targets?: { readonly build?: { readonly inputs?: readonly unknown[] } };
   };
   readonly synod?: { readonly entries?: Readonly<Record<string, string>>; readonly folders?: readonly string[] };
@@ -89,5 +91,21 @@ describe('the build of an app', () => {
         .map((other) => `${root} -> ${other.root}`);
     });
     expect(named).toEqual([]);
+  });
+});
+
+// nx follows imports, but it doesn't see what the packaging scripts copy.
+describe('nx affected', () => {
+  const dependenciesOf = (app: string) => readJson<Manifest>(`apps/${app}/package.json`).nx?.implicitDependencies ?? [];
+
+  it('a package is affected by each app that it contains', () => {
+    const programs = evaluate('lib/packing.mjs', 'it.PROGRAMS').result as string[];
+    expect(new Set(['cli', ...dependenciesOf('cli')])).toEqual(new Set(programs));
+    expect(dependenciesOf('coordinator')).toContain('console');
+  });
+
+  it.each(['LICENSE', 'package.json', 'tools/lib/*.mjs'])('all packages are affected by %s', (path) => {
+    const { targetDefaults } = readJson<{ targetDefaults: { package: { inputs: unknown[] } } }>('nx.json');
+    expect(targetDefaults.package.inputs).toContain(`{workspaceRoot}/${path}`);
   });
 });
