@@ -56,7 +56,7 @@ copyAssets(manifest.synod?.assets ?? {}, folder, outdir, copied);
 for (const name of manifest.synod?.folders ?? []) cpSync(join(folder, name), join(outdir, name), { recursive: true });
 const ofConsole =
   manifest.synod?.console === undefined ? {} : await bundleConsole(join(outdir, manifest.synod.console));
-writeFileSync(join(outdir, LICENCES_FILE), licencesOf({ inputs: { ...metafile.inputs, ...ofConsole } }, copied));
+writeFileSync(join(outdir, LICENCES_FILE), licencesOf({ outputs: { ...metafile.outputs, ...ofConsole } }, copied));
 for (const unit of readdirSync(folder).filter((name) => name.endsWith('.service')))
   copyFileSync(join(folder, unit), join(outdir, unit));
 

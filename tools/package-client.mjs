@@ -102,7 +102,7 @@ async function bundleCode() {
   const rules = await bundle('cluster-rules.cjs', CLUSTER_RULES, { mangleProps: /^eval$/ });
   writeEntryPoint('index');
   writeEntryPoint('testing', "Object.assign(all.clusterRules, require('./cluster-rules.cjs').clusterRules);\n");
-  return { inputs: { ...client.inputs, ...rules.inputs }, outputs: { ...client.outputs, ...rules.outputs } };
+  return { outputs: { ...client.outputs, ...rules.outputs } };
 }
 
 async function bundle(file, contents, { plugins = [], mangleProps }) {

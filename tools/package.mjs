@@ -80,7 +80,7 @@ function layCommandLine() {
     description: description || readJson(join(ROOT, 'package.json')).description,
     type: 'commonjs',
     bin: { synod: 'main.cjs' },
-    engines: readJson(join(ROOT, 'package.json')).engines,
+    engines: { node: readJson(join(ROOT, 'package.json')).engines.node },
     // The package contains a native library that works only on this platform. Declare the platform, so that npm refuses
     // to install the package elsewhere. Otherwise the coordinator would fail at startup.
     os: [process.platform],

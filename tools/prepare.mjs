@@ -1,10 +1,10 @@
-// npm's `prepare` script. It builds the programs and the client library when npm packs this folder, which happens for
+// The `prepare` and `prepack` script. It builds the programs and the client library when this folder is packed, as for
 // `npm install git+…`, `npm install -g .` and `npm pack`. The root package exports the library, so that
 // `npm install @synod/client@git+…` gives a project both the library and the `synod` command.
 // npm also runs this script during ordinary development in a checkout. In that case it does nothing, because
 // `npm start` and `npm test` build what they need.
 import { fail, install, requireNode, run } from './lib/ensure.mjs';
-import { isPacked, PROGRAMS } from './lib/packing.mjs';
+import { mustBuild, PROGRAMS } from './lib/packing.mjs';
 
 // Refuse a global install from git that lacks --install-links. npm would report success, but would install only a
 // symlink to a temporary clone that it then deletes.
@@ -12,7 +12,11 @@ const { _PACOTE_NO_PREPARE_: fromGit, npm_config_global: isGlobal, npm_config_in
 if (fromGit !== undefined && isGlobal === 'true' && copies !== 'true')
   fail('npm installs globally from git only with one more flag: npm install -g --install-links git+…');
 
-if (isPacked(process.env)) {
+// Yarn 1 would leave the programs' native packages out. `engines` in package.json refuses it sooner, unless it is ignored.
+if (process.env.npm_config_user_agent?.startsWith('yarn/1.') && process.env.npm_command === undefined)
+  fail("Yarn 1 can't install Synod from git. Add the tarballs of a release: see docs/operating/install.md.");
+
+if (mustBuild(process.env)) {
   // These npm settings are meant for the install that invoked this script. They must not affect our install of the
   // build tools.
   for (const name of ['global', 'location', 'prefix', 'omit', 'dry_run']) delete process.env[`npm_config_${name}`];

@@ -12,7 +12,7 @@ const PROJECT = join(ROOT, 'apps/console');
  */
 const ENTRIES = { main: 'main.tsx', stream: 'live/shared-worker.ts', style: 'styles/index.css', icon: 'icon.svg' };
 
-/** Builds the console into `outdir`, and returns the `inputs` of esbuild's metafile. */
+/** Builds the console into `outdir`, and returns the `outputs` of esbuild's metafile. */
 export async function bundleConsole(outdir) {
   const { outputFiles, metafile } = await build({
     entryPoints: Object.entries(ENTRIES).map(([out, file]) => ({ out, in: join(PROJECT, 'src', file) })),
@@ -36,7 +36,7 @@ export async function bundleConsole(outdir) {
     page = page.replace(`{{${basename(path).split('-')[0]}}}`, `/assets/${basename(path)}`);
   }
   writeBoth(join(outdir, 'index.html'), page);
-  return metafile.inputs;
+  return metafile.outputs;
 }
 
 function writeBoth(path, contents) {

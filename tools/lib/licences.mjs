@@ -14,21 +14,39 @@ const RULE = `\n\n${'='.repeat(100)}\n\n`;
 const BUILT_IN = { lmdb: ['dependencies/lmdb/libraries/liblmdb', 'dependencies/lz4/lib'] };
 /** Attributions for third-party code that a package ships without a licence file. */
 const NOTES = {
-  '@fastify/swagger-ui': ['docs-assets is Swagger UI, Copyright SmartBear Software, under Apache-2.0: see LICENSE.'],
+  '@fastify/swagger-ui': [
+    'docs-assets is Swagger UI, Copyright SmartBear Software, under Apache-2.0: see LICENSE.',
+    'The notices of the libraries inside it are in swagger-ui-bundle.js.LICENSE.txt of the npm package swagger-ui-dist.',
+  ],
 };
 
 /**
  * Returns the licences and notices of all npm packages in a bundle, from esbuild's metafile. `beside` lists the folders
  * of packages that are copied instead of bundled.
  */
-export function licencesOf({ inputs }, beside = []) {
-  const bundled = Object.keys(inputs).flatMap((path) => INSIDE.exec(path)?.[1] ?? []);
+export function licencesOf({ outputs }, beside = []) {
+  const bundled = Object.values(outputs)
+    .flatMap(({ inputs }) => Object.entries(inputs))
+    .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+    .flatMap(([path]) => INSIDE.exec(path)?.[1] ?? []);
   return textOf([...new Set([...bundled.map((folder) => join(ROOT, folder)), ...beside])].map(partOf));
 }
 
 /** Merges several results of `licencesOf` into one text that lists each package once. */
 export function joinLicences(texts) {
-  return textOf(texts.flatMap((text) => text.slice(HEAD.length, -1).split(RULE)));
+  return textOf(texts.flatMap(partsOf));
+}
+
+/** Returns `{ name, version, license }` for each package in a result of `licencesOf`. `license` may be undefined. */
+export function packagesIn(text) {
+  return partsOf(text).map((part) => {
+    const [, name, version, license] = /^(\S+) (\S+), (?:as follows|(.+))/.exec(part);
+    return { name, version, license };
+  });
+}
+
+function partsOf(text) {
+  return text.slice(HEAD.length, -1).split(RULE);
 }
 
 function textOf(parts) {
@@ -36,9 +54,13 @@ function textOf(parts) {
 }
 
 function partOf(folder) {
-  const { name, version, licenses, license = licenses?.[0]?.type } = readJson(join(folder, 'package.json'));
+  const { name, version, author, licenses, license = licenses?.[0]?.type } = readJson(join(folder, 'package.json'));
   const texts = ['', ...(BUILT_IN[name] ?? [])].flatMap((inner) => textsIn(join(folder, inner)));
   if (license === undefined && texts.length === 0) throw new Error(`${name} names no licence: it can't be bundled`);
+  if (texts.length === 0) {
+    const by = author === undefined ? '' : ` by ${author.name ?? author}`;
+    texts.push(`Published${by} without a licence file. Its terms: https://spdx.org/licenses/${license}.html`);
+  }
   return [`${name} ${version}, ${license ?? 'as follows'}`, ...texts, ...(NOTES[name] ?? [])].join('\n\n');
 }
 

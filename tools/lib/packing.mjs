@@ -12,5 +12,15 @@ export const PROGRAMS = ['cli', 'coordinator', 'worker-agent', 'registry'];
 export function isPacked(env) {
   if (['pack', 'publish', 'link'].includes(env.npm_command)) return true;
   if (env.npm_config_global === 'true' || env.npm_config_location === 'global') return true;
-  return realpathSync(env.npm_config_local_prefix ?? ROOT) !== realpathSync(ROOT);
+  // Only npm names the project, and developers use no other package manager in the checkout.
+  if (env.npm_config_local_prefix === undefined) return true;
+  return realpathSync(env.npm_config_local_prefix) !== realpathSync(ROOT);
+}
+
+/**
+ * Whether this run of the `prepare` or `prepack` script builds the package. npm runs only `prepare` for a git URL. pnpm
+ * runs `npm install` in its clone, just as a developer would, and then `prepack`. So `prepack` builds if `prepare` doesn't.
+ */
+export function mustBuild(env) {
+  return env.npm_lifecycle_event === 'prepack' ? !isPacked(env) : isPacked(env);
 }

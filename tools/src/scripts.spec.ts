@@ -74,7 +74,22 @@ describe('the prepare script', () => {
     ['npm ci in a project that has Synod from git', true, 'ci', '/', ''],
   ])('%s builds: %s', (_what, builds, command, project, global) => {
     const env = JSON.stringify({ npm_command: command, npm_config_local_prefix: project, npm_config_global: global });
-    expect(evaluate('lib/packing.mjs', `it.isPacked(${env})`).result).toBe(builds);
+    expect(evaluate('lib/packing.mjs', `it.mustBuild(${env})`).result).toBe(builds);
+  });
+
+  it.each([
+    ['pnpm, which runs it by name', true, 'run'],
+    ['npm pack, which also runs prepare', false, 'pack'],
+  ])('as the prepack script of %s, it builds: %s', (_what, builds, command) => {
+    const env = { npm_lifecycle_event: 'prepack', npm_command: command, npm_config_local_prefix: checkout };
+    expect(evaluate('lib/packing.mjs', `it.mustBuild(${JSON.stringify(env)})`).result).toBe(builds);
+  });
+
+  it('Yarn 1 is refused, and told to use the tarballs', () => {
+    const env = { npm_config_user_agent: 'yarn/1.22.22 npm/? node/v24.0.0' };
+    const { status, stderr } = spawnSync(process.execPath, [join(TOOLS, 'prepare.mjs')], { encoding: 'utf8', env });
+    expect(status).toBe(1);
+    expect(stderr).toContain('tarballs');
   });
 });
 

@@ -10,6 +10,7 @@ const LONGEST = [
   'libs/conformance/src/external-node-stores.full.spec.ts',
   'e2e/src/worker-conformance/python.spec.ts',
   'e2e/src/manual/packages.spec.ts',
+  'e2e/src/packaging/release-files.release.spec.ts',
   'e2e/src/durable-steps/durable-steps.release.spec.ts',
   'e2e/src/worker-conformance/any-worker.spec.ts',
   'e2e/src/containers/docker-stops.release.spec.ts',

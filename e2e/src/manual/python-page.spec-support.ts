@@ -46,7 +46,7 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
           SYNOD_TEST_COMMAND: `node ${JSON.stringify(join(ROOT, 'apps/cli/bin/synod.cjs'))}`,
         },
         prelude: 'synod() { eval "$SYNOD_TEST_COMMAND" \'"$@"\'; }',
-        placeholders: { 'CHECKOUT/sdks/python': source },
+        placeholders: { 'RELEASE/synod-[*].whl': source },
       });
       await expect(run.follow(START)).resolves.toBe(4);
       await expect(run.follow(PAGE)).resolves.toBe(3);

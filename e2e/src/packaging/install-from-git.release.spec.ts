@@ -20,11 +20,15 @@ describe('the starts of the manual, installed from git in an empty folder', () =
   });
 
   it.each([
-    { page: 'docs/using/start-typescript.md', installedIn: 'node_modules/@synod/client' },
-    { page: 'docs/using/quick-start.md', installedIn: 'global/lib/node_modules/synod' },
+    {
+      page: 'docs/using/start-typescript.md',
+      command: 'npm install @synod',
+      installedIn: 'node_modules/@synod/client',
+    },
+    { page: 'docs/using/quick-start.md', command: 'npm install -g', installedIn: 'global/lib/node_modules/synod' },
   ])(
-    '$page can be followed after its one install command',
-    async ({ page, installedIn }) => {
+    '$page can be followed after one install command',
+    async ({ page, command, installedIn }) => {
       const directory = createWorkDirectory('synod-from-git-');
       const prefix = join(directory, 'global');
       const basePort = await freeBasePort();
@@ -34,8 +38,13 @@ describe('the starts of the manual, installed from git in an empty folder', () =
         PATH: [join(prefix, 'bin'), process.env['PATH']].join(delimiter),
         SYNOD_ADDRESS: `127.0.0.1:${String(basePort + 1)}`,
       };
-      const install = commandOf(page, 'npm ', 'Install').replace('URL', pathToFileURL(ROOT).href);
-      expect(await runToEnd('bash', ['-c', install], { cwd: directory, env })).toMatchObject({ status: 0 });
+      const install = commandOf('docs/operating/install.md', command, 'From git').replace(
+        'URL',
+        pathToFileURL(ROOT).href,
+      );
+      expect(await runToEnd('bash', ['-c', `npm init --yes && ${install}`], { cwd: directory, env })).toMatchObject({
+        status: 0,
+      });
 
       const args = ['dev', '--data', join(directory, '.synod'), '--base-port', String(basePort)];
       const apps = join(directory, installedIn, 'dist/apps');

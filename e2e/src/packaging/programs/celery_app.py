@@ -1,0 +1,15 @@
+"""A Celery application. As a script, it sends one task and prints the result."""
+
+from celery import Celery
+
+app = Celery(broker="synod://", backend="file://.")
+app.conf.broker_transport = "synod.celery:Transport"
+
+
+@app.task(name="add")
+def add(left, right):
+    return left + right
+
+
+if __name__ == "__main__":
+    print(add.delay(20, 22).get())

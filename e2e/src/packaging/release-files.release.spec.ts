@@ -1,0 +1,188 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { findProgram } from '@synod/conformance';
+import { freeBasePort } from '../harness/ports.js';
+import { AppProcess, ROOT } from '../harness/processes.js';
+import { commandOf, SnippetRun } from '../harness/snippets.js';
+import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
+import { runToEnd } from '../index.js';
+
+interface BillOfMaterials {
+  readonly dependencies: readonly { readonly ref: string; readonly dependsOn: readonly string[] }[];
+}
+
+jest.setTimeout(20 * 60_000);
+
+const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
+const kubernetes = findProgram('kubernetes.mjs');
+
+let clone: string;
+let release: string;
+
+/** Runs a script that must succeed, and returns its output. */
+async function shell(cwd: string, script: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
+  const { status, stdout, stderr } = await runToEnd('bash', ['-ec', script], { cwd, env });
+  if (status !== 0) throw new Error(`${script} failed:\n${stdout}${stderr}`);
+  return stdout;
+}
+
+function edit(file: string, from: string | RegExp, to: string): void {
+  writeFileSync(join(clone, file), readFileSync(join(clone, file), 'utf8').replace(from, to));
+}
+
+// The clone has the last commit, without uncommitted changes. It is dated and frozen here, so that these tests also pass
+// between releases.
+beforeAll(async () => {
+  clone = createWorkDirectory('synod-clone-');
+  release = createWorkDirectory('synod-release-');
+  await shell(clone, 'git clone --no-tags "$SOURCE" .', { SOURCE: ROOT });
+  edit('CHANGELOG.md', /^## .*/m, `## ${version} - 2027-01-01`);
+  await shell(clone, 'npm run release -- --freeze; git add .');
+  await shell(clone, 'git -c user.name=Test -c user.email=test@example.com commit --no-gpg-sign --allow-empty -m Date');
+  await shell(clone, 'npm run release');
+  cpSync(join(clone, 'dist/release'), release, { recursive: true });
+});
+
+describe('npm run release', () => {
+  const PROTO = 'proto/synod/v1/job_service.proto';
+  const addField = () => edit(PROTO, 'bool replayed = 2;', '$&\n  string added_later = 400;');
+
+  async function refusalOf(args: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
+    const { status, stderr } = await runToEnd(process.execPath, ['tools/release.mjs', ...args], { cwd: clone, env });
+    expect(status).toBe(1);
+    return stderr;
+  }
+
+  /** Returns variables under which `program` is this shell script. */
+  function replacing(program: string, script: string): NodeJS.ProcessEnv {
+    const folder = createWorkDirectory('synod-bin-');
+    writeFileSync(join(folder, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    return { PATH: [folder, process.env['PATH']].join(delimiter) };
+  }
+
+  afterEach(() => shell(clone, 'git checkout .; git tag --list | xargs git tag --delete'));
+
+  it('all problems are named at once, and the earlier release is removed', async () => {
+    edit('CHANGELOG.md', ' - 2027-01-01', ' - 2027-02-30');
+    edit('deploy/helm/synod/Chart.yaml', /appVersion: .*/, 'appVersion: 0.0.1');
+    addField();
+    const refusal = await refusalOf([], replacing('dpkg-deb', 'exit 127'));
+    for (const remedy of ['install dpkg', 'Commit or remove', 'npm run sync', 'YYYY-MM-DD'])
+      expect(refusal).toContain(remedy);
+    expect(refusal).toMatch(/--freeze|raise the minor version/);
+    expect(existsSync(join(clone, 'dist/release'))).toBe(false);
+  });
+
+  it('a build that fails leaves no files of a release', async () => {
+    expect(await refusalOf([], replacing('python3', 'test "$3" = --version'))).toContain('building the wheel failed');
+    expect(readdirSync(join(clone, 'dist')).sort()).toEqual(['apps', 'packages']);
+  });
+
+  it('protos that would break an earlier release are not frozen', async () => {
+    edit(PROTO, 'bool replayed = 2;', '');
+    expect(await refusalOf(['--freeze'])).toMatch(/would break clients|raise the minor version/);
+  });
+
+  it('the frozen fields of a tagged version never change', async () => {
+    await shell(clone, `git tag --no-sign v${version}`);
+    addField();
+    expect(await refusalOf(['--freeze'])).toContain('raise the minor version');
+  });
+});
+
+describe('the files of a release', () => {
+  let unpacked: string;
+
+  beforeAll(async () => {
+    unpacked = createWorkDirectory('synod-unpacked-');
+    const script = `
+      for archive in "$RELEASE"/*.tgz; do tar -xzf "$archive"; done
+      dpkg-deb --raw-extract "$RELEASE"/*.deb deb
+      python3 -m zipfile --extract "$RELEASE"/*.whl wheel
+      cp "$RELEASE"/*.json .`;
+    await shell(unpacked, script, { RELEASE: release });
+  });
+
+  it('every file has its checksum', async () => {
+    const files = readdirSync(release).filter((file) => file !== 'SHA256SUMS');
+    const checked = await shell(release, 'sha256sum -c SHA256SUMS', { LC_ALL: 'C' });
+    expect(checked.trim().split('\n')).toEqual(files.sort().map((file) => `${file}: OK`));
+    expect(files).toHaveLength(10);
+  });
+
+  it('no file names the folder or the npm registry of the build', async () => {
+    const { host } = new URL(await shell(clone, 'npm config get registry'));
+    const texts = [clone, host].filter((text) => text !== 'registry.npmjs.org');
+    expect(await runToEnd('grep', ['-rlF', texts.join('\n'), unpacked])).toMatchObject({ status: 1, stdout: '' });
+  });
+
+  it('the list of components says which file contains which library', () => {
+    const text = readFileSync(join(release, `synod-${version}.cdx.json`), 'utf8');
+    const { dependencies } = JSON.parse(text) as BillOfMaterials;
+    const librariesOf = (name: string) =>
+      dependencies
+        .find(({ ref }) => ref === `synod-${name}-${version}.tgz`)
+        ?.dependsOn.map((purl) => decodeURIComponent(purl.replace(/^pkg:\w+\/|@.*/g, '')));
+    expect(librariesOf('cli')).toEqual(expect.arrayContaining(['fastify', 'preact', 'liblmdb', 'swagger-ui-dist']));
+    expect(librariesOf('cli')).not.toContain('jest');
+    expect(librariesOf('client')).toContain('@grpc/grpc-js');
+    expect(librariesOf('client')).not.toContain('fastify');
+  });
+
+  it('the protos compile on their own', async () => {
+    const cwd = join(unpacked, `synod-protos-${version}/proto`);
+    expect(await runToEnd(join(ROOT, 'node_modules/.bin/buf'), ['build'], { cwd })).toMatchObject({ status: 0 });
+  });
+
+  ('path' in kubernetes ? it : it.skip)('Helm renders the chart with the images of this version', async () => {
+    const helm = join('path' in kubernetes ? kubernetes.path : '', 'helm');
+    const rendered = await shell(release, '"$HELM" template synod synod-chart-*.tgz', { HELM: helm });
+    expect(rendered).toContain(`synod-coordinator:${version}`);
+  });
+});
+
+describe('an empty folder with only the files of a release', () => {
+  let directory: string;
+  let env: NodeJS.ProcessEnv;
+  let dev: AppProcess | undefined;
+  let run: SnippetRun;
+
+  beforeAll(async () => {
+    rmSync(clone, { recursive: true });
+    directory = createWorkDirectory('synod-from-release-');
+    const basePort = await freeBasePort();
+    env = { ...process.env, NODE_PATH: undefined, PYTHONPATH: undefined, SYNOD_ADDRESS: `127.0.0.1:${basePort + 1}` };
+    run = new SnippetRun({ directory, env, prelude: RUN_TYPESCRIPT_FILES, placeholders: { RELEASE: release } });
+    await shell(directory, commandOf('docs/using/start-typescript.md', 'npm ').replaceAll('RELEASE', release), env);
+    const args = ['dev', '--data', join(directory, '.synod'), '--base-port', String(basePort)];
+    const apps = join(directory, 'node_modules/synod/apps');
+    dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
+    await dev.line('ready');
+  });
+
+  afterEach(() => run.close());
+
+  afterAll(() => dev?.end('SIGTERM'));
+
+  it.each(['docs/using/start-typescript.md', 'docs/using/start-python.md'])('the jobs of %s run', async (page) => {
+    expect(await run.follow(page)).toBeGreaterThan(0);
+  });
+
+  it('a Celery task runs, and its sender gets the result', async () => {
+    const wheel = join(release, `synod-${version}-py3-none-any.whl`);
+    await shell(directory, `python3 -m venv .venv; .venv/bin/pip install --no-compile '${wheel}[celery]'`, env);
+    cpSync(join(__dirname, 'programs/celery_app.py'), join(directory, 'celery_app.py'));
+    const args = ['-m', 'synod', 'worker', '--celery', 'celery_app:app', '--processes', '1'];
+    const worker = spawn('.venv/bin/python', args, { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] });
+    const exited = once(worker, 'exit');
+    try {
+      expect(await Promise.race([shell(directory, '.venv/bin/python celery_app.py', env), exited])).toBe('42\n');
+    } finally {
+      worker.kill('SIGTERM');
+      await exited;
+    }
+  });
+});

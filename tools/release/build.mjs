@@ -1,0 +1,59 @@
+// Builds the files of a release. It doesn't use nx, so that nothing comes from a cache.
+import { copyFileSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { run } from '../lib/ensure.mjs';
+import { PROGRAMS } from '../lib/packing.mjs';
+import { VERSION } from '../lib/version.mjs';
+import { PYTHON_PACKAGE, ROOT } from '../lib/workspace.mjs';
+import { billOfMaterials, sha256Of } from './components.mjs';
+
+export const RELEASE_FOLDER = 'dist/release';
+/** The folder gets its real name last, so that even a killed run leaves nothing that looks like a release. */
+const PARTIAL = join(ROOT, 'dist/.partial');
+
+export async function buildRelease() {
+  rmSync(PARTIAL, { recursive: true, force: true });
+  mkdirSync(PARTIAL, { recursive: true });
+  try {
+    await build('the wheel', 'python3', ['-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', PARTIAL, PYTHON_PACKAGE]);
+    await archive('chart', 'synod', ['--add-file=LICENSE', 'HEAD:deploy/helm/synod']);
+    await archive('protos', `synod-protos-${VERSION}`, ['HEAD', 'LICENSE', 'proto/synod', 'proto/google']);
+    await buildPackages();
+    const components = JSON.stringify(billOfMaterials(PARTIAL), null, 2);
+    writeFileSync(join(PARTIAL, `synod-${VERSION}.cdx.json`), `${components}\n`);
+    writeChecksums();
+    renameSync(PARTIAL, join(ROOT, RELEASE_FOLDER));
+  } finally {
+    rmSync(PARTIAL, { recursive: true, force: true });
+  }
+  for (const file of readdirSync(join(ROOT, RELEASE_FOLDER))) process.stdout.write(`${RELEASE_FOLDER}/${file}\n`);
+}
+
+async function buildPackages() {
+  for (const app of PROGRAMS) await build(app, process.execPath, ['tools/bundle.mjs', app]);
+  for (const app of PROGRAMS) await build(`the package of ${app}`, process.execPath, ['tools/package.mjs', app]);
+  await build('the client library', process.execPath, ['tools/package-client.mjs']);
+  await build('the .deb', process.execPath, ['tools/package-deb.mjs', PARTIAL]);
+  for (const name of [...PROGRAMS, 'client']) {
+    const file = `synod-${name}-${VERSION}.tgz`;
+    copyFileSync(join(ROOT, 'dist/packages', file), join(PARTIAL, file));
+  }
+}
+
+/** Packs committed files into an archive with one top-level folder. */
+function archive(name, folder, sources) {
+  const output = join(PARTIAL, `synod-${name}-${VERSION}.tgz`);
+  return build(`the ${name}`, 'git', ['archive', `--prefix=${folder}/`, `--output=${output}`, ...sources]);
+}
+
+function writeChecksums() {
+  const files = readdirSync(PARTIAL).sort();
+  const lines = files.map((file) => `${sha256Of(join(PARTIAL, file))}  ${file}\n`);
+  writeFileSync(join(PARTIAL, 'SHA256SUMS'), lines.join(''));
+}
+
+async function build(subject, program, args) {
+  process.stderr.write(`synod: building ${subject} …\n`);
+  const { status, output } = await run(program, args, { quiet: true });
+  if (status !== 0) throw new Error(`building ${subject} failed:\n${output}`);
+}
