@@ -39,8 +39,9 @@ try {
   else cpSync(built(app), target, { recursive: true, filter: (path) => !path.endsWith(CODE_CACHE_SUFFIX) });
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
   // Record root as the owner of all files. Otherwise the archive would record the user id of whoever built it.
-  // Unpacking as root would then give the files to whichever user has that id on the target host.
-  const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0'] : [];
+  // Unpacking as root would then give the files to whichever user has that id on the target host. The modes
+  // let a service's user read the files, whatever the builder's umask.
+  const ofRoot = process.platform === 'linux' ? ['--owner=0', '--group=0', '--mode=u=rwX,go=rX'] : [];
   execFileSync('tar', [...ofRoot, '-czf', join(packages, `${name}.tgz`), '-C', staging, name], { stdio: 'inherit' });
 } finally {
   rmSync(staging, { recursive: true, force: true });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { run } from '../lib/ensure.mjs';
 import { PROGRAMS } from '../lib/packing.mjs';
 import { VERSION } from '../lib/version.mjs';
-import { PYTHON_PACKAGE, ROOT } from '../lib/workspace.mjs';
+import { ROOT } from '../lib/workspace.mjs';
 import { billOfMaterials, sha256Of } from './components.mjs';
 
 export const RELEASE_FOLDER = 'dist/release';
@@ -15,7 +15,7 @@ export async function buildRelease() {
   rmSync(PARTIAL, { recursive: true, force: true });
   mkdirSync(PARTIAL, { recursive: true });
   try {
-    await build('the wheel', 'python3', ['-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', PARTIAL, PYTHON_PACKAGE]);
+    await buildWheel();
     await archive('chart', 'synod', ['--add-file=LICENSE', 'HEAD:deploy/helm/synod']);
     await archive('protos', `synod-protos-${VERSION}`, ['HEAD', 'LICENSE', 'proto/synod', 'proto/google']);
     await buildPackages();
@@ -29,6 +29,13 @@ export async function buildRelease() {
   for (const file of readdirSync(join(ROOT, RELEASE_FOLDER))) process.stdout.write(`${RELEASE_FOLDER}/${file}\n`);
 }
 
+/** Builds from the committed files, so that the wheel gets no file that only this clone has. */
+async function buildWheel() {
+  const sources = await archive('python', 'synod', ['HEAD:sdks/python']);
+  await build('the wheel', 'python3', ['-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', PARTIAL, sources]);
+  rmSync(sources);
+}
+
 async function buildPackages() {
   for (const app of PROGRAMS) await build(app, process.execPath, ['tools/bundle.mjs', app]);
   for (const app of PROGRAMS) await build(`the package of ${app}`, process.execPath, ['tools/package.mjs', app]);
@@ -40,10 +47,11 @@ async function buildPackages() {
   }
 }
 
-/** Packs committed files into an archive with one top-level folder. */
-function archive(name, folder, sources) {
+/** Packs committed files into an archive with one top-level folder, and returns its path. */
+async function archive(name, folder, sources) {
   const output = join(PARTIAL, `synod-${name}-${VERSION}.tgz`);
-  return build(`the ${name}`, 'git', ['archive', `--prefix=${folder}/`, `--output=${output}`, ...sources]);
+  await build(`the ${name} archive`, 'git', ['archive', `--prefix=${folder}/`, `--output=${output}`, ...sources]);
+  return output;
 }
 
 function writeChecksums() {

@@ -31,6 +31,8 @@ export function releaseProblems() {
 export function freezeProblems() {
   const { status, stderr } = execute(BUF, 'build', 'proto');
   if (status !== 0) return [`The protos don't compile. Correct them:\n${stderr.trim()}`];
+  if (git('rev-parse', '--is-shallow-repository') === 'true' && !isFrozen())
+    return [`A shallow clone can't tell whether ${SERIES} was released: git fetch --unshallow --tags`];
   const isReleased = !VERSION.startsWith(`${SERIES}.0`) || git('tag', '--list', `v${SERIES}.*`) !== '';
   if (isReleased && !isFrozen())
     return [`${SERIES} was released with other protos: raise the minor version in ${VERSION_FILE}.`];

@@ -42,7 +42,8 @@ beforeAll(async () => {
   edit('CHANGELOG.md', /^## .*/m, `## ${version} - 2027-01-01`);
   await shell(clone, 'npm run release -- --freeze; git add .');
   await shell(clone, 'git -c user.name=Test -c user.email=test@example.com commit --no-gpg-sign --allow-empty -m Date');
-  await shell(clone, 'npm run release');
+  await shell(clone, 'echo notes.py >> .git/info/exclude; touch sdks/python/src/synod/notes.py');
+  await shell(clone, 'umask 077; npm run release');
   cpSync(join(clone, 'dist/release'), release, { recursive: true });
 });
 
@@ -63,7 +64,7 @@ describe('npm run release', () => {
     return { PATH: [folder, process.env['PATH']].join(delimiter) };
   }
 
-  afterEach(() => shell(clone, 'git checkout .; git tag --list | xargs git tag --delete'));
+  afterEach(() => shell(clone, 'rm -f .git/shallow; git checkout .; git tag --list | xargs git tag --delete'));
 
   it('all problems are named at once, and the earlier release is removed', async () => {
     edit('CHANGELOG.md', ' - 2027-01-01', ' - 2027-02-30');
@@ -86,6 +87,12 @@ describe('npm run release', () => {
     expect(await refusalOf(['--freeze'])).toMatch(/would break clients|raise the minor version/);
   });
 
+  it('a shallow clone, which may lack the tags, freezes nothing', async () => {
+    await shell(clone, 'git rev-parse HEAD > .git/shallow');
+    addField();
+    expect(await refusalOf(['--freeze'])).toContain('--unshallow');
+  });
+
   it('the frozen fields of a tagged version never change', async () => {
     await shell(clone, `git tag --no-sign v${version}`);
     addField();
@@ -104,6 +111,14 @@ describe('the files of a release', () => {
       python3 -m zipfile --extract "$RELEASE"/*.whl wheel
       cp "$RELEASE"/*.json .`;
     await shell(unpacked, script, { RELEASE: release });
+  });
+
+  it("any user can read the programs, whatever the builder's umask", async () => {
+    expect(await shell(unpacked, 'find synod-*/ deb/usr -not -perm -o=r')).toBe('');
+  });
+
+  it('the wheel has no file that git ignores', () => {
+    expect(readdirSync(join(unpacked, 'wheel/synod'))).not.toContain('notes.py');
   });
 
   it('every file has its checksum', async () => {
