@@ -14,6 +14,13 @@ export const WORKERS = [
       ['Handlers that one worker offers', count(WIRE, 'HANDLERS_MAX')],
       ['Capacity of one worker', count(WIRE, 'CAPACITY_MAX')],
       [
+        'Message of a worker. A larger message ends the session.',
+        bytes('libs/rpc/src/limits.ts', 'MAX_MESSAGE_BYTES'),
+        ' and ',
+        count(WIRE, 'REPORTS_MAX'),
+        ' reports',
+      ],
+      [
         'Extra slots while handlers [wait for other jobs](safeguards.md)',
         count('libs/client/src/worker/safeguards/extra-slots/waiting-handlers.ts', 'MAX_EXTRA_SLOTS'),
         ' in TypeScript, and ',

@@ -62,7 +62,7 @@ func (w *worker) run(shutdown context.Context, addresses []string) error {
 
 func isFinal(err error) bool {
 	switch status.Code(err) {
-	case codes.InvalidArgument:
+	case codes.InvalidArgument, codes.Unauthenticated, codes.PermissionDenied:
 		return true
 	case codes.ResourceExhausted:
 		return cluster.Detail[errdetails.RetryInfo](err) == nil

@@ -35,7 +35,12 @@ export function isStrictPath(path: string): boolean {
 /** Returns the names in a header that holds a comma-separated list of fields. */
 export function fieldsInHeader({ metadata }: Pick<CallContext, 'metadata'>, header: string): string[] {
   const names = metadata.get(header).flatMap((value) => value.toString().split(','));
-  return names.map((name) => name.trim()).filter((name) => name !== '');
+  return names.map((name) => camelCased(name.trim())).filter((name) => name !== '');
+}
+
+/** Converts the protos' spelling of a field, such as `JobSpec.unique_key`. The values of enums stay as they are. */
+function camelCased(name: string): string {
+  return name.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }
 
 /** Extends a method's guard for its strict path: a call that uses a field unknown to this server is refused. */
@@ -48,7 +53,7 @@ export function strictGuard(guard: CallGuard | undefined): CallGuard {
 
 /** Throws FEATURE_LEVEL_TOO_LOW unless this server knows all the added fields that a request says it uses. */
 export function refuseUnknownFields(usedFields: readonly string[]): void {
-  const unknown = usedFields.filter((name) => !isAddedField(name));
+  const unknown = usedFields.filter((name) => !isAddedField(camelCased(name)));
   if (unknown.length > 0) throw serverTooOld(unknown);
 }
 

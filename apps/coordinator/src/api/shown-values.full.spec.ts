@@ -52,6 +52,15 @@ describe('a gRPC client that does not know references', () => {
     await expect(copy).rejects.toThrow('spec.handler.payload: is the placeholder');
   });
 
+  it('a listed schedule that is sent back with its reference keeps its stored payload', async () => {
+    const client = new services.ScheduleService(address, credentials.createInsecure());
+    const [listed] = (await callPatiently(client, 'listSchedules', {})).schedules;
+    await callPatiently(client, 'setSchedule', { scheduleId: listed!.scheduleId, spec: listed!.spec });
+    const [edited] = (await callPatiently(client, 'listSchedules', {})).schedules;
+    client.close();
+    expect(edited?.spec?.job?.handler?.payloadRef).toMatchObject({ sha256: refOf(PAYLOAD).sha256 });
+  });
+
   it('a list shows placeholders for the payloads of steps and on-failure jobs, but refuses a stored result', () => {
     const view = { values: { find: () => ({}) } };
     const list = (job: object) => showValuesOfJob(view as never, job, { metadata: new Metadata() } as never, true);

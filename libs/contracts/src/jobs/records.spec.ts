@@ -136,14 +136,18 @@ describe('a report', () => {
     ['end.result', { end: { ...failure, result: tooLarge, snoozeMs: 1 } }],
     ['end.result', { end: { ...failure, result: tooLarge, restart: {} } }],
     ['end.signal', { end: { ...failure, signal: 'S'.repeat(33) } }],
-    ['started_at_ms', { startedAtMs: -1, end: success }],
-    ['finished_at_ms', { finishedAtMs: '1800000000000000000', end: success }],
   ])('an invalid %s fails its own attempt, and no other of its message', (field, invalid) => {
     const [failed, other] = read(invalid, { end: success });
     const message = expect.stringContaining(`invalid report: ${field}: `) as string;
     const end = { outcome: 'failed', message, signal: '', result: '', stdoutTail: '', stderrTail: '' };
     expect(failed).toEqual({ ...REF, end });
     expect(other?.end?.outcome).toBe('succeeded');
+  });
+
+  it('an end with invalid times keeps its outcome', () => {
+    expect(read({ startedAtMs: -1, finishedAtMs: '1800000000000000000', end: success })).toEqual(
+      read({ end: success }),
+    );
   });
 
   it('a start with an invalid time does not end the attempt, which is still running', () => {

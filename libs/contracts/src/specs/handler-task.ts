@@ -4,6 +4,7 @@ import type { WireJobSpec } from '@synod/wire';
 import { base64, messageReader, text } from '../validation/reader.js';
 import { HANDLER_RULE } from '../validation/rules.js';
 import { unmasked } from '../secrets/secrets.js';
+import { STORED_PLACEHOLDER_BASE64 } from '../jobs/shown-values.js';
 import { readValueRef, uploadAdvice } from '../jobs/values.js';
 import { pathOf } from '../validation/violations.js';
 import type { Violations } from '../validation/violations.js';
@@ -36,7 +37,9 @@ export function readLargeHandlerTask(
     violations.add(prefix, 'payload', `${limit}: ${advice}`);
     return task;
   }
-  if (inlineBytes > 0) violations.add(prefix, 'payload_ref', 'is given together with payload: keep one');
+  // A list shows the placeholder beside the reference, and a client may send both back.
+  if (inlineBytes > 0 && wire.payload?.toString('base64') !== STORED_PLACEHOLDER_BASE64)
+    violations.add(prefix, 'payload_ref', 'is given together with payload: keep one');
   if (task.secretPayload) violations.add(prefix, 'payload_ref', `is given with secret_payload: ${SECRET_ADVICE}`);
   return { ...task, payloadRef: readValueRef(wire.payloadRef, pathOf(prefix, 'payload_ref'), violations) };
 }

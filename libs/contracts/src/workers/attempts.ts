@@ -97,8 +97,8 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     jobId,
     attempt,
     fencingToken,
-    startedAtMs: optionalTime(wire.startedAtMs, 'started_at_ms', problems),
-    finishedAtMs: optionalTime(wire.finishedAtMs, 'finished_at_ms', problems),
+    startedAtMs: optionalTime(wire.startedAtMs),
+    finishedAtMs: optionalTime(wire.finishedAtMs),
     end: wire.end ? readEnd(wire.end, problems) : undefined,
     // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
@@ -128,11 +128,10 @@ function readRestart(
   return { end: { ...end, message } };
 }
 
-/** An invalid time is left out, so the cluster records its own. That ends no attempt that is still running. */
-function optionalTime(value: string | undefined, field: string, problems: Violations): number | undefined {
-  if (value === undefined) return undefined;
-  const timeMs = problems.unsigned('', field, value);
-  return problems.any ? undefined : timeMs;
+/** An invalid time is left out, so the cluster records its own. Failing the attempt would repeat finished work. */
+function optionalTime(value: string | undefined): number | undefined {
+  const timeMs = Number(value);
+  return Number.isSafeInteger(timeMs) && timeMs >= 0 ? timeMs : undefined;
 }
 
 function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {

@@ -747,7 +747,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Hello.welcomeTimeoutMs": "How long the worker waits for the Welcome. The coordinator gives up a little earlier, and says why. Values below 5 seconds count as 5, and values above 40 as 40. Wait longer after timeouts, or a slow cluster never gets the worker.",
   "Reports.sequence": "An increasing number chosen by the worker. The coordinator acknowledges it in a SessionResponse.",
   "Reports.reports": "At most 10,000 reports. Like every message, they must fit into 8 MiB.",
-  "AttemptReport.end": "Set when the attempt has finished. A single report may contain both the start and the end. If the end or a time beside it is invalid, the attempt fails with a message that names the field.",
+  "AttemptReport.end": "Set when the attempt has finished. A single report may contain both the start and the end. If the end is invalid, the attempt fails with a message that names the field. The cluster replaces an invalid time with its own.",
   "AttemptReport.imageDigest": "The digest of the container image that the attempt runs in, such as `sha256:9b2a…`. It is recorded with the report that starts the attempt, and with the one that ends it.",
   "AttemptReport.causedByHost": "Set with the outcome LOST if the worker's host or container engine stopped the attempt, or couldn't start it. From feature level 13, such a loss counts among the job's drained_attempts, and not towards its max_lost_attempts. That ends when the job has 50 drained attempts, because the job itself may be what stops its hosts.",
   "AttemptEnd.outcome": "How the attempt ended: SUCCEEDED, FAILED, TIMED_OUT, CANCELLED or LOST.",
