@@ -1,6 +1,6 @@
 import { CommandRefusedError } from '@synod/contracts';
 import { coversQueue, queuesOfSpec } from '@synod/jobs';
-import type { CommandCaller, JobSpec, TokenRecord, TokenRole } from '@synod/jobs';
+import type { CommandCaller, JobSpec, JobsView, ScheduleRecord, TokenRecord, TokenRole } from '@synod/jobs';
 import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -69,6 +69,14 @@ export function maySeeSpec(call: CallContext, spec: JobSpec): boolean {
 /** Throws `wrongQueue` if the job, or one of its workflow steps, is in a queue that the caller may not see. */
 export function checkSpec(call: CallContext, spec: JobSpec): void {
   if (queuesOf(call).length > 0) for (const queue of queuesOfSpec(spec)) checkQueue(call, queue);
+}
+
+/** Returns the schedule. Throws `scheduleUnknown`, or `wrongQueue` if the caller may not see its job. */
+export function scheduleFor(call: CallContext, view: Pick<JobsView, 'schedule'>, scheduleId: string): ScheduleRecord {
+  const schedule = view.schedule(scheduleId);
+  if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
+  checkSpec(call, schedule.spec.job);
+  return schedule;
 }
 
 /** Wraps `findJob` so that it rejects with `wrongQueue` if the caller may not see the job's queue. */

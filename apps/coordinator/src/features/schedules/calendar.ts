@@ -1,12 +1,12 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { CommandRefusedError, runToWire } from '@synod/contracts';
+import { runToWire } from '@synod/contracts';
 import type { CalendarQuery } from '@synod/contracts';
 import { MAX_KEPT_DECISIONS } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
-import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { maySeeSpec, scheduleFor } from '../../api/access/caller.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
@@ -25,9 +25,7 @@ export async function calendar(
 ): Promise<WireGetCalendarResponseInput> {
   const { scheduleId, afterScheduleId } = query;
   if (scheduleId !== '') {
-    const record = modules.view.schedule(scheduleId);
-    if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-    checkSpec(call, record.spec.job);
+    const record = scheduleFor(call, modules.view, scheduleId);
     return { schedules: [await rowOf(modules, record, query)] };
   }
   const found = modules.view.listSchedules(afterScheduleId, PAGE_SCHEDULES + 1);

@@ -1,8 +1,8 @@
-import { CommandRefusedError, scheduleIdFromWire } from '@synod/contracts';
+import { scheduleIdFromWire } from '@synod/contracts';
 import { addDays, datesFrom, utcDateAt } from '@synod/jobs';
 import type { JobSpec } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { maySeeSpec, scheduleFor } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -42,10 +42,8 @@ export function dependentsRpcs(modules: Modules) {
       handler: unary(async (request, call) => {
         const scheduleId = scheduleIdFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        const schedule = view.schedule(scheduleId);
-        if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
+        const schedule = scheduleFor(call, view, scheduleId);
         const isVisible = (spec: JobSpec) => maySeeSpec(call, spec);
-        checkSpec(call, schedule.spec.job);
         const allIds = view.dependentsOf(scheduleId);
         const scheduleIds = allIds.filter((id) => mayReadSchedule(view, call, id));
         // The refusal to delete the schedule counts the hidden dependents too.

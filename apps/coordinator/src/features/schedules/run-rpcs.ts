@@ -1,17 +1,11 @@
-import {
-  CommandRefusedError,
-  listScheduleRunsFromWire,
-  recentRunsFromWire,
-  runParamsToWire,
-  runToWire,
-} from '@synod/contracts';
+import { listScheduleRunsFromWire, recentRunsFromWire, runParamsToWire, runToWire } from '@synod/contracts';
 import type { ScheduleRunsQuery } from '@synod/contracts';
 import { stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireRecentRunsInput, WireScheduleRunInput } from '@synod/wire';
-import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { maySeeSpec, scheduleFor } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { notKeptOf, ofPage } from '../../api/not-kept.js';
 import type { Horizons } from '../../api/not-kept.js';
@@ -68,9 +62,7 @@ export function runRpcs(modules: Modules) {
 }
 
 async function listRuns(modules: Modules, { scheduleId, beforeJobId, limit }: ScheduleRunsQuery, call: CallContext) {
-  const schedule = modules.view.schedule(scheduleId);
-  if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-  checkSpec(call, schedule.spec.job);
+  const schedule = scheduleFor(call, modules.view, scheduleId);
   // The runs of a large workflow are costly to read, so read only as many as are likely to fit.
   const fitting = Math.ceil(MAX_CELLS / Math.max(1, stepsOf(schedule.spec.job).length));
   const page = await new RunReader(modules).page(schedule, beforeJobId, Math.min(limit, fitting));

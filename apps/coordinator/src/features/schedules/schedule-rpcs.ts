@@ -1,7 +1,6 @@
 import {
   backfillScheduleFromWire,
   calendarFromWire,
-  CommandRefusedError,
   deleteScheduleFromWire,
   firingOutcomes,
   leadingPage,
@@ -19,7 +18,7 @@ import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireScheduleInput, WireWebhookRefusalsInput } from '@synod/wire';
-import { checkRole, checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { checkRole, checkSpec, maySeeSpec, scheduleFor } from '../../api/access/caller.js';
 import { READ, SUBMIT, TRIGGER } from '../../api/access/permissions.js';
 import { time } from '../../api/http/query-time.js';
 import { expectReply, leaderWaitMs, patienceOf } from '../../api/rpc-context.js';
@@ -128,8 +127,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const scheduleId = scheduleIdFromWire(request);
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await readPoint();
-        const record = requireSchedule(modules, scheduleId);
-        checkSpec(call, record.spec.job);
+        const record = scheduleFor(call, view, scheduleId);
         await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
         const schedule = toWire(modules, record, view.scheduleJobs(scheduleId));
         showValuesOfSchedule(view, schedule, call);
@@ -266,8 +264,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const query = backfillScheduleFromWire(request);
         const run = async () => {
           await reads.pass(leaderWaitMs(call.remainingMs));
-          const record = requireSchedule(modules, query.scheduleId);
-          checkSpec(call, record.spec.job);
+          const record = scheduleFor(call, view, query.scheduleId);
           const archive = runArchive(modules, record, call);
           const result = await backfill(
             {
@@ -321,8 +318,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
       handler: unary(async (request, call) => {
         const query = previewScheduleFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        if ('scheduleId' in query.of) checkSpec(call, requireSchedule(modules, query.of.scheduleId).spec.job);
-        return { nominalMs: await preview(modules, query) };
+        return { nominalMs: await preview(modules, query, call) };
       }),
     },
 
@@ -333,12 +329,6 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
 /** A list shows a schedule without its ledger. */
 function estimateListed(record: ScheduleRecord): number {
   return estimateBytes({ ...record, ledger: undefined, refusedDeliveries: undefined });
-}
-
-function requireSchedule(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {
-  const record = modules.view.schedule(scheduleId);
-  if (record === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-  return record;
 }
 
 function toWire(modules: Modules, record: ScheduleRecord, jobs: Parameters<typeof scheduleToWire>[3]) {
@@ -365,7 +355,7 @@ async function allToWire(modules: Modules, records: readonly ScheduleRecord[]): 
   return schedules;
 }
 
-function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): Promise<number[]> {
+function preview(modules: Modules, { of, count, afterMs }: PreviewQuery, call: CallContext): Promise<number[]> {
   const after = afterMs ?? modules.wallMs();
   if ('when' in of) {
     const times = timesOfRequest(of.when);
@@ -373,7 +363,7 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): Promis
     const days = new WorkingDays(requireWorkdays(modules.view, of.workdays).days);
     return nextTimes(days.runsOf(times, of.onDayOff), after, count);
   }
-  const record = requireSchedule(modules, of.scheduleId);
+  const record = scheduleFor(call, modules.view, of.scheduleId);
   requireTiming(record, 'preview');
   return nextTimes(modules.times.of(record), after, count);
 }

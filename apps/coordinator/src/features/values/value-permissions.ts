@@ -1,16 +1,10 @@
-import {
-  attemptRefFromWire,
-  CommandRefusedError,
-  jobIdFromWire,
-  RequestRefusedError,
-  scheduleIdFromWire,
-} from '@synod/contracts';
+import { attemptRefFromWire, jobIdFromWire, RequestRefusedError, scheduleIdFromWire } from '@synod/contracts';
 import { jobWithoutSecrets, valuesOf, valuesOfJob, valuesOfJournal } from '@synod/jobs';
 import type { ActiveAttempt, ValueRef } from '@synod/jobs';
 import { checkCallerName, invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireAttemptRef, WireDownloadValueRequest, WirePartInputInput } from '@synod/wire';
-import { callerOf, checkSpec, findJobFor } from '../../api/access/caller.js';
+import { callerOf, findJobFor, scheduleFor } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { valueUnknown } from './value-errors.js';
@@ -83,9 +77,7 @@ export class ValuePermissions {
   }
 
   private valuesOfSchedule(scheduleId: string, call: CallContext): readonly ValueRef[] {
-    const schedule = this.modules.view.schedule(scheduleId);
-    if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-    checkSpec(call, schedule.spec.job);
+    const schedule = scheduleFor(call, this.modules.view, scheduleId);
     return valuesOf(schedule.spec.job);
   }
 

@@ -1,9 +1,9 @@
-import { CommandRefusedError, scheduleIdFromWire } from '@synod/contracts';
+import { scheduleIdFromWire } from '@synod/contracts';
 import { addDays } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { WireListScheduleDaysRequest } from '@synod/wire';
-import { checkSpec } from '../../../api/access/caller.js';
+import { scheduleFor } from '../../../api/access/caller.js';
 import { READ } from '../../../api/access/permissions.js';
 import { leaderWaitMs } from '../../../api/rpc-context.js';
 import type { RpcContext } from '../../../api/rpc-context.js';
@@ -39,9 +39,7 @@ export function daysRpcs(modules: Modules) {
       handler: unary(async (request, call) => {
         const scheduleId = scheduleIdFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
-        const schedule = view.schedule(scheduleId);
-        if (schedule === undefined) throw new CommandRefusedError({ code: 'scheduleUnknown', scheduleId });
-        checkSpec(call, schedule.spec.job);
+        const schedule = scheduleFor(call, view, scheduleId);
         const nowMs = wallMs();
         const dates = requestedDates(schedule, request, nowMs);
         const archive = runArchive(modules, schedule, call);
