@@ -3,6 +3,7 @@ export { restrictDirectory } from './restrict-directory.js';
 export { UsageCommand } from './command.js';
 export { readConfigFile } from './config-file.js';
 export { CONFIG_OPTIONS, defineOptions } from './define-options.js';
+export type { OptionsDefinition } from './define-options.js';
 export { decodeDuration, formatDuration, unitOf } from './duration.js';
 export { addFlags, checkedValue, resolveFlags } from './flags.js';
 export type { Environment } from './flags.js';

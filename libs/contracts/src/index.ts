@@ -34,6 +34,7 @@ export {
   workerChanges,
 } from './enums.js';
 export type { DiskState, MemberRole, PlacementVerdict } from './enums.js';
+export type { EnumCodec } from './enums.js';
 export { CommandRefusedError, ContractError, RequestRefusedError } from './errors/errors.js';
 export type { ContractFacts, RequestRefusal } from './errors/errors.js';
 export { EVENT_TYPES, eventToWire } from './jobs/events.js';
