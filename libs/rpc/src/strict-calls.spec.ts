@@ -160,7 +160,7 @@ describe('a strict call to a server of this version', () => {
     const client = bench.client(await bench.serve({ submitJob: unary(submitJob) }));
     const { SubmitJob: method } = services.JobService.service;
     const metadata = new Metadata();
-    metadata.set('synod-used-fields', 'ExecTask.script, JobSpec.unique_key, JobSpec.moonPhase');
+    metadata.set('synod-used-fields', 'ExecTask.script, ReportGuardEndedRequest.worker_id, JobSpec.moonPhase');
     const error = await new Promise((resolve) => {
       const { path, requestSerialize, responseDeserialize } = method;
       client.makeUnaryRequest(`${path}Strict`, requestSerialize, responseDeserialize, {}, metadata, resolve);
