@@ -27,7 +27,7 @@ export function releaseProblems() {
   return checks.flatMap((check) => check());
 }
 
-/** Returns the reasons why today's protos must not become the baseline of this series. */
+/** Returns the reasons why today's protos must not become the baseline of this minor version. */
 export function freezeProblems() {
   const { status, stderr } = execute(BUF, 'build', 'proto');
   if (status !== 0) return [`The protos don't compile. Correct them:\n${stderr.trim()}`];

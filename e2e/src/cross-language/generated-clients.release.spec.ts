@@ -42,7 +42,7 @@ async function buildExample(protoc: string): Promise<string> {
   let example: string;
   let cluster: LocalCluster;
   let worker: WorkerProcess;
-  /** The first leader comes first, so that both programs are connected to it when it dies. */
+  /** The leader's address is first, so that the Go client and worker use the coordinator that a test kills. */
   let addresses: string[];
 
   const runClient = (handler: string, stdin: string) =>

@@ -33,8 +33,8 @@ function edit(file: string, from: string | RegExp, to: string): void {
   writeFileSync(join(clone, file), readFileSync(join(clone, file), 'utf8').replace(from, to));
 }
 
-// The clone has the last commit, without uncommitted changes. It is dated and frozen here, so that these tests also pass
-// between releases.
+// The clone has the last commit, without uncommitted changes. This hook dates its changelog and freezes its protos,
+// so that these tests also pass between releases.
 beforeAll(async () => {
   clone = createWorkDirectory('synod-clone-');
   release = createWorkDirectory('synod-release-');

@@ -3,7 +3,7 @@ import { fieldsUnknownTo, KNOWN_FIELDS_HEADER, knowsValueRefs } from '@synod/rpc
 import type * as Wire from '@synod/wire';
 import { fieldsKnownTo } from './known-fields.js';
 
-// The protos have gained a field since the last release.
+// This mock simulates a field that was added to the protos after the last release.
 jest.mock('@synod/wire', () => {
   const wire = jest.requireActual<typeof Wire>('@synod/wire');
   return { ...wire, addedFieldsOf: (message: string) => [...wire.addedFieldsOf(message), `${message}.addedLater`] };

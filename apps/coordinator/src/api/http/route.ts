@@ -122,5 +122,5 @@ export const JOBS_BODY_MAX_BYTES = 8 * 1024 * 1024;
 export const OPERATIONS_TAG = 'operations';
 
 export const BYTES_TYPE = 'application/octet-stream';
-/** Describes a body of bytes. Some generators drop a body without this schema, or without {@link BYTES_TYPE}. */
+/** The schema of a binary body. Some OpenAPI generators drop a body that lacks this schema or {@link BYTES_TYPE}. */
 export const BYTES_SCHEMA: JsonSchema = { type: 'string', format: 'binary' };
