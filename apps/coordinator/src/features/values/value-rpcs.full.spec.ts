@@ -156,15 +156,17 @@ describe('an upload', () => {
   });
 
   it('whose caller goes away leaves no object, and takes nothing from the budget', async () => {
-    const usedBytes = async () => (await coordinator.status()).valueStore?.usedBytes;
-    const before = { objects: objectsIn(store), usedBytes: await usedBytes() };
-    const isNew = (path: string) => !before.objects.includes(path);
-    const call = request(`${coordinator.url}/v1/values`, { method: 'POST', headers: { 'content-length': 5 * MIB } });
+    // A refused upload frees its bytes after it is answered, so earlier tests may still change the shared coordinator.
+    const emptyStore = site.path('empty-values');
+    const fresh = await site.start('fresh', '--value-store', emptyStore);
+    const usedBytes = async () => Number((await fresh.status()).valueStore?.usedBytes);
+    const call = request(`${fresh.url}/v1/values`, { method: 'POST', headers: { 'content-length': 5 * MIB } });
     call.write(randomBytes(MIB));
-    await eventually(() => expect(objectsIn(store).filter(isNew)).toHaveLength(1));
+    await eventually(() => expect(objectsIn(emptyStore)).toHaveLength(1));
+    expect(await usedBytes()).toBe(5 * MIB);
     await once(call.destroy(), 'error');
-    await eventually(() => expect(objectsIn(store).filter(isNew)).toEqual([]));
-    await eventually(async () => expect(await usedBytes()).toBe(before.usedBytes));
+    await eventually(() => expect(objectsIn(emptyStore)).toEqual([]));
+    await eventually(async () => expect(await usedBytes()).toBe(0));
   });
 });
 
