@@ -161,9 +161,9 @@ describe('synod dev', () => {
     ];
     const shown = await runToEnd(process.execPath, nx, { env: { NX_DAEMON: 'false' } });
     const affected = shown.stdout.trim().split('\n');
-    expect(affected).toEqual(expect.arrayContaining(['hashing', 'scheduling', 'coordinator']));
-    for (const unconcerned of ['cli', 'client', 'consensus', 'storage', 'jobs'])
-      expect(affected).not.toContain(unconcerned);
+    // The package of the command line contains the coordinator.
+    expect(affected).toEqual(expect.arrayContaining(['hashing', 'scheduling', 'coordinator', 'cli']));
+    for (const unconcerned of ['client', 'consensus', 'storage', 'jobs']) expect(affected).not.toContain(unconcerned);
   });
 
   function startDev(data: string, more: readonly string[] = [], wrapper: readonly string[] = []): AppProcess {
