@@ -8,7 +8,7 @@ const Sequencer = require('@jest/test-sequencer').default;
 const LONGEST = [
   'apps/simulator/src/scheduler/scheduler.full.spec.ts',
   'libs/conformance/src/external-node-stores.full.spec.ts',
-  'e2e/src/worker-conformance/python.spec.ts',
+  'e2e/src/worker-conformance/python.release.spec.ts',
   'e2e/src/manual/packages.spec.ts',
   'e2e/src/packaging/release-files.release.spec.ts',
   'e2e/src/durable-steps/durable-steps.release.spec.ts',
