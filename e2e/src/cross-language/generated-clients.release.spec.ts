@@ -3,7 +3,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { SynodWorker, defineHandler, resultOf } from '@synod/client';
 import { findProgram } from '@synod/conformance';
 import { LocalCluster } from '../harness/cluster.js';
-import { ROOT, runToEnd } from '../harness/processes.js';
+import { ROOT, runToEnd, shell } from '../harness/processes.js';
 import { commandOf, snippetsOf } from '../harness/snippets.js';
 import { until } from '../harness/until.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
@@ -20,13 +20,6 @@ const forJava = findProgram('protoc.mjs', 'java', 'mvn');
 if ('missing' in forGo) process.stderr.write(`skipped: generated clients: ${forGo.missing}\n`);
 if ('missing' in forJava) process.stderr.write(`skipped: a generated Java client: ${forJava.missing}\n`);
 
-/** Runs a shell script, and returns its output. Throws if it fails. */
-async function shell(script: string, cwd: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
-  const { status, stdout, stderr } = await runToEnd('bash', ['-ec', script], { cwd, env });
-  if (status !== 0) throw new Error(`${script} failed:\n${stdout}${stderr}`);
-  return stdout;
-}
-
 /** Builds a copy of examples/go as its README says, and returns the copy's folder. */
 async function buildExample(protoc: string): Promise<string> {
   const root = createWorkDirectory('synod-e2e-go-');
@@ -34,7 +27,7 @@ async function buildExample(protoc: string): Promise<string> {
   const folder = join(root, 'examples/go');
   const recipe = snippetsOf(readFileSync(join(folder, 'README.md'), 'utf8'))[0]?.text ?? '';
   expect(recipe).toContain(commandOf(GUIDE, 'protoc'));
-  await shell(recipe, folder, { PATH: [process.env['PATH'], dirname(protoc)].join(delimiter) });
+  await shell(folder, recipe, { PATH: [process.env['PATH'], dirname(protoc)].join(delimiter) });
   return folder;
 }
 
@@ -72,7 +65,7 @@ async function buildExample(protoc: string): Promise<string> {
       opt: 'paths=source_relative',
     }));
     const env = { BUF: join(ROOT, 'node_modules/.bin/buf'), TEMPLATE: JSON.stringify({ version: 'v2', plugins }) };
-    await shell('"$BUF" generate proto --path proto/synod --template "$TEMPLATE"; go build ./bufgen/...', example, env);
+    await shell(example, '"$BUF" generate proto --path proto/synod --template "$TEMPLATE"; go build ./bufgen/...', env);
     expect(readdirSync(join(example, 'bufgen/synod/v1'))).toEqual(readdirSync(join(example, 'gen/synod/v1')));
   });
 
@@ -111,8 +104,8 @@ async function buildExample(protoc: string): Promise<string> {
     const folder = createWorkDirectory('synod-e2e-java-');
     cpSync(join(__dirname, 'java'), folder, { recursive: true });
     cpSync(join(ROOT, 'proto/synod'), join(folder, 'src/main/protobuf/synod'), { recursive: true });
-    await shell('mvn --batch-mode --quiet protobuf:generate compile dependency:copy-dependencies', folder);
-    const output = await shell(`java -cp 'target/classes:target/dependency/*' Client ${addresses[0]} hello`, folder);
+    await shell(folder, 'mvn --batch-mode --quiet protobuf:generate compile dependency:copy-dependencies');
+    const output = await shell(folder, `java -cp 'target/classes:target/dependency/*' Client ${addresses[0]} hello`);
     expect(output).toBe('JOB_STATE_SUCCEEDED hello\n');
   });
 

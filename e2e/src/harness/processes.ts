@@ -179,6 +179,13 @@ export function runToEnd(
   });
 }
 
+/** Runs a shell script that must succeed, and returns its output. */
+export async function shell(cwd: string, script: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
+  const { status, stdout, stderr } = await runToEnd('bash', ['-ec', script], { cwd, env });
+  if (status !== 0) throw new Error(`${script} failed:\n${stdout}${stderr}`);
+  return stdout;
+}
+
 /**
  * The environment for Synod's processes. It omits NODE_EXTRA_CA_CERTS, which they don't need and which makes Node load
  * all its CA certificates at startup.

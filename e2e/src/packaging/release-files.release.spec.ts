@@ -4,11 +4,10 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { delimiter, join } from 'node:path';
 import { findProgram } from '@synod/conformance';
 import { freeBasePort } from '../harness/ports.js';
-import { AppProcess, ROOT } from '../harness/processes.js';
+import { AppProcess, ROOT, runToEnd, shell } from '../harness/processes.js';
 import { commandOf, SnippetRun } from '../harness/snippets.js';
 import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
-import { runToEnd } from '../index.js';
 
 interface BillOfMaterials {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn: readonly string[] }[];
@@ -21,13 +20,6 @@ const kubernetes = findProgram('kubernetes.mjs');
 
 let clone: string;
 let release: string;
-
-/** Runs a script that must succeed, and returns its output. */
-async function shell(cwd: string, script: string, env: NodeJS.ProcessEnv = {}): Promise<string> {
-  const { status, stdout, stderr } = await runToEnd('bash', ['-ec', script], { cwd, env });
-  if (status !== 0) throw new Error(`${script} failed:\n${stdout}${stderr}`);
-  return stdout;
-}
 
 function edit(file: string, from: string | RegExp, to: string): void {
   writeFileSync(join(clone, file), readFileSync(join(clone, file), 'utf8').replace(from, to));
