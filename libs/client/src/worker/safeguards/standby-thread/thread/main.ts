@@ -11,13 +11,17 @@ import { Standby } from './standby.js';
 
 /** The port of the worker for which the current code runs. */
 const currentPort = new AsyncLocalStorage<MessagePort>();
+/** Some builds of Node 20 and 22 raise an error of an HTTP/2 stream twice, the second time without its port. */
+let reportedError: Error | undefined;
 
 parentPort?.on('message', (data: ThreadData) => currentPort.run(data.port, () => watch(data)));
 
 // An error in one worker's timers or connections must not cost the other workers their heartbeats.
 process.on('uncaughtException', (error) => {
+  if (error === reportedError) return;
   const port = currentPort.getStore();
   if (port === undefined) throw error;
+  reportedError = error;
   port.postMessage({ type: 'failed', error: String(error) } satisfies ThreadEvent);
   port.close();
 });
