@@ -39,6 +39,20 @@ describe('a full worker', () => {
     expect(marks).toEqual([undefined, true, true, true, true]);
   });
 
+  it.each([
+    [1, 1],
+    [2, 1],
+    [3, 0],
+  ])('is planned, when %d of its three attempts are ending, with %d in its slot', (ending, active) => {
+    const driver = full();
+    prefetch(driver, driver.submitOne());
+    prefetch(driver, driver.submitOne());
+    const { machine } = driver;
+    const attempts = machine.activeAttempts('w1').slice(0, ending);
+    const ends = attempts.map((attempt) => ({ ...attempt, startedAtMs: 1, finishedAtMs: 2, end: anEnd() }));
+    expect(machine.refills.asIfEnded(ends, () => machine.worker('w1')?.activeAttempts)).toBe(active);
+  });
+
   it('gets no job that was not proposed for prefetching', () => {
     const driver = full();
     expect(() => driver.assign(driver.submitOne(), 'w1')).toThrow('workerFull');

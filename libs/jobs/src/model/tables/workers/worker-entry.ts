@@ -155,7 +155,8 @@ export class WorkerEntry extends Row {
   toRecord(): WorkerRecord {
     if (this.record !== undefined) return this.record;
     const described = this.description;
-    const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, this.activeJobs.size - described.capacity));
+    const load = this.activeJobs.size + this.loadChange;
+    const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, load - described.capacity));
     const record: { -readonly [Field in keyof WorkerRecord]: WorkerRecord[Field] } = {
       workerId: described.workerId,
       incarnation: described.incarnation,
@@ -173,7 +174,7 @@ export class WorkerEntry extends Row {
       evictAtMs: this.scheduled.evictAtMs,
       schedulingReason: this.scheduled.reason,
       closedByItself: this.scheduled.incarnation !== undefined,
-      activeAttempts: this.activeJobs.size - surplusAttempts + this.loadChange,
+      activeAttempts: load - surplusAttempts,
       lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
     };
