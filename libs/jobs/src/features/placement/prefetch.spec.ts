@@ -49,7 +49,7 @@ describe('a full worker', () => {
     prefetch(driver, driver.submitOne());
     const { machine } = driver;
     const attempts = machine.activeAttempts('w1').slice(0, ending);
-    const ends = attempts.map((attempt) => ({ ...attempt, startedAtMs: 1, finishedAtMs: 2, end: anEnd() }));
+    const ends = attempts.map((attempt) => ({ ...attempt, startedAtMs: 1, finishedAtMs: 2, end: anEnd('succeeded') }));
     expect(machine.refills.asIfEnded(ends, () => machine.worker('w1')?.activeAttempts)).toBe(active);
   });
 
