@@ -43,7 +43,7 @@ describe('a full worker', () => {
     [1, 1],
     [2, 1],
     [3, 0],
-  ])('is planned, when %d of its three attempts are ending, with %d in its slot', (ending, active) => {
+  ])('when %d of its three attempts are ending, shows the planner %d as active', (ending, active) => {
     const driver = full();
     prefetch(driver, driver.submitOne());
     prefetch(driver, driver.submitOne());

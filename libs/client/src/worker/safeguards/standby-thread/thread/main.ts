@@ -11,7 +11,7 @@ import { Standby } from './standby.js';
 
 /** The port of the worker for which the current code runs. */
 const currentPort = new AsyncLocalStorage<MessagePort>();
-/** Some builds of Node 20 and 22 raise an error of an HTTP/2 stream twice, the second time without its port. */
+/** Some builds of Node 20 and 22 raise an uncaught error twice, and `currentPort` is empty the second time. */
 let reportedError: Error | undefined;
 
 parentPort?.on('message', (data: ThreadData) => currentPort.run(data.port, () => watch(data)));
