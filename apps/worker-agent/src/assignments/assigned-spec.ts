@@ -2,6 +2,7 @@ import { asJson, parameterVariable, sendsInputsAsBody } from '@synod/jobs';
 import type { ExecLimits, ExecTask, HttpTask, JobSpec, Resources } from '@synod/jobs';
 import type { WireAssignment, WireParameterValue, WirePartInput, WireWebhookDelivery } from '@synod/wire';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
+import type { HostDevices } from '../resources/host-resources.js';
 import { storedInputsOf, type StoredInputs } from '../values/stored-inputs.js';
 
 /** A job spec combined with the extra inputs that came with its assignment. */
@@ -24,17 +25,6 @@ export interface AssignedSpec extends JobSpec {
 
 type AssignmentInputs = Pick<WireAssignment, 'part' | 'gpus'> &
   Partial<Pick<WireAssignment, 'inputs' | 'values' | 'inlineResultMaxBytes'>>;
-
-/** The host's properties that decide how an attempt gets its resources. */
-export interface HostDevices {
-  /**
-   * The name by which CUDA knows each of this agent's GPUs, by GPU index. For a GPU that isn't listed, the index serves
-   * as the name.
-   */
-  readonly gpuNames: readonly string[];
-  /** Whether the agent has a control group, which it needs to enforce CPU and memory limits. */
-  readonly canLimit: boolean;
-}
 
 /** The maximum length of a header value added to an HTTP task. Servers commonly allow 8 or 16 KiB for all headers. */
 const MAX_HEADER_CHARACTERS = 4_096;

@@ -3,10 +3,11 @@ import { assert } from '@synod/base';
 import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
 import type { AttemptRef, ExecTask, FencingToken, HttpTask, Task } from '@synod/jobs';
 import { namesSecretFiles, secretValues } from '@synod/jobs';
-import { containerRefusal, type ContainerRules } from '../containers/container-rules.js';
-import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protocol.js';
+import { containerRefusal } from '../containers/container-rules.js';
+import type { RequestOrder, StartOrder } from '../guard/guard-protocol.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { HeldAttempt } from './held-attempt.js';
+import type { WorkerRules } from './worker-rules.js';
 
 /** Formats a fencing token as jobs see it: a single 64-bit number. */
 export function tokenText(token: FencingToken): string {
@@ -15,32 +16,6 @@ export function tokenText(token: FencingToken): string {
 
 export function refFromProcess(it: { jobId: string; attempt: number; fencingToken: string }): AttemptRef {
   return { jobId: it.jobId, attempt: it.attempt, fencingToken: fencingTokenFromString(it.fencingToken) };
-}
-
-/**
- * What this host allows jobs to do. The agent sends these rules with every job to the guard, the process that runs
- * jobs. Sending them once isn't enough, because the guard keeps running when the agent is restarted with different
- * rules.
- */
-export interface WorkerRules {
-  readonly http: HttpRules;
-  /** Texts to mask in the output of every job: the logins of this host's proxies. */
-  readonly hidden?: readonly string[];
-  /** Absolute paths of the allowed commands. If absent, any command is allowed. */
-  readonly allowCommands?: readonly string[];
-  /** Absolute path of the secrets directory, if the host has one. */
-  readonly secrets?: string | undefined;
-  /** The user for jobs that name no user. If absent, they run as the agent's user. */
-  readonly jobUser?: string | undefined;
-  /** The Unix users, besides `jobUser`, that a job may ask to run as. If absent, any user is allowed. */
-  readonly allowUsers?: readonly string[] | undefined;
-  /**
-   * A job that runs as a different user than the agent gets its working directory inside this directory. See {@link
-   * StartOrder.workDirectory}.
-   */
-  readonly workDirectory?: string | undefined;
-  /** Absent if the agent runs no containers. */
-  readonly containers?: ContainerRules | undefined;
 }
 
 export const NO_RULES: WorkerRules = { http: { privateRedirects: false, forbidPrivate: false } };

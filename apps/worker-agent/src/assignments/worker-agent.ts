@@ -25,15 +25,8 @@ import { Preparations } from './preparations.js';
 import { ReportBatcher } from './report-batcher.js';
 import { scriptCommand, type ScriptRefusal } from '../scripts/script-command.js';
 import type { AttemptSpool } from '../storage/spool-records.js';
-import {
-  hasFiles,
-  NO_RULES,
-  refFromProcess,
-  refusalOf,
-  startOrder,
-  tokenText,
-  type WorkerRules,
-} from './start-order.js';
+import { hasFiles, NO_RULES, refFromProcess, refusalOf, startOrder, tokenText } from './start-order.js';
+import type { WorkerRules } from './worker-rules.js';
 import { Uploads, type UploadsModules } from './uploads.js';
 import type { DirectoryPreparer } from '../preparation/directory-preparer.js';
 

@@ -8,7 +8,34 @@ import { GuardError } from '../guard/errors.js';
 import { findUser } from '../execution/user.js';
 import type { AgentOptions } from '../options.js';
 import { errnoOf } from '../platform/platform.js';
-import type { WorkerRules } from './start-order.js';
+import type { HttpRules } from '../guard/guard-protocol.js';
+import type { ContainerRules } from '../containers/container-rules.js';
+
+/**
+ * What this host allows jobs to do. The agent sends these rules with every job to the guard, the process that runs
+ * jobs. Sending them once isn't enough, because the guard keeps running when the agent is restarted with different
+ * rules.
+ */
+export interface WorkerRules {
+  readonly http: HttpRules;
+  /** Texts to mask in the output of every job: the logins of this host's proxies. */
+  readonly hidden?: readonly string[];
+  /** Absolute paths of the allowed commands. If absent, any command is allowed. */
+  readonly allowCommands?: readonly string[];
+  /** Absolute path of the secrets directory, if the host has one. */
+  readonly secrets?: string | undefined;
+  /** The user for jobs that name no user. If absent, they run as the agent's user. */
+  readonly jobUser?: string | undefined;
+  /** The Unix users, besides `jobUser`, that a job may ask to run as. If absent, any user is allowed. */
+  readonly allowUsers?: readonly string[] | undefined;
+  /**
+   * A job that runs as a different user than the agent gets its working directory inside this directory. See
+   * `StartOrder.workDirectory`.
+   */
+  readonly workDirectory?: string | undefined;
+  /** Absent if the agent runs no containers. */
+  readonly containers?: ContainerRules | undefined;
+}
 
 const UNPRIVILEGED_USER = 'nobody';
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { promisify } from 'node:util';
 import type { Logger } from '@synod/base';
-import type { WorkerRules } from '../assignments/start-order.js';
+import type { WorkerRules } from '../assignments/worker-rules.js';
 import { findUser } from '../execution/user.js';
 import { messageOf } from '../platform/platform.js';
 import type { ContainerEngine } from './engine.js';

@@ -65,7 +65,7 @@ export interface LaunchRefused {
 }
 
 export interface LaunchModules {
-  /** The variables that every job inherits, from {@link inheritedEnvironment}. */
+  /** The variables that every job inherits, from `inheritedEnvironment`. */
   readonly env: NodeJS.ProcessEnv;
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
@@ -238,14 +238,6 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
   const reader = new Socket({ fd: ends.readFd, readable: true, writable: false });
   reader.once('close', () => ends.release(reader.readableEnded));
   return { stdio: ends.writeFd, reader };
-}
-
-/** Variables in the agent's environment that hold credentials and are not passed to jobs. */
-const AGENT_SECRETS = /^SYNOD_((\w+_)?TOKEN|BACKUP_KEY|TASK_STORE|ZOOKEEPER_AUTH|OUTBOUND_PROXY)$/;
-
-/** Returns the variables of the agent's environment that jobs inherit. Call it once: reading `process.env` is slow. */
-export function inheritedEnvironment(own: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(own).filter(([name]) => !AGENT_SECRETS.test(name)));
 }
 
 /**

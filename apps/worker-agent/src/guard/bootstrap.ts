@@ -2,7 +2,7 @@ import { killSelf, limitingMemoryGroup, standardError } from '@synod/observabili
 import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
 import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
 import { localHost } from '../execution/attempt-host.js';
-import { inheritedEnvironment } from '../execution/launch.js';
+import { inheritedEnvironment } from '../execution/inherited-environment.js';
 import { Cgroups } from '../resources/cgroups.js';
 import { FifoPool } from '../output/fifo-pool.js';
 import { givenFileLimit } from '../resources/file-limit.js';

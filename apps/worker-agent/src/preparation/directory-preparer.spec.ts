@@ -2,7 +2,8 @@ import { existsSync, lstatSync, readdirSync, readlinkSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import type { PackedBundle } from '@synod/bundles';
 import type { ExecTask } from '@synod/jobs';
-import { NO_RULES, type WorkerRules } from '../assignments/start-order.js';
+import { NO_RULES } from '../assignments/start-order.js';
+import type { WorkerRules } from '../assignments/worker-rules.js';
 import { findUser } from '../execution/user.js';
 import { hostClock, hostTimers } from '../platform/platform.js';
 import { cleanUp, eventually, fileText, temporaryFolder } from '../platform/process.spec-support.js';

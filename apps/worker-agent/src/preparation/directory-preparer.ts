@@ -4,7 +4,7 @@ import type { AttemptRef, ExecTask } from '@synod/jobs';
 import type { AttemptValues } from '@synod/rpc';
 import { requireRoom } from '@synod/storage';
 import type { ReportedEnding } from '../assignments/attempt-report.js';
-import type { WorkerRules } from '../assignments/start-order.js';
+import type { WorkerRules } from '../assignments/worker-rules.js';
 import { NOT_EXECUTABLE } from '../execution/executable.js';
 import { INPUTS_DIRECTORY } from '../execution/result-files.js';
 import { findUser, type HostUser } from '../execution/user.js';

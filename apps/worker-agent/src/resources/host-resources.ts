@@ -5,7 +5,17 @@ import { resourceProblem } from '@synod/contracts';
 import type { Resources } from '@synod/jobs';
 import { usableMemoryBytes } from '@synod/observability';
 import type { AgentOptions } from '../options.js';
-import type { HostDevices } from '../assignments/assigned-spec.js';
+
+/** The host's properties that decide how an attempt gets its resources. */
+export interface HostDevices {
+  /**
+   * The name by which CUDA knows each of this agent's GPUs, by GPU index. For a GPU that isn't listed, the index serves
+   * as the name.
+   */
+  readonly gpuNames: readonly string[];
+  /** Whether the agent has a control group, which it needs to enforce CPU and memory limits. */
+  readonly canLimit: boolean;
+}
 
 export interface HostResources extends HostDevices {
   readonly resources: Resources;
