@@ -16,7 +16,7 @@ import { limitsPage } from './limits/page.mjs';
  */
 const ENTRY = `
 export { COORDINATOR_OPTIONS as coordinator } from './apps/coordinator/src/options.ts';
-export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts';
+export { agentOptions as workerAgent } from './apps/worker-agent/src/agent/config/options.ts';
 export { REGISTRY_OPTIONS as registry } from './apps/registry/src/options.ts';
 export { GLOBAL_OPTIONS } from './apps/cli/src/session/session.ts';
 export { buildCommands } from './apps/cli/src/bootstrap.ts';

@@ -20,7 +20,7 @@ export const COMMANDS = [
       ['Files in `fetch`', count(WIRE, 'FETCH_MAX')],
       [
         'A `Retry-After` that a download waits for',
-        duration('apps/worker-agent/src/preparation/url-download.ts', 'MAX_RETRY_AFTER_MS'),
+        duration('apps/worker-agent/src/agent/preparation/url-download.ts', 'MAX_RETRY_AFTER_MS'),
         '; a longer one fails the attempt',
       ],
       ['Mounts of a container', count(WIRE, 'MOUNTS_MAX')],

@@ -2,7 +2,7 @@ import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const OPTIONS = 'libs/jobs/src/model/records/options.ts';
 const LOG = 'libs/contracts/src/limits.ts';
-const HTTP_SNOOZE = 'apps/worker-agent/src/http-tasks/snooze.ts';
+const HTTP_SNOOZE = 'apps/worker-agent/src/guard/http-tasks/snooze.ts';
 const WITH_VALUE_STORE = [', or ', bytes(WIRE, 'VALUE_MAX_BYTES'), ' with a [value store](../using/large-values.md)'];
 
 export const JOBS = [

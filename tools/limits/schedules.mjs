@@ -91,7 +91,7 @@ export const SCHEDULES = [
       ['All values of a run', bytes(WIRE, 'PARAMETER_VALUES_MAX_BYTES')],
       [
         'The header `Synod-Params`',
-        bytes('apps/worker-agent/src/assignments/assigned-spec.ts', 'MAX_HEADER_CHARACTERS'),
+        bytes('apps/worker-agent/src/agent/assignments/assigned-spec.ts', 'MAX_HEADER_CHARACTERS'),
         '; a longer one is omitted',
       ],
     ],

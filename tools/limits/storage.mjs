@@ -11,7 +11,7 @@ const FORGETTER = `${COORDINATOR}/features/deletions/deletion-forgetter.ts`;
 const STUCK_JOBS = `${COORDINATOR}/features/workflows/stuck-jobs.ts`;
 const SEGMENTS = 'libs/storage/src/log/segments/segment-space.ts';
 const RECENT_LOGS = 'libs/client/src/worker/core/recent-logs.ts';
-const OUTPUT_HOLDS = 'apps/worker-agent/src/output/output-holds.ts';
+const OUTPUT_HOLDS = 'apps/worker-agent/src/shared/output/output-holds.ts';
 
 export const STORAGE = [
   {

@@ -51,7 +51,7 @@ export const WORKFLOWS = [
       ],
       [
         'The header `Synod-Results` or `Synod-Item`',
-        bytes('apps/worker-agent/src/assignments/assigned-spec.ts', 'MAX_HEADER_CHARACTERS'),
+        bytes('apps/worker-agent/src/agent/assignments/assigned-spec.ts', 'MAX_HEADER_CHARACTERS'),
         '; a longer one is omitted',
       ],
       ['Data of a signal', bytes(WIRE, 'RESULT_MAX_BYTES')],

@@ -3,7 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
-const AGENT = 'apps/worker-agent/src/assignments/worker-agent.ts';
+const AGENT = 'apps/worker-agent/src/agent/assignments/worker-agent.ts';
 
 const IN_STATE = {
   dies: [tests('libs/jobs', 'prefetch.spec')],

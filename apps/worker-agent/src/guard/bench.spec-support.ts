@@ -1,13 +1,13 @@
 import type { Logger, Timers } from '@synod/base';
-import type { Containment } from '../resources/cgroups.js';
-import { dataDirectory } from '../storage/data-directory.js';
+import type { Containment } from '../shared/resources/cgroups.js';
+import { dataDirectory } from '../shared/storage/data-directory.js';
 import {
   GUARD_PROTOCOL_VERSION,
   type AttemptEnding,
   type GuardMessage,
   type StartOrder,
   type StopOrder,
-} from './guard-protocol.js';
+} from '../shared/protocol/guard-protocol.js';
 import { Guard, type AgentLink, type FinalReport } from './guard.js';
 
 const log: Logger = { debug: noop, info: noop, warn: noop, error: noop, child: () => log };

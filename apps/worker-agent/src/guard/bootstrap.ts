@@ -1,17 +1,17 @@
 import { killSelf, limitingMemoryGroup, standardError } from '@synod/observability';
-import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
-import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
-import { localHost } from '../execution/attempt-host.js';
-import { inheritedEnvironment } from '../execution/inherited-environment.js';
-import { Cgroups } from '../resources/cgroups.js';
-import { FifoPool } from '../output/fifo-pool.js';
-import { givenFileLimit } from '../resources/file-limit.js';
-import { commandMemory } from '../resources/command-memory.js';
-import { MemoryMonitor } from '../resources/memory-monitor.js';
-import { httpRequester } from '../http-tasks/requester.js';
+import { dataDirectory, guardSocketPath } from '../shared/storage/data-directory.js';
+import { hostClock, hostTimers, jsonLogger, messageOf } from '../shared/platform/platform.js';
+import { localHost } from './execution/attempt-host.js';
+import { inheritedEnvironment } from '../shared/execution/inherited-environment.js';
+import { Cgroups } from '../shared/resources/cgroups.js';
+import { FifoPool } from './output/fifo-pool.js';
+import { givenFileLimit } from './resources/file-limit.js';
+import { commandMemory } from './resources/command-memory.js';
+import { MemoryMonitor } from './resources/memory-monitor.js';
+import { httpRequester } from './http-tasks/requester.js';
 import { Guard } from './guard.js';
 import { lockGuardDirectory } from './lock.js';
-import type { GuardArguments } from './options.js';
+import type { GuardArguments } from '../shared/protocol/guard-arguments.js';
 import { listenForAgents } from './server.js';
 import { Watchdog } from './watchdog.js';
 

@@ -7,10 +7,10 @@ import { AddressRotation, callUnary, ClientPool, rpcError, toRpcError, withFailo
 import type { RpcError, RpcSecurity } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { AgentServiceClient, WireSessionResponse } from '@synod/wire';
-import { endReport, tailsIn } from '../assignments/attempt-report.js';
-import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
-import { messageOf } from '../platform/platform.js';
-import type { AttemptSnapshot } from './guard-protocol.js';
+import { endReport, tailsIn } from '../shared/reports/attempt-report.js';
+import { attemptDirectory, type DataDirectory } from '../shared/storage/data-directory.js';
+import { messageOf } from '../shared/platform/platform.js';
+import type { AttemptSnapshot } from '../shared/protocol/guard-protocol.js';
 import type { FinalReport } from './guard.js';
 
 /**

@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { attemptDirectory, dataDirectory, guardSocketPath, readJsonFile } from '../storage/data-directory.js';
-import { hostClock } from '../platform/platform.js';
-import { isSameProcess, processIdentity } from '../platform/process-table.js';
+import { attemptDirectory, dataDirectory, guardSocketPath, readJsonFile } from '../shared/storage/data-directory.js';
+import { hostClock } from '../shared/platform/platform.js';
+import { isSameProcess, processIdentity } from '../shared/platform/process-table.js';
 import {
   bundleEntry,
   cleanUp,
@@ -15,9 +15,9 @@ import {
   temporaryFolder,
   TOO_SLOW,
   withEnoughTime,
-} from '../platform/process.spec-support.js';
-import { readTimes } from '../output/log-times.js';
-import { listSegments, readStream } from '../output/segments.js';
+} from '../shared/platform/process.spec-support.js';
+import { readTimes } from '../shared/output/log-times.js';
+import { listSegments, readStream } from '../shared/output/segments.js';
 import {
   outputOf,
   shellOrder,

@@ -7,10 +7,16 @@ import {
   dataDirectory,
   guardSocketPath,
   createDataDirectory,
-} from '../storage/data-directory.js';
-import type { AgentMessage, AttemptEnding, AttemptProcess, GuardMessage, StartOrder } from './guard-protocol.js';
-import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from './guard-protocol.js';
-import { hostClock } from '../platform/platform.js';
+} from '../shared/storage/data-directory.js';
+import type {
+  AgentMessage,
+  AttemptEnding,
+  AttemptProcess,
+  GuardMessage,
+  StartOrder,
+} from '../shared/protocol/guard-protocol.js';
+import { encodeLine, GUARD_PROTOCOL_VERSION, LineReader } from '../shared/protocol/guard-protocol.js';
+import { hostClock } from '../shared/platform/platform.js';
 import {
   endLater,
   eventually,
@@ -18,9 +24,9 @@ import {
   temporaryFolder,
   TOO_SLOW,
   withEnoughTime,
-} from '../platform/process.spec-support.js';
-import { readStream } from '../output/segments.js';
-import { guardArguments, type GuardArguments } from './options.js';
+} from '../shared/platform/process.spec-support.js';
+import { readStream } from '../shared/output/segments.js';
+import { guardArguments, type GuardArguments } from '../shared/protocol/guard-arguments.js';
 
 /** A fake worker agent that lets a test exchange messages with a guard, the process that supervises jobs. */
 export class TestAgent {

@@ -1,6 +1,6 @@
 import { assert, type CancelTimer } from '@synod/base';
-import { ContainerAttempt, type ContainerModules } from '../containers/container-attempt.js';
-import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
+import { ContainerAttempt, type ContainerModules } from './containers/container-attempt.js';
+import { attemptDirectory, type DataDirectory } from '../shared/storage/data-directory.js';
 import {
   GUARD_PROTOCOL_VERSION,
   welcomeMessages,
@@ -12,10 +12,10 @@ import {
   type ReportTarget,
   type StartOrder,
   type StopOrder,
-} from './guard-protocol.js';
-import { GuardedAttempt, type AttemptModules } from '../execution/attempt.js';
-import type { GuardedWork } from '../execution/guarded-work.js';
-import { GuardedRequest, type Requester } from '../http-tasks/request-attempt.js';
+} from '../shared/protocol/guard-protocol.js';
+import { GuardedAttempt, type AttemptModules } from './execution/attempt.js';
+import type { GuardedWork } from './execution/guarded-work.js';
+import { GuardedRequest, type Requester } from './http-tasks/request-attempt.js';
 import type { LeaseWatch, WatchedLease } from './watchdog.js';
 
 /** A connection to an agent. */

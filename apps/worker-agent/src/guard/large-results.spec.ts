@@ -1,11 +1,11 @@
 import { RESULT_MAX_BYTES, services } from '@synod/wire';
 import { bidi, createRpcServer, messagesOf, unary, unimplemented } from '@synod/rpc';
-import { jsonLogger } from '../platform/platform.js';
-import { cleanUp, temporaryFolder } from '../platform/process.spec-support.js';
-import { dataDirectory } from '../storage/data-directory.js';
+import { jsonLogger } from '../shared/platform/platform.js';
+import { cleanUp, temporaryFolder } from '../shared/platform/process.spec-support.js';
+import { dataDirectory } from '../shared/storage/data-directory.js';
 import { reportGuardEnded } from './final-report.js';
-import { encodeLine, MAX_LINE_BYTES, welcomeMessages } from './guard-protocol.js';
-import type { AttemptSnapshot } from './guard-protocol.js';
+import { encodeLine, MAX_LINE_BYTES, welcomeMessages } from '../shared/protocol/guard-protocol.js';
+import type { AttemptSnapshot } from '../shared/protocol/guard-protocol.js';
 
 afterAll(cleanUp);
 

@@ -1,9 +1,9 @@
 import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readJsonFile } from '../storage/data-directory.js';
-import { errnoOf } from '../platform/platform.js';
-import { isSameProcess, processIdentity } from '../platform/process-table.js';
-import { GuardError } from './errors.js';
+import { readJsonFile } from '../shared/storage/data-directory.js';
+import { errnoOf } from '../shared/platform/platform.js';
+import { isSameProcess, processIdentity } from '../shared/platform/process-table.js';
+import { GuardError } from '../shared/platform/errors.js';
 
 interface Holder {
   readonly pid: number;

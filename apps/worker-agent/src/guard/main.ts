@@ -1,9 +1,9 @@
 import { setFlagsFromString } from 'node:v8';
 import { standardError } from '@synod/observability';
-import { messageOf } from '../platform/platform.js';
+import { messageOf } from '../shared/platform/platform.js';
 import { runGuard } from './bootstrap.js';
-import { GuardError } from './errors.js';
-import { parseGuardArguments } from './options.js';
+import { GuardError } from '../shared/platform/errors.js';
+import { parseGuardArguments } from '../shared/protocol/guard-arguments.js';
 import { smallHeapFlags } from './v8-flags.js';
 
 for (const flag of smallHeapFlags(process.versions.node)) setFlagsFromString(flag);

@@ -1,8 +1,8 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '@synod/base';
-import { encodeLine, LineReader, type AgentMessage } from './guard-protocol.js';
-import { messageOf } from '../platform/platform.js';
+import { encodeLine, LineReader, type AgentMessage } from '../shared/protocol/guard-protocol.js';
+import { messageOf } from '../shared/platform/platform.js';
 import type { AgentLink, Guard } from './guard.js';
 
 /**

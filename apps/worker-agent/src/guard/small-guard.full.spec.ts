@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundleEntry, cleanUp, temporaryFolder } from '../platform/process.spec-support.js';
-import { createDataDirectory, dataDirectory } from '../storage/data-directory.js';
-import { guardArguments } from './options.js';
+import { bundleEntry, cleanUp, temporaryFolder } from '../shared/platform/process.spec-support.js';
+import { createDataDirectory, dataDirectory } from '../shared/storage/data-directory.js';
+import { guardArguments } from '../shared/protocol/guard-arguments.js';
 import { smallHeapFlags } from './v8-flags.js';
 
 afterAll(cleanUp);

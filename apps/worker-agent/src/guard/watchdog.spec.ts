@@ -4,11 +4,18 @@ import { join } from 'node:path';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import { HANG_LIMIT_MS, VirtualClock } from '@synod/testkit';
-import { ContainerRecord } from '../containers/container-record.js';
-import { FakeEngine } from '../containers/fake-engine.spec-support.js';
-import { hostClock } from '../platform/platform.js';
-import { processIdentity } from '../platform/process-table.js';
-import { cleanUp, endLater, eventually, exitOf, fileText, temporaryFolder } from '../platform/process.spec-support.js';
+import { ContainerRecord } from '../shared/containers/container-record.js';
+import { FakeEngine } from '../shared/containers/fake-engine.spec-support.js';
+import { hostClock } from '../shared/platform/platform.js';
+import { processIdentity } from '../shared/platform/process-table.js';
+import {
+  cleanUp,
+  endLater,
+  eventually,
+  exitOf,
+  fileText,
+  temporaryFolder,
+} from '../shared/platform/process.spec-support.js';
 import { Watchdog } from './watchdog.js';
 
 const watchdogs: Watchdog[] = [];

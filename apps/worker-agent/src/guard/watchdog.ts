@@ -2,12 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
-import { LEASE_TARGET, RECORD_FILE } from '../containers/container-record.js';
-import type { AttemptProcess } from './guard-protocol.js';
-import { isRootWithoutPtrace } from '../platform/environments.js';
-import { messageOf } from '../platform/platform.js';
-import { familyMark } from '../execution/process-family.js';
-import { signalGroup } from '../platform/process-table.js';
+import { LEASE_TARGET, RECORD_FILE } from '../shared/containers/container-record.js';
+import type { AttemptProcess } from '../shared/protocol/guard-protocol.js';
+import { isRootWithoutPtrace } from '../shared/platform/environments.js';
+import { messageOf } from '../shared/platform/platform.js';
+import { familyMark } from '../shared/execution/process-family.js';
+import { signalGroup } from '../shared/platform/process-table.js';
 
 /** An attempt that must be killed at `untilMs`, by the host's monotonic clock. */
 export interface WatchedLease {
