@@ -1,6 +1,7 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
+import { agentOrder } from './tools/eslint/agent-order.mjs';
 import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/eslint/client.mjs';
 import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
 import { jobsOrder } from './tools/eslint/jobs-order.mjs';
@@ -106,6 +107,13 @@ export default tseslint.config(
     ignores: TESTS,
     plugins: { synod: { rules: { 'jobs-order': jobsOrder } } },
     rules: { 'synod/jobs-order': 'error' },
+  },
+  {
+    // Keeps the agent and its guard apart. Tests are exempt, because many run both.
+    files: ['apps/worker-agent/src/**/*.ts'],
+    ignores: TESTS,
+    plugins: { synod: { rules: { 'agent-order': agentOrder } } },
+    rules: { 'synod/agent-order': 'error' },
   },
   {
     // oxlint refuses the client's import cycles. `real-time` has to reach past a test's fake timers (ADR 0088).

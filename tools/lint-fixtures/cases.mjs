@@ -12,6 +12,7 @@ function specOf(root) {
 
 const NX = '@nx/enforce-module-boundaries';
 const LAYERS = 'synod/coordinator-layers';
+const AGENT_ORDER = 'synod/agent-order';
 const JOBS_ORDER = 'synod/jobs-order';
 const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
@@ -409,6 +410,27 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
     rule: LAYERS,
     message: /cycle/,
     code: `import * as it from '../jobs/index.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'the agent imports the guard',
+    as: 'apps/worker-agent/src/agent/bootstrap.ts',
+    rule: AGENT_ORDER,
+    message: /different processes/,
+    code: `import * as it from '../guard/execution/launch.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'the guard imports the agent',
+    as: 'apps/worker-agent/src/guard/guard.ts',
+    rule: AGENT_ORDER,
+    message: /different processes/,
+    code: `import * as it from '../agent/config/options.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'code that both processes share imports the guard',
+    as: 'apps/worker-agent/src/shared/output/segments.ts',
+    rule: AGENT_ORDER,
+    message: /comes before/,
+    code: `import * as it from '../../guard/guard.js';\nexport const x = it;\n`,
   },
   {
     name: 'the model of jobs imports the life cycle',

@@ -14,7 +14,7 @@ const MAPPED_PROJECTS: Readonly<Record<string, readonly string[]>> = {
   'apps/coordinator': ['', 'kernel/', 'api/', 'features/'],
   'apps/registry': [''],
   'apps/simulator': ['', 'consensus/', 'scheduler/'],
-  'apps/worker-agent': [''],
+  'apps/worker-agent': ['', 'agent/', 'guard/', 'shared/'],
   'libs/jobs': ['', 'model/', 'features/', 'features/durable-steps/'],
 };
 
