@@ -3,6 +3,7 @@
 import importlib
 from typing import TYPE_CHECKING
 
+from synod import _assembly
 from synod._current_context import current_async_context, current_context
 from synod._default_client import default_client, set_default_client
 from synod._retries import Retry, RetryRefused, SoftTimeout
@@ -49,6 +50,8 @@ from synod.hooks import (
 )
 from synod.serialization import InvalidPayload, InvalidResult
 from synod.tasks import ITEM, Task, TaskWithOptions, task
+
+_assembly.assemble()
 
 if TYPE_CHECKING:
     from synod import models

@@ -7,17 +7,22 @@ import inspect
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 if TYPE_CHECKING:
     from synod.client import Client
-    from synod.testing import AsyncTestClient
 
 worker_connection: dict[str, Any] = {}
 """In a worker's process, the arguments with which a `Client` reaches the worker's cluster. Empty elsewhere."""
 
 run_blocking: Callable[..., Awaitable[Any]] = asyncio.to_thread
 """How `.adelay` calls the default client. `synod.django` replaces it, to choose the thread of eager tasks."""
+
+
+class HasBlockingTwin(Protocol):
+    """An asynchronous client that can be the default, such as `synod.testing.AsyncTestClient`."""
+
+    def _blocking_twin(self) -> Client: ...
 
 
 class _LazyClient:
@@ -27,7 +32,7 @@ class _LazyClient:
     them use the first.
     """
 
-    def __init__(self, create: Callable[[], Client | AsyncTestClient]) -> None:
+    def __init__(self, create: Callable[[], Client | HasBlockingTwin]) -> None:
         self.create = create
         self._created: list[Client] = []
 
@@ -71,7 +76,7 @@ def default_client() -> Client:
     return (_test_client.get() or _default)()
 
 
-def set_default_client(client: Client | AsyncTestClient | Callable[[], Client] | None) -> Callable[[], Client]:
+def set_default_client(client: Client | HasBlockingTwin | Callable[[], Client] | None) -> Callable[[], Client]:
     """Replaces the default client of this process.
 
     Takes a client, a function that creates one on first use, or None for a new client with the default settings.
@@ -103,7 +108,7 @@ def connect_as_worker(connection: Mapping[str, Any]) -> None:
 
 
 @contextmanager
-def submitting_to(client: Client | AsyncTestClient) -> Iterator[None]:
+def submitting_to(client: Client | HasBlockingTwin) -> Iterator[None]:
     """Makes a test client the default for the job that it runs, so that the job never reaches a real cluster."""
     token = _test_client.set(_LazyClient(lambda: client))
     try:

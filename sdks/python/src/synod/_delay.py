@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from importlib.util import find_spec
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from synod._default_client import default_client, worker_connection
@@ -11,6 +11,9 @@ from synod.errors import PermissionDeniedError
 if TYPE_CHECKING:
     from synod.client import JobId, Workflow
     from synod.handlers import HandlerJob
+
+submit_after_commit: Callable[[HandlerJob[Any] | Workflow, str | None], None]
+"""Like `submit_now`, but waits for the open database transaction to commit. `synod._assembly` sets it."""
 
 
 def submit_now(job: HandlerJob[Any] | Workflow, idempotency_key: str | None) -> JobId[Any]:
@@ -21,11 +24,3 @@ def submit_now(job: HandlerJob[Any] | Workflow, idempotency_key: str | None) -> 
             advice = "set the worker's SYNOD_SUBMIT_TOKEN to a token with the role submitter"
             error.args = (f"{error} (to submit jobs from a task, {advice})",)
         raise
-
-
-def submit_after_commit(job: HandlerJob[Any] | Workflow, idempotency_key: str | None) -> None:
-    if find_spec("django") is None:
-        raise ImportError("delay_on_commit waits for a transaction of Django, which is not installed: use `delay`")
-    from synod.django import submit_on_commit
-
-    submit_on_commit(job, idempotency_key=idempotency_key)

@@ -6,10 +6,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
-    from synod.handlers import Handler
     from synod.models import RetryPolicy
 
 ErrorClasses = tuple[type[BaseException], ...]
@@ -66,10 +65,6 @@ class RetryRules:
     job: JobTries
     retry_for: ErrorClasses | None = None
     handler_policy: RetryPolicy | None = None
-
-    @classmethod
-    def of_handler(cls, handler: Handler[Any, Any] | None, job: JobTries) -> RetryRules:
-        return cls(job) if handler is None else cls(job, handler.retry_for, handler.options.get("retry"))
 
     @property
     def default_policy(self) -> RetryPolicy | None:

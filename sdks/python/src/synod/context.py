@@ -12,7 +12,7 @@ import threading
 from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, ClassVar, Literal, NoReturn, TypeVar, cast, overload
 
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod._try_signal import TrySignal, current_try
@@ -20,10 +20,10 @@ from synod.durable.message import Message
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
+    from synod._journal.journal import Journal
+    from synod._journal.running_steps import RunningStep
     from synod.handlers import HandlerDefinition, HandlerJob
     from synod.models import JobSpec, RetryPolicy
-    from synod.worker.durable.journal import Journal
-    from synod.worker.durable.running_steps import RunningStep
 
 Result = TypeVar("Result")
 
@@ -131,6 +131,9 @@ class Context:
     """Set by the worker: converts the job's spec, which most handlers never read."""
     retry_rules: RetryRules | None = field(default=None, repr=False)
     """Set by the worker: decides which failures are retried. Without it, `is_last_try` decides."""
+
+    _create_local_journal: ClassVar[Callable[[Context], Journal]]
+    """Creates the journal of a context that was built by hand, which stores nothing. `synod._assembly` sets it."""
 
     def __post_init__(self) -> None:
         self._cancel_reason: CancelReason | None = None
@@ -246,10 +249,8 @@ class Context:
         keeps its id, its unique key and its unread messages, and its steps get new keys. Raises `Restarted` to leave
         the handler, so an `async def` needn't await it.
         """
-        # That module imports this one.
-        from synod.worker.durable.restart import restart
-
-        restart(args, kwargs, self._open_journal())
+        journal = self._open_journal()
+        journal.operations.restart(args, kwargs, journal)
 
     @overload
     def call(self, name: str, job: HandlerJob[Result]) -> Result: ...
@@ -295,21 +296,15 @@ class Context:
         return step if step is not None and step.max_tries is not None and step.is_in_function else None
 
     def _perform(self, operation: str, name: str, *arguments: object) -> Any:
-        # That module imports this one.
-        from synod.worker.durable import operations
-
-        call = partial(getattr(operations, operation), name, *arguments)
-        return self._open_journal().perform(name, call, is_wait=operation != "step")
+        journal = self._open_journal()
+        call = partial(getattr(journal.operations, operation), name, *arguments)
+        return journal.perform(name, call, is_wait=operation != "step")
 
     def _open_journal(self) -> Journal:
         with self._lock:
-            if self._journal is None and self._create_journal is not None:
-                self._journal = self._create_journal(self)
-            elif self._journal is None:
-                from synod.worker.durable.local_store import LocalStore
-                from synod.worker.guarded_journal import create_guarded_journal
-
-                self._journal = create_guarded_journal(self, LocalStore(self.job_id))
+            if self._journal is None:
+                create = self._create_journal or Context._create_local_journal
+                self._journal = create(self)
             return self._journal
 
     def snooze(self, delay: datetime.timedelta) -> NoReturn:

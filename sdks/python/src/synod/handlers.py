@@ -10,7 +10,10 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from synod._current_context import running_context
-from synod._retries import checked_retry_for, checked_soft_timeout
+from synod._invocation.layers import has_async_layer, is_async, layers_of
+from synod._invocation.options import DefaultDuplicatePolicy, snapshot, with_defaults
+from synod._invocation.signature import HandlerSignature
+from synod._retries import JobTries, RetryRules, checked_retry_for, checked_soft_timeout
 from synod._value_limits import MAX_INLINE_RESULT_BYTES, result_size_problem
 from synod._warnings import warn_once
 from synod.context import AsyncContext, Context
@@ -24,9 +27,6 @@ from synod.serialization import (
     parse_result,
     warn_of,
 )
-from synod.worker.handlers.layers import has_async_layer, is_async, layers_of
-from synod.worker.handlers.options import DefaultDuplicatePolicy, snapshot, with_defaults
-from synod.worker.handlers.signature import HandlerSignature
 
 if TYPE_CHECKING:
     from datetime import timedelta
@@ -298,6 +298,10 @@ def remote_handler(
     """Declares a handler that another program implements, in any language. Only the function's annotations are used."""
     _check_name(name)
     return lambda function: HandlerDefinition(name, function, options)
+
+
+def handler_retry_rules(handler: Handler[Any, Any] | None, job: JobTries) -> RetryRules:
+    return RetryRules(job) if handler is None else RetryRules(job, handler.retry_for, handler.options.get("retry"))
 
 
 def find_handlers(sources: Iterable[str | ModuleType | Handler[Any, Any]]) -> dict[str, Handler[Any, Any]]:

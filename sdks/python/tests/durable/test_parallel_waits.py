@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 import synod
+from synod._journal import wait_gate
+from synod._journal.entries import Answer, SignalWrite, Write
 from synod.testing import TestClient, journals
-from synod.worker.durable import wait_gate
-from synod.worker.durable.entries import Answer, SignalWrite, Write
 
 ANSWER_TURNS = 100
 

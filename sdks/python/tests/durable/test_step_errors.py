@@ -13,9 +13,9 @@ from typing import Any
 import pytest
 
 import synod
+from synod._journal import stored_errors
+from synod._journal.entries import StoredError
 from synod.testing import TestClient
-from synod.worker.durable import stored_errors
-from synod.worker.durable.entries import StoredError
 
 DAY = timedelta(days=1)
 

@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 
 import synod
+from synod._journal.local_store import LocalStore
+from synod._journal.step_policy import StepPolicy
 from synod.models import RetryPolicy
 from synod.testing import TestClient, run_handler
-from synod.worker.durable.local_store import LocalStore
-from synod.worker.durable.step_policy import StepPolicy
 
 HOUR = timedelta(hours=1)
 MOMENT = timedelta(milliseconds=5)

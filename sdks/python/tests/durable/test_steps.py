@@ -15,9 +15,9 @@ import pytest
 from typing_extensions import assert_type
 
 import synod
+from synod._journal import wait_gate
 from synod.models import Job
 from synod.testing import AsyncTestClient, TestClient, run_handler
-from synod.worker.durable import wait_gate
 
 DAY = timedelta(days=1)
 TWO_TRIES: Any = {"max_attempts": 2}

@@ -10,11 +10,11 @@ from typing import Any
 import pytest
 
 import synod
+from synod._journal.entries import Entry, ValueProblem, ValueRef
+from synod._journal.local_store import LocalStore
+from synod._journal.stored_results import StoredResults
 from synod.testing import TestClient
 from synod.worker.core.child.stored_inputs import with_items
-from synod.worker.durable.entries import Entry, ValueProblem, ValueRef
-from synod.worker.durable.local_store import LocalStore
-from synod.worker.durable.stored_results import StoredResults
 from synod.worker.guarded_journal import create_guarded_journal
 
 MIB = 1024 * 1024

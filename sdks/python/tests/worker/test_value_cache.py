@@ -7,7 +7,7 @@ import pytest
 
 from synod.worker.core.values.value import Value
 from synod.worker.core.values.value_cache import ValueCache
-from synod.worker.durable.entries import ProblemKind, ValueProblem
+from synod._journal.entries import ProblemKind, ValueProblem
 
 CHUNKS = [bytes(1024)]
 

@@ -7,13 +7,13 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, timedelta
 from typing import Any
 
+from synod._invocation.options import DefaultDuplicatePolicy
 from synod.client._field import Field
 from synod.client._large_payloads import checked_large_payload, is_large
 from synod.client._schema import ENUMS, FIELDS
 from synod.errors import InvalidArgumentError
 from synod.models import EPOCH
 from synod.serialization import Difference, JsonCodec, warn_of
-from synod.worker.handlers.options import DefaultDuplicatePolicy
 
 _MILLISECOND = timedelta(milliseconds=1)
 _MAPPINGS = (dict, Mapping)

@@ -7,8 +7,7 @@ from typing import Any
 
 from typing_extensions import Unpack
 
-from synod import _default_client
-from synod._delay import submit_after_commit, submit_now
+from synod import _default_client, _delay
 from synod.client._job_id import JobId
 from synod.client._workflow import Workflow
 from synod.context import GROUP_MEMBER_PREFIX
@@ -44,16 +43,16 @@ class Group(Workflow):
 
     def delay(self, *, idempotency_key: str | None = None) -> JobId[Any]:
         """Submit the group through `synod.default_client()`, and return its id."""
-        return submit_now(self, idempotency_key)
+        return _delay.submit_now(self, idempotency_key)
 
     async def adelay(self, *, idempotency_key: str | None = None) -> JobId[Any]:
         """Like `delay`, without blocking the event loop."""
-        job_id: JobId[Any] = await _default_client.run_blocking(submit_now, self, idempotency_key)
+        job_id: JobId[Any] = await _default_client.run_blocking(_delay.submit_now, self, idempotency_key)
         return job_id
 
     def delay_on_commit(self, *, idempotency_key: str | None = None) -> None:
         """Submit the group when Django's transaction commits, and not if it is rolled back."""
-        submit_after_commit(self, idempotency_key)
+        _delay.submit_after_commit(self, idempotency_key)
 
     def result_from(self, step_results: dict[str, Any]) -> Any:
         """Return the callback's result, or else the members' results in order."""

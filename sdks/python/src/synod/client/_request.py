@@ -9,6 +9,7 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import quote, urlencode
 
+from synod._journal.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
 from synod._value_limits import MAX_STORED_BYTES
 from synod.client._encode import encode, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
@@ -17,7 +18,6 @@ from synod.client._settings import header_value
 from synod.client._surplus_payloads import MAX_REQUEST_BYTES, Specs, detach_surplus, detach_unsendable
 from synod.errors import InvalidArgumentError
 from synod.models import ValueRef
-from synod.worker.durable.limits import MAX_VALUE_BYTES, topic_problem, utf8_size
 
 _USER_AGENT = "synod-python/0.5"
 """Tells coordinators which fields this library knows, so that an edit drops no others. `npm run sync` sets it."""

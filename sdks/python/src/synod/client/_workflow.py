@@ -8,10 +8,10 @@ from typing import Any, Literal, cast
 
 from typing_extensions import Unpack
 
+from synod._invocation.options import snapshot
 from synod.client._encode import json_text
 from synod.errors import InvalidArgumentError
 from synod.models import HasSpec, JobSpec, Step, WaitTask, WorkflowOptions, WorkflowTask
-from synod.worker.handlers.options import snapshot
 
 
 class Workflow:

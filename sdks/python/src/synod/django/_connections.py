@@ -14,9 +14,9 @@ from django.utils import timezone, translation
 
 import synod
 from synod import hooks
+from synod._journal.steps import step_checks
 from synod._warnings import warn_once
 from synod.hooks.registry import Hook, around_returned_awaitables
-from synod.worker.durable.steps import step_checks
 
 _this_thread = threading.local()
 _latest_attempt = object()

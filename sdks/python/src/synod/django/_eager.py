@@ -13,6 +13,7 @@ from django.db import connections
 from django.utils import timezone, translation
 
 from synod._default_client import default_client
+from synod._invocation.options import snapshot
 from synod._warnings import warn_once
 from synod.client import JobId
 from synod.django import _settings
@@ -24,7 +25,6 @@ from synod.models import CancelResult, Job, RetryResult, SendResult, SignalResul
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
 from synod.testing.run import run_encoded, run_encoded_async
-from synod.worker.handlers.options import snapshot
 
 
 class EagerClient(TestClient):

@@ -10,12 +10,16 @@ from typing import TYPE_CHECKING, Any
 from django.core.exceptions import SynchronousOnlyOperation
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
 
-import synod
+from synod._default_client import default_client
 from synod._delay import submit_now
+from synod._invocation.options import snapshot
+from synod.errors import ConflictError, InvalidArgumentError, SynodError
 from synod.hooks.bridge import is_loop_running
-from synod.worker.handlers.options import snapshot
+from synod.serialization import InvalidPayload
 
 if TYPE_CHECKING:
+    from synod.client import Workflow
+    from synod.handlers import HandlerJob
     from synod.models import JobSpec
 
 _STORE_PROBE = b"0"
@@ -23,7 +27,7 @@ _STORE_PROBE = b"0"
 
 
 def submit_on_commit(
-    job: synod.HandlerJob[Any] | synod.Workflow | JobSpec,
+    job: HandlerJob[Any] | Workflow | JobSpec,
     *,
     idempotency_key: str | None = None,
     using: str | None = None,
@@ -90,18 +94,18 @@ def _check(job: Any, *, robust: bool) -> None:
     refs = PayloadRefs()
     try:
         refs.dump(encode("JobSpec", job))
-    except synod.InvalidArgumentError as error:
+    except InvalidArgumentError as error:
         if error.reason == "PAYLOAD_TOO_LARGE":
-            raise synod.InvalidPayload(str(error)) from None
+            raise InvalidPayload(str(error)) from None
         raise
     # This raises if the settings are wrong.
-    client = synod.default_client()
+    client = default_client()
     if refs.hashes:
         try:
             client.upload_value(_STORE_PROBE)
-        except synod.ConflictError as error:
-            raise synod.InvalidPayload(f"the payload is so large that it needs the value store: {error}") from None
-        except synod.SynodError:
+        except ConflictError as error:
+            raise InvalidPayload(f"the payload is so large that it needs the value store: {error}") from None
+        except SynodError:
             # The submission tries again, and logs its failure.
             if not robust:
                 raise
@@ -110,7 +114,7 @@ def _check(job: Any, *, robust: bool) -> None:
 def _submit(job: Any, idempotency_key: str | None, *, robust: bool) -> None:
     try:
         submit_now(job, idempotency_key)
-    except synod.SynodError as error:
+    except SynodError as error:
         outcome = "may not have been submitted" if error.idempotency_key else "was not submitted"
         name = (getattr(job, "spec", job).get("handler") or {}).get("handler", "a job")
         # A logger that exists before Django applies LOGGING would be turned off by `disable_existing_loggers`.

@@ -13,6 +13,7 @@ from asgiref.sync import sync_to_async
 from django.utils import timezone
 
 from synod._default_client import worker_connection
+from synod._invocation.layers import is_async
 from synod.context import Context
 from synod.django._settings import WORKER_ID_VARIABLE
 from synod.django._task_results import TRACEBACK_LINE, Call, class_line, class_path, new_result, update
@@ -26,7 +27,6 @@ from synod.django._tasks_api import (
     task_backends,
 )
 from synod.handlers import Handler
-from synod.worker.handlers.layers import is_async
 
 
 def handler_for(task: Task[Any, Any], name: str, queue: str) -> Handler[Call, Any]:

@@ -8,12 +8,12 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from synod._invocation.result import ResultEncoder
+from synod._journal.handler_run import run_handler
 from synod.context import Cancelled, Context
 from synod.hooks.bridge import Bridge, is_loop_running
 from synod.hooks.chain import Chain
 from synod.hooks.registry import Hook, around_attempts, around_returned_awaitables
-from synod.worker.durable.handler_run import run_handler
-from synod.worker.handlers.result import ResultEncoder
 
 if TYPE_CHECKING:
     from synod.handlers import Handler

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, get_args
 
+from synod._invocation.layers import is_async, layers_of
 from synod._warnings import warn_once
-from synod.worker.handlers.layers import is_async, layers_of
 
 if TYPE_CHECKING:
     from synod.context import Context

@@ -13,14 +13,14 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
+from synod._invocation.options import snapshot
 from synod.handlers import HandlerJob
 from synod.hooks.bridge import Bridge
 from synod.hooks.chain import Chain, MiddlewareError
 from synod.hooks.registry import Hook, around_submissions
-from synod.worker.handlers.options import snapshot
 
 if TYPE_CHECKING:
-    from synod.client import JobId
+    from synod.client._job_id import JobId
     from synod.models import JobSpec
 
 Method = TypeVar("Method", bound=Callable[..., Any])

@@ -20,12 +20,12 @@ import msgspec
 from typing_extensions import get_type_hints
 
 from synod._celery_habits import OPTIONS
+from synod._invocation.layers import layers_of
+from synod._invocation.signature import HandlerSignature, _signature_for_calls
 from synod.context import Context
 from synod.serialization import InvalidPayload, encode_json, warn_of
 from synod.tasks._argument_codec import ArgumentCodec
 from synod.tasks._type_checking import import_hidden
-from synod.worker.handlers.layers import layers_of
-from synod.worker.handlers.signature import HandlerSignature, _signature_for_calls
 
 _ITEM_KEY = "$item"
 _ESCAPE = "**"

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Coroutine, Mapping
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar, overload
 
-from synod import _default_client
+from synod import _default_client, _delay
 from synod._celery_habits import TASK_ATTRIBUTES, missing_attribute, refuse_celery_options
-from synod._delay import submit_after_commit, submit_now
+from synod._invocation.options import with_defaults
 from synod.handlers import HandlerJob
 from synod.tasks._arguments import ITEM
-from synod.worker.handlers.options import with_defaults
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -101,7 +100,7 @@ class TaskWithOptions(Generic[Parameters, Returned]):
 
     def delay_on_commit(self, /, *args: Parameters.args, **kwargs: Parameters.kwargs) -> None:
         """Submits a job when Django's transaction commits, and not if it is rolled back. Checks the job at once."""
-        submit_after_commit(self._single_job(args, kwargs), self._idempotency_key)
+        _delay.submit_after_commit(self._single_job(args, kwargs), self._idempotency_key)
 
     if not TYPE_CHECKING:
 
@@ -122,4 +121,4 @@ class TaskWithOptions(Generic[Parameters, Returned]):
         return self._job(args, kwargs)
 
     def _submit(self, job: HandlerJob[Result]) -> JobId[Result]:
-        return submit_now(job, self._idempotency_key)
+        return _delay.submit_now(job, self._idempotency_key)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from synod._journal import limits
 from synod.context import Context
 from synod.models import (
     CalledBy,
@@ -15,7 +16,6 @@ from synod.models import (
 )
 from synod.testing.consumers import InMemoryConsumers
 from synod.testing.journal_record import now
-from synod.worker.durable import limits
 
 
 class InMemoryCleanUps(InMemoryConsumers):

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from typing import Any
 
+from synod._invocation.options import snapshot
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
 from synod.client._encode import encode
@@ -19,7 +20,7 @@ from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import warn_if_own_job
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, NotFoundError
-from synod.handlers import Handler
+from synod.handlers import Handler, handler_retry_rules
 from synod.models import (
     Attempt,
     CancelResult,
@@ -40,7 +41,6 @@ from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
 from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
-from synod.worker.handlers.options import snapshot
 
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
@@ -353,7 +353,7 @@ def retry_rules_of(handler: Handler[Any, Any], spec: JobSpec, failures: int) -> 
         not_retried_errors=(spec.get("retry") or {}).get("not_retried_errors") or (),
         is_at_most_once=spec.get("mode") == "atMostOnce",
     )
-    return RetryRules.of_handler(handler, tries)
+    return handler_retry_rules(handler, tries)
 
 
 def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:

@@ -6,10 +6,10 @@ import os
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 
+from synod._journal import limits
+from synod._journal.entries import Child, Entry, StepWrite, StoredError, StoredMessage
 from synod.errors import InvalidArgumentError
 from synod.models import CalledJob, Journal, JournalEntry, JournalEntryState, JournalError, MailboxMessage, Signal
-from synod.worker.durable import limits
-from synod.worker.durable.entries import Child, Entry, StepWrite, StoredError, StoredMessage
 
 RECEIVED_MESSAGE_OVERHEAD_BYTES = 32
 """What a message takes of a journal besides its topic and its data."""

@@ -9,6 +9,23 @@ from datetime import timedelta
 from functools import partial
 from typing import Any, cast
 
+from synod._invocation.options import snapshot
+from synod._journal import limits
+from synod._journal.entries import (
+    Answer,
+    CallWrite,
+    CancelledWrite,
+    CaughtWrite,
+    Entry,
+    OpenTry,
+    ReceiveWrite,
+    SignalWrite,
+    SleepWrite,
+    StepWrite,
+    Write,
+    answered,
+)
+from synod._journal.stored_results import StoredResults
 from synod.errors import InvalidArgumentError
 from synod.handlers import Handler, HandlerJob
 from synod.models import (
@@ -25,24 +42,7 @@ from synod.models import (
 from synod.testing.jobs import RunningAttempt, _checked_spec, max_tries_of
 from synod.testing.journal_record import JournalRecord, entry_of_step, for_handler, now
 from synod.testing.workflows import InMemoryWorkflows
-from synod.worker.durable import limits
-from synod.worker.durable.entries import (
-    Answer,
-    CallWrite,
-    CancelledWrite,
-    CaughtWrite,
-    Entry,
-    OpenTry,
-    ReceiveWrite,
-    SignalWrite,
-    SleepWrite,
-    StepWrite,
-    Write,
-    answered,
-)
-from synod.worker.durable.stored_results import StoredResults
 from synod.worker.guarded_journal import create_guarded_journal
-from synod.worker.handlers.options import snapshot
 
 _OPTIONS_REFUSED_IN_CALLS = ("on_failure", "array", "broadcast", "unique_key")
 _WAIT_REASONS: Mapping[str | None, WaitReason] = {

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from synod._invocation.options import snapshot
+from synod._journal import limits
+from synod._journal.entries import ReceiveWrite, Write
 from synod.client._job_id import JobId
 from synod.client._request import check_secret_data, message_data
 from synod.context import Context
@@ -18,9 +21,6 @@ from synod.models import (
 from synod.testing.jobs import _checked_spec, _handler_of, _Submission
 from synod.testing.journal_record import JournalRecord, new_scope, now
 from synod.testing.journals import InMemoryJournals, Refused, is_handler_job
-from synod.worker.durable import limits
-from synod.worker.durable.entries import ReceiveWrite, Write
-from synod.worker.handlers.options import snapshot
 
 
 class InMemoryMailboxes(InMemoryJournals):

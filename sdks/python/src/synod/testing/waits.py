@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 
+from synod._journal import limits
 from synod.client._encode import encode, json_text
 from synod.errors import ConflictError, InvalidArgumentError, WaitTimeoutError
 from synod.models import (
@@ -20,7 +21,6 @@ from synod.testing.clean_ups import InMemoryCleanUps, is_cleaning_up
 from synod.testing.jobs import needs_cluster
 from synod.testing.journal_record import JournalRecord, now
 from synod.testing.journals import is_handler_job
-from synod.worker.durable import limits
 
 TIMERS = ("sleep", "stepBackOff")
 """The reasons of the waits that only time ends."""

@@ -1,10 +1,15 @@
-"""Assembles a child from the core and the safeguards: `python -m synod.worker.child WORK_FD STOP_FD SHARED_FD`."""
+"""Assembles a child from the core, the safeguards and the Celery integration.
+
+Usage: python -m synod.worker.child WORK_FD STOP_FD SHARED_FD
+"""
 
 import sys
 from collections.abc import Collection
 
-from synod.worker.core.child.main import main
+from synod.tasks import import_handlers
+from synod.worker.core.child.main import Loaded, main
 from synod.worker.core.child.process import Process
+from synod.worker.core.messages import Load
 from synod.worker.core.safeguard import ChildSafeguard
 from synod.worker.safeguards._ownership.patches import track_work
 from synod.worker.safeguards.background_work.in_child import BackgroundWork
@@ -37,6 +42,15 @@ def create_safeguards(process: Process, disabled: Collection[str]) -> list[Child
     return safeguards
 
 
+def load_application(load: Load) -> Loaded:
+    if not load.celery:
+        return import_handlers(load.modules), {}
+    from synod.celery._worker import Application
+
+    application = Application(load)
+    return application.handlers, application.labels
+
+
 if __name__ == "__main__":
     work_fd, stop_fd, shared_fd = map(int, sys.argv[1:])
-    main(work_fd, stop_fd, shared_fd, create_safeguards)
+    main(work_fd, stop_fd, shared_fd, create_safeguards, load_application)

@@ -5,6 +5,7 @@ import time
 from functools import cached_property
 from typing import Any, Literal
 
+from synod._journal.entries import OpenTry
 from synod._retries import JobTries
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.context import CancelReason
@@ -16,7 +17,6 @@ from synod.worker.core.output.secret_mask import SecretMask
 from synod.worker.core.session.lease import lease_seconds
 from synod.worker.core.shared_state import SharedState
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import OpenTry
 from synod.worker.generated import wire
 
 StopCause = CancelReason | Literal["evicted"]

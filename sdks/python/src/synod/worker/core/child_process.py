@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
 
+from synod._journal.entries import OpenTry, ValueProblem, ValueRef
 from synod.worker.core import messages, outcome, shared_state
 from synod.worker.core.attempt import Attempt, StopCause
 from synod.worker.core.events import Events, Recipient
@@ -28,7 +29,6 @@ from synod.worker.core.system import host, process_tree
 from synod.worker.core.system.poller import poller
 from synod.worker.core.values.transfers import Transfers
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import OpenTry, ValueProblem, ValueRef
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")

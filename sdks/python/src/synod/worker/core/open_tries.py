@@ -5,9 +5,9 @@ The supervisor does this, because the process that ran the tries may be gone.
 
 import time
 
+from synod._journal.step_policy import describe_failed_try
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt
-from synod.worker.durable.step_policy import describe_failed_try
 from synod.worker.generated import wire
 
 

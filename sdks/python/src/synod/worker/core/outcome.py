@@ -3,12 +3,12 @@
 import signal
 from dataclasses import dataclass
 
+from synod._journal.entries import ValueProblem
 from synod._retries import NEEDS_UPGRADE
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.worker.core.attempt import StopCause
 from synod.worker.core.messages import Finished
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import ValueProblem
 from synod.worker.generated import wire
 
 CRASH = "ProcessCrashed"

@@ -6,6 +6,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Collection, Generator, Sequence
 
+from synod._journal.entries import ValueProblem
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.core.events import Events
@@ -18,7 +19,6 @@ from synod.worker.core.session.lease import Lease
 from synod.worker.core.session.outbox import Outbox
 from synod.worker.core.values.transfers import Transfers
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import ValueProblem
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")

@@ -6,10 +6,10 @@ from collections.abc import Callable, Collection, Iterable
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol
 
 if TYPE_CHECKING:
+    from synod._journal.journal import Journal
     from synod.worker.core.attempt import Attempt
     from synod.worker.core.child.process import Call
     from synod.worker.core.messages import Exit
-    from synod.worker.durable.journal import Journal
     from synod.worker.generated import wire
 
 

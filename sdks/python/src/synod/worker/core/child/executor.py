@@ -14,11 +14,14 @@ from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from synod._current_context import running_context
+from synod._journal.journal import Journal
+from synod._journal.operations import OPERATIONS
+from synod._journal.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
 from synod._retries import JobTries, Retry, RetryRules
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.durable.errors import ValueLost
-from synod.handlers import Handler
+from synod.handlers import Handler, handler_retry_rules
 from synod.hooks.attempts import needs_no_thread, run_attempt
 from synod.hooks.bridge import Bridge
 from synod.worker.core.child import errors, event_loop
@@ -43,8 +46,6 @@ from synod.worker.core.messages import (
     Transferred,
 )
 from synod.worker.core.safeguard import ChildSafeguard, overrides_of
-from synod.worker.durable.journal import Journal
-from synod.worker.durable.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
 
 if TYPE_CHECKING:
     from synod.models import JobSpec
@@ -196,7 +197,7 @@ class Executor:
     def _create_journal(self, run: Run, context: Context) -> Journal:
         is_at_most_once = JobTries(*run.tries).is_at_most_once
         store = ClusterStore(run, self._journal_writes, self._values, self._shared, is_at_most_once=is_at_most_once)
-        journal = Journal(context, store)
+        journal = Journal(context, store, OPERATIONS)
         for safeguard in self._safeguards:
             safeguard.journal_opened(journal)
         return journal
@@ -372,7 +373,7 @@ def _is_requested_exit(error: BaseException, context: Context) -> bool:
 @lru_cache(maxsize=256)
 def _retry_rules(handler: Handler[Any, Any] | None, tries: tuple[Any, ...]) -> RetryRules:
     """Most attempts of a handler are first tries under the same policy, so they share their rules."""
-    return RetryRules.of_handler(handler, JobTries(*tries))
+    return handler_retry_rules(handler, JobTries(*tries))
 
 
 def _load_spec(run: Run) -> "JobSpec":

@@ -3,8 +3,8 @@
 import threading
 from collections.abc import Iterable
 
-from synod.worker.durable import limits
-from synod.worker.durable.entries import Entry, StepWrite, StoredError
+from synod._journal import limits
+from synod._journal.entries import Entry, StepWrite, StoredError
 
 # What the cluster counts for a received message besides its texts.
 _MESSAGE_BYTES = 32

@@ -8,15 +8,15 @@ from concurrent.futures import Future
 from functools import partial
 from typing import TYPE_CHECKING
 
+from synod._journal.entries import Answer, CallWrite, Entry, OpenTry, StepWrite, ValueRef, Write
+from synod._journal.limits import AT_MOST_ONCE
+from synod._journal.stored_results import StoredResults
 from synod._retries import NEEDS_UPGRADE
 from synod.worker.core.child.journal_size import JournalSize
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.value_link import ValueLink, hash_of, in_background
 from synod.worker.core.messages import JournalAnswer, JournalWrite, Run, TryAnnounced
 from synod.worker.core.shared_state import SharedState
-from synod.worker.durable.entries import Answer, CallWrite, Entry, OpenTry, StepWrite, ValueRef, Write
-from synod.worker.durable.limits import AT_MOST_ONCE
-from synod.worker.durable.stored_results import StoredResults
 
 if TYPE_CHECKING:
     from synod.worker.core.child.outgoing_call import OutgoingCall

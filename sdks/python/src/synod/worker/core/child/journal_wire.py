@@ -2,8 +2,7 @@
 
 from typing import Any, Literal
 
-from synod.worker.core.session.enum_words import enum_number, enum_word
-from synod.worker.durable.entries import (
+from synod._journal.entries import (
     Answer,
     CancelledWrite,
     CaughtWrite,
@@ -18,6 +17,7 @@ from synod.worker.durable.entries import (
     ValueRef,
     Write,
 )
+from synod.worker.core.session.enum_words import enum_number, enum_word
 from synod.worker.generated import wire
 
 _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {

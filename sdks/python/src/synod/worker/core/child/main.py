@@ -10,7 +10,6 @@ from typing import Any
 from synod._default_client import connect_as_worker
 from synod.handlers import Handler
 from synod.hooks.events import observed_outcomes
-from synod.tasks import import_handlers
 from synod.worker.core import messages
 from synod.worker.core.child import errors, sources
 from synod.worker.core.child.executor import Executor
@@ -27,8 +26,15 @@ from synod.worker.core.system import host
 CreateSafeguards = Callable[[Process, Collection[str]], list[ChildSafeguard]]
 """Also gets the names of the disabled safeguards."""
 
+Loaded = tuple[dict[str, Handler[Any, Any]], dict[str, str]]
+"""An application's handlers, and the labels that they need on their worker."""
 
-def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSafeguards) -> None:
+LoadApplication = Callable[[messages.Load], Loaded]
+
+
+def main(
+    work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSafeguards, load_application: LoadApplication
+) -> None:
     host.die_with_parent()
     # A crash in native code then leaves a Python traceback in the attempt's log.
     if sys.version_info >= (3, 14):
@@ -53,7 +59,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSa
     asyncio.set_event_loop(loop)
     process = Process(link, shared, Output(link, is_shared=is_shared), loop, is_shared)
     safeguards = create_safeguards(process, load.disabled_safeguards)
-    process.handlers, labels = _import_handlers(load, link)
+    process.handlers, labels = _import_handlers(load_application, load, link)
     process.output.configure_logging(load.log_level)
     if load.preload:
         serve_forks(process, stops)
@@ -84,18 +90,11 @@ def _ready_message(handlers: dict[str, Handler[Any, Any]], labels: dict[str, str
     return messages.Ready(queues, async_handlers, os.getpid(), observed_outcomes(), with_retry_for, labels)
 
 
-def _import_handlers(load: messages.Load, link: Link) -> tuple[dict[str, Handler[Any, Any]], dict[str, str]]:
-    """Returns the handlers, and the labels that they need on their worker."""
+def _import_handlers(load_application: LoadApplication, load: messages.Load, link: Link) -> Loaded:
     modules = [load.celery.partition(":")[0]] if load.celery else load.modules
     try:
         try:
-            if load.celery:
-                from synod.celery._worker import Application
-
-                application = Application(load)
-                handlers, labels = application.handlers, application.labels
-            else:
-                handlers, labels = import_handlers(modules), {}
+            handlers, labels = load_application(load)
         finally:
             if load.reload:
                 link.send(messages.Sources(sources.source_roots()))

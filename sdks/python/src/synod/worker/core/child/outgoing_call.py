@@ -2,12 +2,12 @@
 
 from collections.abc import Mapping
 
+from synod._journal.entries import Answer, CallWrite
 from synod._value_limits import payload_size_problem
 from synod.client._encode import encode
 from synod.client._large_payloads import PayloadRefs
 from synod.client._surplus_payloads import SIZE_REFUSAL, detach_surplus
 from synod.worker.core.child.spec import encode_spec
-from synod.worker.durable.entries import Answer, CallWrite
 from synod.worker.generated import wire
 
 # The cluster's limit. It is checked here, because a much larger message would end the worker's session.

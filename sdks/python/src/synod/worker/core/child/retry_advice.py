@@ -6,10 +6,10 @@ import math
 from datetime import timedelta
 from typing import TYPE_CHECKING
 
+from synod._journal.limits import characters_in, shortened
 from synod._retries import NO_TRY_LEFT, Retry, RetryRules
 from synod.context import Context
 from synod.worker.core.messages import Finished
-from synod.worker.durable.limits import characters_in, shortened
 
 if TYPE_CHECKING:
     from synod.models import RetryPolicy

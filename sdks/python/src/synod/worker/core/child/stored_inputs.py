@@ -6,11 +6,11 @@ from concurrent.futures import Future
 
 import msgspec
 
+from synod._journal.entries import ValueProblem, ValueRef
+from synod._journal.runtimes import Runtime
 from synod.context import Context
 from synod.worker.core.child.process import Call
 from synod.worker.core.child.value_link import ValueLink
-from synod.worker.durable.entries import ValueProblem, ValueRef
-from synod.worker.durable.runtimes import Runtime
 
 
 async def load_inputs(call: Call, values: ValueLink, runtime: Runtime) -> BaseException | None:

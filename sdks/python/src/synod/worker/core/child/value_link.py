@@ -8,9 +8,9 @@ from collections import defaultdict
 from collections.abc import Callable
 from concurrent.futures import Future
 
+from synod._journal.entries import ValueProblem, ValueRef
 from synod.worker.core.child.link import Link
 from synod.worker.core.messages import CHUNK_BYTES, Chunk, Download, Transferred, Upload
-from synod.worker.durable.entries import ValueProblem, ValueRef
 
 
 class ValueLink:

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from random import Random
 from typing import Any
 
+from synod._journal.entries import ValueProblem, ValueRef
 from synod.worker.core.attempt import Attempt
 from synod.worker.core.values.value import Value
 from synod.worker.core.values.value_cache import ValueCache
 from synod.worker.core.values.value_service import ValueService
-from synod.worker.durable.entries import ValueProblem, ValueRef
 
 _logger = logging.getLogger("synod.worker")
 

@@ -6,8 +6,8 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from random import Random
 
+from synod._journal.entries import ValueProblem
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import ValueProblem
 
 _MAX_BYTES = 64 * 1024 * 1024
 # A smaller value counts as this large, which bounds the number of entries.

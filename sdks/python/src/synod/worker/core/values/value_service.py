@@ -9,10 +9,10 @@ from typing import Any, NamedTuple, TypeVar
 
 import grpc
 
+from synod._journal.entries import ProblemKind, ValueProblem, ValueRef
 from synod.worker.core.session.connector import CallError, Connector, Response, Stream
 from synod.worker.core.tasks import race
 from synod.worker.core.values.value import Value
-from synod.worker.durable.entries import ProblemKind, ValueProblem, ValueRef
 from synod.worker.generated import wire
 
 Result = TypeVar("Result")

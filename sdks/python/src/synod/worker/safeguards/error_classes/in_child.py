@@ -1,7 +1,7 @@
 """Lets the journal of each attempt search the process for the classes of its errors."""
 
+from synod._journal.journal import Journal
 from synod.worker.core.safeguard import ChildSafeguard
-from synod.worker.durable.journal import Journal
 from synod.worker.safeguards.error_classes import search_class
 
 

@@ -1,7 +1,7 @@
 """Lets the journal of each attempt report its held-up waits."""
 
+from synod._journal.journal import Journal
 from synod.worker.core.safeguard import ChildSafeguard
-from synod.worker.durable.journal import Journal
 from synod.worker.safeguards.held_up_waits import describe_held_up_wait
 
 

@@ -14,9 +14,9 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from synod.worker.durable import stored_errors
-from synod.worker.durable.entries import Entry
-from synod.worker.durable.runtimes import TURNS_FOR_OTHER_TASKS
+from synod._journal import stored_errors
+from synod._journal.entries import Entry
+from synod._journal.runtimes import TURNS_FOR_OTHER_TASKS
 
 Load = Callable[[], Future[Any]]
 """Starts to download an entry's stored results, unless that has begun already."""

@@ -14,14 +14,14 @@ from contextlib import suppress
 from types import MemberDescriptorType
 from typing import Any, NamedTuple
 
-from synod._retries import is_group
-from synod.worker.durable.entries import StoredError
-from synod.worker.durable.limits import (
+from synod._journal.entries import StoredError
+from synod._journal.limits import (
     MAX_ERROR_DETAILS_BYTES,
     MAX_ERROR_MESSAGE_CHARACTERS,
     MAX_NAME_CHARACTERS,
     shortened,
 )
+from synod._retries import is_group
 
 _MAX_DEPTH = 8
 _MAX_CAUSES = 3

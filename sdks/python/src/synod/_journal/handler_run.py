@@ -8,11 +8,11 @@ import threading
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
-from synod.worker.durable.runtimes import BLOCKING, OnLoop, current_task, run_blocking
+from synod._journal.runtimes import BLOCKING, OnLoop, current_task, run_blocking
 
 if TYPE_CHECKING:
+    from synod._journal.journal import Journal
     from synod.context import Context
-    from synod.worker.durable.journal import Journal
 
 
 def run_handler(context: Context, invoke: Callable[[], Any], is_async: bool) -> Any:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from functools import partial
 
-from synod.worker.durable.entries import Entry, ValueProblem, ValueRef
+from synod._journal.entries import Entry, ValueProblem, ValueRef
 
 _READ_AHEAD_BYTES = 32 * 1024 * 1024
 """How much a replay holds of the results that its handler has not asked for yet."""

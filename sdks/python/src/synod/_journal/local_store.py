@@ -4,9 +4,9 @@ import math
 from collections.abc import Sequence
 from concurrent.futures import Future
 
+from synod._journal.entries import Answer, CaughtWrite, Entry, OpenTry, SleepWrite, StepWrite, Write, answered
+from synod._journal.stored_results import StoredResults
 from synod._warnings import warn_once
-from synod.worker.durable.entries import Answer, CaughtWrite, Entry, OpenTry, SleepWrite, StepWrite, Write, answered
-from synod.worker.durable.stored_results import StoredResults
 
 
 class LocalStore:

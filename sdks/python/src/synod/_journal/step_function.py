@@ -9,9 +9,9 @@ from inspect import Parameter, Signature
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
+from synod._invocation.layers import layers_of
+from synod._invocation.signature import _signature_of
 from synod.serialization import Difference, JsonCodec, warn_of
-from synod.worker.handlers.layers import layers_of
-from synod.worker.handlers.signature import _signature_of
 
 _VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 

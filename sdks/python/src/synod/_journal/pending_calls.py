@@ -10,7 +10,7 @@ from functools import cached_property
 from types import CoroutineType
 from typing import Any, NamedTuple
 
-from synod.worker.durable.runtimes import current_task
+from synod._journal.runtimes import current_task
 
 
 class _Unawaited(NamedTuple):

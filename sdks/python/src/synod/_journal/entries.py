@@ -7,7 +7,7 @@ from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
 
 if TYPE_CHECKING:
-    from synod.worker.durable.stored_results import StoredResults
+    from synod._journal.stored_results import StoredResults
 
 Kind = Literal["step", "sleep", "signal", "call", "callAll", "receive"]
 

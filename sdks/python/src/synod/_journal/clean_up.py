@@ -4,9 +4,9 @@ The attempt that the cancellation hits only records its running steps as cancell
 the journal, and gets `JobCancelled` from those entries. So the clean-up takes the same path after any crash.
 """
 
+from synod._journal.entries import Store
 from synod._retries import is_group
 from synod.context import Context, JobCancelled
-from synod.worker.durable.entries import Store
 
 
 class CleanUp:

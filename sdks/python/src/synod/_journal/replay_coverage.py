@@ -3,9 +3,9 @@
 import threading
 from collections.abc import Sequence
 
-from synod.worker.durable import stored_errors
-from synod.worker.durable.entries import Entry
-from synod.worker.durable.runtimes import current_task
+from synod._journal import stored_errors
+from synod._journal.entries import Entry
+from synod._journal.runtimes import current_task
 
 _MAX_LISTED_NAMES = 5
 

@@ -12,25 +12,25 @@ from functools import partial
 from typing import Any
 
 from synod._clock import monotonic_seconds
-from synod._retries import Retry, SoftTimeout
-from synod._value_limits import result_size_problem
-from synod.context import Cancelled
-from synod.durable.errors import StepFailed
-from synod.worker.durable import limits, stored_errors
-from synod.worker.durable.back_off import back_off
-from synod.worker.durable.entries import (
+from synod._journal import limits, stored_errors
+from synod._journal.back_off import back_off
+from synod._journal.entries import (
     Answer,
     Entry,
     OpenTry,
     StepWrite,
     StoredError,
 )
-from synod.worker.durable.journal import Journal, Thrown
-from synod.worker.durable.running_steps import RunningStep
-from synod.worker.durable.runtimes import Runtime
-from synod.worker.durable.step_function import StepFunction
-from synod.worker.durable.step_policy import StepPolicy, describe_failed_try
-from synod.worker.durable.step_try import TryTimedOut, run_try
+from synod._journal.journal import Journal, Thrown
+from synod._journal.running_steps import RunningStep
+from synod._journal.runtimes import Runtime
+from synod._journal.step_function import StepFunction
+from synod._journal.step_policy import StepPolicy, describe_failed_try
+from synod._journal.step_try import TryTimedOut, run_try
+from synod._retries import Retry, SoftTimeout
+from synod._value_limits import result_size_problem
+from synod.context import Cancelled
+from synod.durable.errors import StepFailed
 
 # How much longer than the first time a replayed step waits for the handler to cancel it.
 _CANCELLATION_MARGIN_SECONDS = 5

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from synod._clock import monotonic_seconds
-from synod.worker.durable import limits
-from synod.worker.durable.journal import Journal
-from synod.worker.durable.running_steps import RunningStep
-from synod.worker.durable.runtimes import Runtime
-from synod.worker.durable.wait_gate import let_siblings_run
+from synod._journal import limits
+from synod._journal.journal import Journal
+from synod._journal.running_steps import RunningStep
+from synod._journal.runtimes import Runtime
+from synod._journal.wait_gate import let_siblings_run
 
 # How often a step in its back-off checks whether the attempt is ending, or the other steps have ended.
 _POLL_SECONDS = 0.05

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Any, NoReturn
 
+from synod._journal.entries import Entry
+from synod._journal.journal import Journal
 from synod._value_limits import payload_size_problem
-from synod.worker.durable.entries import Entry
-from synod.worker.durable.journal import Journal
 
 _CANCELLED_RESTART = Entry("(restart)", "step", "failed")
 """Without a cancelled entry, the cluster would take the end of the clean-up for the job's success."""

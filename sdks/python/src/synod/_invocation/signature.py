@@ -12,10 +12,10 @@ from inspect import Parameter
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
+from synod._invocation.layers import layers_of
 from synod._warnings import warn_once
 from synod.context import Context
 from synod.serialization._annotations import classes_of
-from synod.worker.handlers.layers import layers_of
 
 _POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 _VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)

@@ -10,9 +10,9 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import timedelta
 
+from synod._journal.runtimes import Runtime
 from synod._retries import Retry, RetryRefused
 from synod._try_signal import TrySignal
-from synod.worker.durable.runtimes import Runtime
 
 
 @dataclass(eq=False)

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 
+from synod._journal import limits
 from synod._retries import DEFAULT_MAX_ATTEMPTS
-from synod.worker.durable import limits
 
 _MAX_ATTEMPTS = 1_000
 _MAX_INITIAL = timedelta(days=1)

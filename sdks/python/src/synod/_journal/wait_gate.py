@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 
 from synod._clock import monotonic_seconds
 from synod._current_context import running_context
+from synod._journal.replay_coverage import listed
+from synod._journal.runtimes import Runtime
 from synod.context import Context
-from synod.worker.durable.replay_coverage import listed
-from synod.worker.durable.runtimes import Runtime
 
 if TYPE_CHECKING:
-    from synod.worker.durable.journal import Journal
+    from synod._journal.journal import Journal
 
 # How long a wait in an unknown thread lets steps run before it fails the job. A thread doesn't inherit context
 # variables, so nothing shows whether a running step has started the thread. If a step has, and joins that thread, the

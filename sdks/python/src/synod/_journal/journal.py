@@ -14,13 +14,9 @@ from functools import partial
 from typing import Any, NoReturn
 
 from synod._clock import monotonic_seconds
-from synod._retries import Retry, SoftTimeout, is_group
-from synod._warnings import warn_once
-from synod.context import Cancelled, Context, Restarted, Snoozed, Suspended
-from synod.durable.errors import DurableStepError, HandlerEnded, ValueLost
-from synod.worker.durable import limits, stored_errors
-from synod.worker.durable.clean_up import CleanUp
-from synod.worker.durable.entries import (
+from synod._journal import limits, stored_errors
+from synod._journal.clean_up import CleanUp
+from synod._journal.entries import (
     METHODS,
     Answer,
     CancelledWrite,
@@ -33,13 +29,17 @@ from synod.worker.durable.entries import (
     ValueProblem,
     Write,
 )
-from synod.worker.durable.held_log import HeldLog
-from synod.worker.durable.pending_calls import PendingCall, PendingCalls
-from synod.worker.durable.replay_coverage import ReplayCoverage
-from synod.worker.durable.replay_order import ReplayOrder
-from synod.worker.durable.running_steps import RunningStep, RunningSteps
-from synod.worker.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
-from synod.worker.durable.wait_gate import patience_of_caller
+from synod._journal.held_log import HeldLog
+from synod._journal.pending_calls import PendingCall, PendingCalls
+from synod._journal.replay_coverage import ReplayCoverage
+from synod._journal.replay_order import ReplayOrder
+from synod._journal.running_steps import RunningStep, RunningSteps
+from synod._journal.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
+from synod._journal.wait_gate import patience_of_caller
+from synod._retries import Retry, SoftTimeout, is_group
+from synod._warnings import warn_once
+from synod.context import Cancelled, Context, Restarted, Snoozed, Suspended
+from synod.durable.errors import DurableStepError, HandlerEnded, ValueLost
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
 # How often a call asks again while it is unknown whether the job has moved to another worker.
@@ -56,14 +56,27 @@ class Thrown:
 Operation = Callable[["Journal", Runtime], Coroutine[Any, Any, Any]]
 
 
+@dataclass(frozen=True)
+class Operations:
+    """The functions behind the durable methods of `Context`. They build on `Journal`, so its creator passes them in."""
+
+    step: Callable[..., Coroutine[Any, Any, Any]]
+    sleep: Callable[..., Coroutine[Any, Any, Any]]
+    wait_for_signal: Callable[..., Coroutine[Any, Any, Any]]
+    receive: Callable[..., Coroutine[Any, Any, Any]]
+    call: Callable[..., Coroutine[Any, Any, Any]]
+    restart: Callable[..., NoReturn]
+
+
 class Journal:
     # Safeguards may set these two attributes.
     search_class: stored_errors.SearchClass | None = None
     describe_held_up_wait: Callable[[str, Sequence[str], float], str] | None = None
     """Gets the names of the wait and of the running steps, and the seconds. Returns a line for the attempt's log."""
 
-    def __init__(self, context: Context, store: Store) -> None:
+    def __init__(self, context: Context, store: Store, operations: Operations) -> None:
         self.store = store
+        self.operations = operations
         self.misuse: DurableStepError | None = None
         self.suspended_on: str | None = None
         self.restart_payload: bytes | None = None

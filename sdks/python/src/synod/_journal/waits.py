@@ -8,11 +8,8 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from synod.durable.errors import SignalRejected, SignalTimedOut
-from synod.durable.message import Message
-from synod.serialization import parse_result
-from synod.worker.durable import limits
-from synod.worker.durable.entries import (
+from synod._journal import limits
+from synod._journal.entries import (
     Entry,
     Kind,
     ReceiveWrite,
@@ -20,9 +17,12 @@ from synod.worker.durable.entries import (
     SleepWrite,
     Write,
 )
-from synod.worker.durable.journal import Journal, Thrown
-from synod.worker.durable.runtimes import Runtime
-from synod.worker.durable.wait_gate import WaitGate
+from synod._journal.journal import Journal, Thrown
+from synod._journal.runtimes import Runtime
+from synod._journal.wait_gate import WaitGate
+from synod.durable.errors import SignalRejected, SignalTimedOut
+from synod.durable.message import Message
+from synod.serialization import parse_result
 
 
 async def sleep(name: str, duration: timedelta, journal: Journal, runtime: Runtime) -> Thrown | None:

@@ -10,14 +10,14 @@ from collections.abc import Awaitable
 from datetime import timedelta
 from typing import Any
 
+from synod._journal.journal import Journal, Thrown
+from synod._journal.running_steps import RunningStep, current_step
+from synod._journal.runtimes import Runtime
+from synod._journal.step_function import StepFunction
 from synod._retries import SoftTimeout
 from synod._try_signal import TrySignal, current_try
 from synod._variable_scope import VariableScope
 from synod.context import Cancelled
-from synod.worker.durable.journal import Journal, Thrown
-from synod.worker.durable.running_steps import RunningStep, current_step
-from synod.worker.durable.runtimes import Runtime
-from synod.worker.durable.step_function import StepFunction
 
 
 class TryTimedOut(Exception):

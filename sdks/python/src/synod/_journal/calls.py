@@ -6,21 +6,21 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from typing import Any
 
-from synod.durable.errors import CallFailed, CallOutcome
-from synod.errors import InvalidArgumentError
-from synod.hooks.registry import around_submissions
-from synod.hooks.submissions import with_submit_middleware
-from synod.serialization import parse_result
-from synod.worker.durable import fingerprints, limits
-from synod.worker.durable.entries import (
+from synod._journal import fingerprints, limits
+from synod._journal.entries import (
     CallWrite,
     Child,
     Entry,
     Kind,
 )
-from synod.worker.durable.journal import Journal, Thrown
-from synod.worker.durable.runtimes import Runtime, run_blocking
-from synod.worker.durable.waits import send, wait
+from synod._journal.journal import Journal, Thrown
+from synod._journal.runtimes import Runtime, run_blocking
+from synod._journal.waits import send, wait
+from synod.durable.errors import CallFailed, CallOutcome
+from synod.errors import InvalidArgumentError
+from synod.hooks.registry import around_submissions
+from synod.hooks.submissions import with_submit_middleware
+from synod.serialization import parse_result
 
 
 async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: Runtime) -> Any:
