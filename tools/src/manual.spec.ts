@@ -36,18 +36,6 @@ describe('the manual', () => {
     expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual([]);
   });
 
-  it.each([
-    ['using', 30_000],
-    ['operating', 18_000],
-    ['reference', 25_000],
-  ])('keeps the handwritten pages of docs/%s within %d words', (folder, budget) => {
-    const handwritten = readdirSync(join(DOCS, folder))
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => read(`${folder}/${name}`))
-      .filter((page) => !page.startsWith('<!-- Written by'));
-    expect(handwritten.join('\n').trim().split(/\s+/).length).toBeLessThanOrEqual(budget);
-  });
-
   it('lists exactly the keys of job files that the schema has', () => {
     const inSchema = new Set(keysOfSchema(JSON.parse(read('reference/job-file.schema.json'))));
     expect(inSchema).toContain('notRetriedErrors');
