@@ -4,7 +4,7 @@ import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
 import type { AttemptRef, ExecTask, FencingToken, HttpTask, Task } from '@synod/jobs';
 import { namesSecretFiles, secretValues } from '@synod/jobs';
 import { containerRefusal } from '../config/container-rules.js';
-import type { RequestOrder, StartOrder } from '../../shared/protocol/guard-protocol.js';
+import type { HttpRules, RequestOrder, StartOrder } from '../../shared/protocol/guard-protocol.js';
 import type { AssignedSpec } from './assigned-spec.js';
 import type { HeldAttempt } from './held-attempt.js';
 import type { WorkerRules } from '../config/worker-rules.js';
