@@ -14,32 +14,4 @@ concurrency:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    container:
-      # The tests fetch Debian's packages, and need root for mounts, control groups and network namespaces.
-      image: node:24-bookworm
-      options: --privileged --init --cgroupns=host --shm-size=1g
-      # Container engines can't keep their layers on the overlay file system of this container.
-      volumes:
-        - /tmp
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          # The upgrade tests build earlier releases from their commits.
-          fetch-depth: 0
-          persist-credentials: false
-      - name: Trust the checkout, and create the branch that the protos are compared with
-        run: |
-          git config --system --add safe.directory '*'
-          git show-ref --quiet refs/heads/main || git branch main origin/main
-      - name: Install the programs that the tests don't fetch
-        run: |
-          apt-get update
-          apt-get install --yes --no-install-recommends \
-            default-jre-headless iproute2 iptables openssl python3-pip python3-venv strace systemd
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      - run: .ci/run
+    uses: ./.github/workflows/tests.yml

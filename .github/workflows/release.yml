@@ -1,4 +1,4 @@
-# Builds the files of a release, and keeps them as an artifact of the run. It publishes nothing.
+# Runs all tiers of tests, builds the files of a release, and keeps them as an artifact of the run. It publishes nothing.
 name: Release
 
 on:
@@ -10,7 +10,16 @@ permissions:
   contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/tests.yml
+
+  release-tier:
+    uses: ./.github/workflows/tests.yml
+    with:
+      release-tier: true
+
   build:
+    needs: [ci, release-tier]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

@@ -55,8 +55,9 @@ describe('a cluster (3 coordinators, 1 agent) that requires tokens', () => {
     expect(result).toMatchObject({ status: 3, stdout: 'hello from w1\n' });
   });
 
-  it('retries a command that fails', async () => {
+  it('retries a command that fails, but only on request', async () => {
     const script = 'echo attempt $SYNOD_ATTEMPT; [ $SYNOD_ATTEMPT -ge 2 ]';
+    expect(await cluster.cli(['run', '--', 'sh', '-c', script])).toMatchObject({ status: 1, stdout: 'attempt 1\n' });
     const { status, stdout } = await cluster.cli(['run', '--retries', '3', '--', 'sh', '-c', script]);
     expect(status).toBe(0);
     expect(stdout).toContain('attempt 2\n');

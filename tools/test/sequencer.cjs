@@ -6,9 +6,15 @@ const Sequencer = require('@jest/test-sequencer').default;
 
 /** The spec files that take more than about a minute. */
 const LONGEST = [
+  'apps/simulator/src/scheduler/all-features/all-features.full.spec.ts',
+  'apps/simulator/src/scheduler/prefetch.full.spec.ts',
+  'apps/simulator/src/scheduler/turns/turns.full.spec.ts',
+  'apps/simulator/src/scheduler/workflows.full.spec.ts',
   'apps/simulator/src/scheduler/scheduler.full.spec.ts',
   'libs/conformance/src/external-node-stores.full.spec.ts',
-  'e2e/src/worker-conformance/python.release.spec.ts',
+  'e2e/src/worker-conformance/python.spec.ts',
+  'e2e/src/durable-steps/durable-steps.spec.ts',
+  'e2e/src/durable-steps/messages.spec.ts',
   'e2e/src/manual/packages.spec.ts',
   'e2e/src/packaging/release-files.release.spec.ts',
   'e2e/src/durable-steps/durable-steps.release.spec.ts',

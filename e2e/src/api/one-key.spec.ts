@@ -1,6 +1,8 @@
 import { SynodClient } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
+import { loseAnswerTo } from '../harness/lost-answer.js';
+import { until } from '../harness/until.js';
 
 const CLIENTS = 50;
 /** How many clients submit and get their response before the leader is killed. */
@@ -18,6 +20,43 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
   afterAll(async () => {
     for (const client of clients) client.close();
     await cluster.stop();
+  });
+
+  async function jobIdsIn(queue: string, client = cluster.client): Promise<string[]> {
+    const jobIds: string[] = [];
+    for await (const { jobId } of client.list({ queue })) jobIds.push(jobId);
+    return jobIds;
+  }
+
+  async function submitByLibrary(queue: string, address: string): Promise<string> {
+    const client = new SynodClient({ addresses: [address], deadlineMs: HANG_LIMIT_MS });
+    clients.push(client);
+    return (await client.submit({ exec: { command: 'true' }, queue })).jobId;
+  }
+
+  async function submitByCli(queue: string, address: string): Promise<string> {
+    const { stdout } = await cluster.cli(['submit', '--queue', queue, '--', 'true'], {
+      env: { SYNOD_ADDRESS: address },
+    });
+    return stdout.trim();
+  }
+
+  it.each([
+    ['library', submitByLibrary],
+    ['CLI', submitByCli],
+  ])('the %s resends a submission whose answer is lost, and creates no duplicate', async (sender, submit) => {
+    const queue = `resent-by-${sender.toLowerCase()}`;
+    const relay = await loseAnswerTo(queue, cluster.addressOf(await cluster.leader()));
+    try {
+      const answer = submit(queue, relay.address);
+      const jobId = await until('the job', async () => (await jobIdsIn(queue))[0]);
+      relay.breakConnections();
+
+      expect(await answer).toBe(jobId);
+      expect(await jobIdsIn(queue)).toEqual([jobId]);
+    } finally {
+      relay.close();
+    }
   });
 
   it('through the death of the leader: one job, 50 equal answers', async () => {
@@ -47,9 +86,7 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
     for (const [at, id] of cluster.coordinatorIds().entries()) {
       const client = new SynodClient({ addresses: [cluster.addressOf(id)] });
       clients.push(client);
-      const jobIds: string[] = [];
-      for await (const { jobId } of client.list({ queue: 'once' })) jobIds.push(jobId);
-      expect([at, jobIds]).toEqual([at, [answers[0]?.jobId]]);
+      expect([at, await jobIdsIn('once', client)]).toEqual([at, [answers[0]?.jobId]]);
       expect(await submit(client)).toEqual({ jobId: answers[0]?.jobId, replayed: true });
     }
   });

@@ -1,7 +1,7 @@
 import { findPython, PROGRAMS, PYTHON_FORMS, pythonCommand } from './commands.js';
 import { workerConformance } from './suite.spec-support.js';
 
-// This spec tests `async def` handlers, and python.release.spec.ts tests `def` handlers.
+// This spec tests `async def` handlers, and python.spec.ts tests `def` handlers.
 const [form, args] = PYTHON_FORMS[1];
 
 const python = findPython();

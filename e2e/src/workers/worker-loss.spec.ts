@@ -59,6 +59,22 @@ describe('cluster (3 coordinators, 2 agents) with a fenced file server', () => {
     await jobs.clear();
   });
 
+  it('a job in the mode atMostOnce fails when its agent is killed, although another agent is free', async () => {
+    const gate = new Gate(cluster.directory);
+    const { jobId } = await cluster.client.submit({ exec: gate.task, mode: 'atMostOnce' });
+    await untilRunning(cluster.client, [jobId]);
+    const firstAttempt = async () => (await cluster.client.get(jobId)).attempts[0];
+    const victim = (await firstAttempt())?.workerId ?? '';
+
+    await cluster.process(victim).end('SIGKILL');
+    await until('the loss', async () => (await firstAttempt())?.state === 'lost' || undefined);
+    gate.open();
+
+    expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'failed', attempts: [{ state: 'lost' }] });
+    await cluster.startAgent(victim);
+    await cluster.workersOnline(2);
+  });
+
   it('a follower that hangs costs no job its worker, though it hangs for longer than their leases', async () => {
     const leader = await cluster.leader();
     const gate = new Gate(cluster.directory);

@@ -5,9 +5,9 @@ from random import Random
 
 import pytest
 
+from synod._journal.entries import ProblemKind, ValueProblem
 from synod.worker.core.values.value import Value
 from synod.worker.core.values.value_cache import ValueCache
-from synod._journal.entries import ProblemKind, ValueProblem
 
 CHUNKS = [bytes(1024)]
 

@@ -5,6 +5,7 @@ from typing import Any
 from unittest import TestCase
 
 from asgiref.sync import async_to_sync
+from django.db import transaction
 from django.utils import timezone
 
 import synod
@@ -29,6 +30,23 @@ def finished(result: Any) -> Any:
 
 
 class Worker(TestCase):
+    def test_a_commit_submits_its_job_and_a_rollback_submits_none(self) -> None:
+        client = synod.default_client()
+        labels = {"test": "transactions"}
+        count = writing.count.with_options(labels=labels)
+
+        with self.assertRaises(KeyError), transaction.atomic():
+            Note.objects.create(text="refused order")
+            count.delay_on_commit("refused order")
+            raise KeyError("out of stock")
+        with transaction.atomic():
+            Note.objects.create(text="accepted order")
+            count.delay_on_commit("accepted order")
+            self.assertEqual(list(client.list(labels=labels)), [])
+
+        [job] = client.list(labels=labels)
+        self.assertEqual(client.wait(job.job_id, timeout=HANG_LIMIT).attempts[-1].result, b"1")
+
     def test_a_job_gets_nothing_that_the_one_before_has_left(self) -> None:
         run(writing.leave_state_behind.job())
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])

@@ -1,0 +1,5 @@
+import { durableStepTests } from './durable-steps.spec-support.js';
+
+describe('durable steps', () => {
+  durableStepTests({ parents: 5, rounds: 20, jobsPerFault: 75 });
+});

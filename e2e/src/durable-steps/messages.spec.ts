@@ -1,0 +1,5 @@
+import { messageTests } from './messages.spec-support.js';
+
+describe('messages to 20 keys', () => {
+  messageTests(20);
+});
