@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { PYTHON_PACKAGE, ROOT } from './lib/workspace.mjs';
@@ -12,6 +13,12 @@ const REQUIREMENTS = join(PYTHON_PACKAGE, 'requirements-dev.txt');
 const CACHE = join(ROOT, 'node_modules/.cache/synod');
 const INSTALL_TIMEOUT_MS = 600_000;
 const PRINT_VERSION = 'import platform, sys; assert sys.version_info >= (3, 10); print(platform.python_version())';
+
+/** Many images turn off Python's cache of bytecode. Every process that a test starts would then compile its libraries. */
+export const CACHED_BYTECODE = { PYTHONDONTWRITEBYTECODE: '' };
+
+/** pytest's arguments for a run in several processes. Each process starts clusters of its own, so there are few. */
+export const PARALLEL_PYTEST = [`--numprocesses=${Math.min(4, availableParallelism() + 1)}`, '--dist=worksteal'];
 
 /** Creates or updates the virtual environment. Returns its Python as `{ path }`, or `{ reason }` if that fails. */
 export function findPython() {

@@ -1,5 +1,5 @@
-// `npm test`, `npm run test:full` and `npm run test:release`. nx runs and caches the tasks. This script adds what nx
-// can't do: it installs the packages in a fresh clone, orders the stages, and ends with one summary of all projects.
+// `npm test`, `npm run lint`, `npm run test:full` and `npm run test:release`. nx runs and caches the tasks. This script
+// adds what nx can't do: it installs the packages in a fresh clone, orders the stages, and ends with one summary.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
@@ -10,40 +10,10 @@ import { whenNpmIsKilled } from './lib/parent.mjs';
 import { projects, PYTHON_PACKAGE, readJson, ROOT } from './lib/workspace.mjs';
 import { startReaper } from './test/reaper.cjs';
 import { Results } from './test/results.mjs';
-
-/**
- * The stages of each test suite, such as `quick`. The stages run one after another, so that CPU-heavy work never
- * competes with tests that start real processes. The linters and jest run once for the whole workspace, because
- * starting them for every project takes minutes.
- */
-const TIERS = {
-  quick: [
-    {
-      // oxlint reports the compiler's errors too, because it has to work out all types anyway.
-      name: 'format, types, lint, and a few simulated clusters and random logs',
-      targets: ['eslint-all', 'oxlint-all', 'check', 'simulate', 'fuzz'],
-    },
-    { name: 'unit and property tests', targets: ['test-all'] },
-    { name: 'smoke tests on a real cluster', targets: ['smoke'] },
-  ],
-  full: [
-    { name: 'slow tests and tests with real servers', targets: ['test-full-all', 'test-python', 'matrix-full'] },
-    {
-      name: 'long simulations, mutants, type declarations and API documentation',
-      targets: ['simulate-full', 'fuzz-full', 'mutants', 'typecheck', 'docs'],
-    },
-    { name: 'end-to-end tests', targets: ['e2e'] },
-  ],
-  release: [
-    { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
-    { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
-    { name: 'the longest simulations', targets: ['test-release', 'simulate-release'] },
-    { name: 'all mutants', targets: ['mutants-all'] },
-    { name: 'random logs with new seeds', targets: ['fuzz-release'] },
-  ],
-};
+import { TIERS } from './test/tiers.mjs';
 
 const HELP = `npm test              [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
+npm run lint          [-- --skip-nx-cache]   format, lint and types
 npm run test:full     [-- --skip-nx-cache]   slow tests, and tests with real servers and clusters
 npm run test:release  [-- --skip-nx-cache]   packages, deployments, supported versions, older releases and all mutants
 
@@ -85,7 +55,8 @@ for (const [index, { name, targets }] of stages.entries()) {
 }
 if (!interrupted) {
   await killLeftoverProcesses();
-  process.stdout.write(`\n${results.timings()}\n${results}`);
+  const verdict = tier === 'lint' && results.ok ? 'Lint found no problems.\n' : results;
+  process.stdout.write(`\n${results.timings()}\n${verdict}`);
   process.exitCode = results.ok ? 0 : 1;
 }
 

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { PYTHON_PACKAGE } from '../lib/workspace.mjs';
+import { CACHED_BYTECODE } from '../python.mjs';
 import { installUv } from '../uv.mjs';
 import { findPython } from './interpreters.mjs';
 import { nameOf, requirementsFor } from './python-requirements.mjs';
@@ -26,8 +27,7 @@ export function preparePython({ python, libraries, without = [], pytest }, folde
     program: join(folder, 'bin/python'),
     args: ['-m', 'pytest', '-rfEs', `--jest-report=${report}`, ...pytest],
     cwd: PYTHON_PACKAGE,
-    // Without cached bytecode, every process that a test starts compiles its libraries again.
-    env: { PYTHONDONTWRITEBYTECODE: '' },
+    env: CACHED_BYTECODE,
     report,
   };
   return { versions: [`Python ${version}`, ...packages], commands: [command] };

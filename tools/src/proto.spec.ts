@@ -17,7 +17,7 @@ class ChangedSchema {
     writeFileSync(path, text.replace(from, to));
   }
 
-  /** Runs buf on the copy, as `npm test` does on the repository, and then deletes the copy. */
+  /** Runs buf on the copy, as `npm run lint` does on the repository, and then deletes the copy. */
   buf(...args: readonly string[]): { readonly status: number | null; readonly output: string } {
     const buf = join(ROOT, 'node_modules/@bufbuild/buf/bin/buf');
     const { status, stdout, stderr } = spawnSync(process.execPath, [buf, ...args], {

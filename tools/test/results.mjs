@@ -50,7 +50,8 @@ export class Results {
   /** Lists the slowest test files and the time of each stage. A file that nx replayed shows its earlier time. */
   timings() {
     const slowest = this.#fileTimes.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_FILES);
-    return ['Slowest files:\n', ...slowest.map(timeLine), 'Stages:\n', ...this.#stageTimes.map(timeLine)].join('');
+    const files = slowest.length === 0 ? [] : ['Slowest files:\n', ...slowest.map(timeLine)];
+    return [...files, 'Stages:\n', ...this.#stageTimes.map(timeLine)].join('');
   }
 
   /** Lists the skipped and failed tests. The last line has the totals. */

@@ -14,7 +14,5 @@ export function installUv(): Readonly<Record<string, string>> {
   return {
     ...(JSON.parse(variables) as Record<string, string>),
     UV_PYTHON: python.trim(),
-    // Without cached bytecode, each start of dbt takes several times as long.
-    PYTHONDONTWRITEBYTECODE: '',
   };
 }

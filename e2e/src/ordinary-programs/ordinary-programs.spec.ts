@@ -150,9 +150,6 @@ const postgresPrograms = 'path' in found ? found.path : undefined;
       AWS_PROFILE: undefined,
       AWS_SESSION_TOKEN: undefined,
       no_proxy: '127.0.0.1',
-      // Without cached bytecode, each process takes several times as long to start.
-      PYTHONDONTWRITEBYTECODE: undefined,
-      PYTHONPYCACHEPREFIX: join(cluster.directory, 'bytecode'),
     });
     workers.push(worker);
     await worker.untilRegistered();
