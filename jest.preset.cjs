@@ -50,7 +50,6 @@ module.exports = {
     '^@synod/e2e$': join(__dirname, 'e2e/src/index.ts'),
     '^@synod/([^/]+)/([^/]+)$': join(__dirname, 'libs/$1/src/$2.ts'),
     '^@synod/([^/]+)$': [join(__dirname, 'libs/$1/src/index.ts'), join(__dirname, 'apps/$1/src/index.ts')],
-    '^(\\.{1,2}/.*)\\.js$': ['$1', '$1.js'],
   },
   transform: {
     // Load an index's re-exports lazily, so that a test that imports one name from a library doesn't load all of it.

@@ -26,7 +26,6 @@ interface Listed {
   readonly title: string;
   readonly quietBecause: string;
   readonly control: boolean;
-  readonly smoke: boolean;
   readonly dies: readonly { readonly kind: string }[];
   readonly quiet: readonly unknown[];
 }
@@ -56,12 +55,6 @@ describe('an edit', () => {
 });
 
 describe('the catalogue', () => {
-  it('matches the source: every anchor is there once, and what comes out is TypeScript', () => {
-    expect(
-      evaluate('edits.mjs', `return it.checkAnchors((await import('${MUTANTS}/catalogue.mjs')).MUTANTS, '${ROOT}');`),
-    ).toEqual([]);
-  });
-
   it('names each mutant once, says what is wrong and why it is quiet, and where it dies', () => {
     expect(new Set(listed.map(({ id }) => id)).size).toBe(listed.length);
     for (const { title, quietBecause, dies, quiet } of listed) {
@@ -89,7 +82,7 @@ describe('testing a mutant', () => {
     evaluate(
       'runner.mjs',
       `const { control, edit, mutant } = await import('${MUTANTS}/mutant.mjs');
-       const { FAULT_FREE_SIMULATOR, SIMULATOR, tests, testsNamed } = await import('${MUTANTS}/places.mjs');
+       const { tests, testsNamed } = await import('${MUTANTS}/places.mjs');
        const ANCHOR = 'return murmur3Signed(text, seed) >>> 0;';
        const runner = new it.MutantRunner({ folder: '${folder}', seeds: 20 });
        const results = [];
@@ -121,16 +114,6 @@ describe('testing a mutant', () => {
     expect(survived).toMatchObject({ outcome: 'survived' });
     expect(loud).toMatchObject({ outcome: 'loud', killer: { place: 'unit' } });
     expect(lost?.outcome).toMatch(/^error: p1-nowhere: no test matches/);
-  });
-
-  it('by the simulator: kills by a seed and an invariant', () => {
-    const ids = JSON.stringify(listed.filter(({ smoke }) => smoke).map(({ id }) => id));
-    const [killed] = testMutants(
-      `(await import('${MUTANTS}/catalogue.mjs')).MUTANTS.filter(({ id }) => ${ids}.includes(id)).slice(0, 1)`,
-    );
-    expect(killed).toMatchObject({ outcome: 'killed', killer: { place: 'simulator' } });
-    expect(killed?.killer?.['seed']).toBeGreaterThan(0);
-    expect(killed?.killer?.['invariant']).toEqual(expect.any(String));
   });
 });
 

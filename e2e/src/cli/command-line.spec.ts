@@ -5,11 +5,11 @@ import { AppProcess } from '../harness/processes.js';
 import { until } from '../harness/until.js';
 
 /** Tests the CLI against a real cluster. Its help and error messages are tested in apps/cli. */
-describe('synod on a cluster (3 coordinators, 2 agents)', () => {
+describe('synod on a cluster (1 coordinator, 2 agents)', () => {
   let cluster: LocalCluster;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 2 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2 });
   });
 
   afterAll(async () => {

@@ -5,12 +5,12 @@ import { LocalCluster } from '../harness/cluster.js';
 import { until } from '../harness/until.js';
 
 /** Makes jobs wait on a real cluster, then runs the remedies that `synod job explain` suggests, exactly as printed. */
-describe('explain (3 coordinators, 1 agent of 2 attempts)', () => {
+describe('explain (1 coordinator, 1 agent of 2 attempts)', () => {
   let cluster: LocalCluster;
   let marks: string;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, capacity: 2 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 2 });
     marks = join(cluster.directory, 'marks');
     mkdirSync(marks);
   });

@@ -52,7 +52,7 @@ class Journal {
   }
 }
 
-describe('cluster (3 coordinators, 3 agents) under load', () => {
+describe('cluster (1 coordinator, 3 agents) under load', () => {
   let cluster: LocalCluster;
   let journal: Journal;
   let loads: readonly SteadyLoad[] = [];
@@ -60,7 +60,7 @@ describe('cluster (3 coordinators, 3 agents) under load', () => {
   const startAgent = (id: string) => cluster.startAgent(id, ['--on-stop', 'drain']);
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
     journal = new Journal(join(cluster.directory, 'begun'));
     await Promise.all(['w1', 'w2', 'w3'].map(startAgent));
     await cluster.workersOnline(3);

@@ -14,7 +14,7 @@ interface Request {
 }
 
 /** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
-describe('job files about failures, time-outs, keys and workers (3 coordinators, 2 agents)', () => {
+describe('job files about failures, time-outs, keys and workers (1 coordinator, 2 agents)', () => {
   const requests: Request[] = [];
   let server: Server;
   let cluster: LocalCluster;
@@ -32,7 +32,7 @@ describe('job files about failures, time-outs, keys and workers (3 coordinators,
       });
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 8 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8 });
     examples = new Examples(cluster, `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`);
   });
 

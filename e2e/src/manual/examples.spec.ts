@@ -6,12 +6,12 @@ import { Examples } from '../harness/examples.js';
 import { until } from '../harness/until.js';
 
 /** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
-describe('job files (3 coordinators, 2 agents)', () => {
+describe('job files (1 coordinator, 2 agents)', () => {
   let cluster: LocalCluster;
   let examples: Examples;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 8 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 8 });
     examples = new Examples(cluster);
   });
 

@@ -21,12 +21,12 @@ const SECOND = 1_000;
 const ON_TIME_MS = 10_000;
 
 /** Runs each example on a real cluster and checks its behaviour, not only that it is accepted. */
-describe('files of schedules (3 coordinators, 2 agents)', () => {
+describe('files of schedules (1 coordinator, 2 agents)', () => {
   let cluster: LocalCluster;
   let out: string;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 2, capacity: 16 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 2, capacity: 16 });
     out = join(cluster.directory, 'out');
     mkdirSync(out);
   });

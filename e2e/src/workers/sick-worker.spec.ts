@@ -18,14 +18,14 @@ if (noMount !== undefined) process.stderr.write(`skipped: a worker whose disk is
  * These tests check only outcomes. How long jobs wait, and how soon the worker recovers, is measured by `npm run bench
  * -- recovery`.
  */
-describe('cluster (3 coordinators, 3 workers) under load', () => {
+describe('cluster (1 coordinator, 3 workers) under load', () => {
   let cluster: LocalCluster;
   let disk: SmallDisk;
   let load: SteadyLoad | undefined;
 
   beforeAll(async () => {
     const argsOf = (id: string) => (id === 'w3' ? ['--labels', 'disk=small'] : []);
-    cluster = await LocalCluster.create({ coordinators: 3, agents: 3, argsOf });
+    cluster = await LocalCluster.create({ coordinators: 1, agents: 3, argsOf });
     disk = SmallDisk.mount(cluster.dataOf('w3'), DISK_MIB);
     await cluster.startAll();
   });

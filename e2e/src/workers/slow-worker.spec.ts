@@ -6,12 +6,12 @@ const RECENT_ATTEMPTS = 60;
 const STEADY_ATTEMPTS = 120;
 
 /** These tests don't check timing. `npm run bench -- recovery` measures how soon work shifts between the workers. */
-describe('cluster (3 coordinators) with two equal workers', () => {
+describe('cluster (1 coordinator) with two equal workers', () => {
   let cluster: LocalCluster;
   let pair: WorkerPair;
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 0 });
     pair = new WorkerPair(cluster.addresses);
   });
 

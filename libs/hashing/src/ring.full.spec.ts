@@ -4,24 +4,8 @@ import { Ring } from './ring.js';
 
 const manyNodes = (count: number) => Array.from({ length: count }, (_, at) => ({ nodeId: `w${at}`, weight: 1 }));
 
-/**
- * Finds two node ids that hash to the same point on the ring. Each node has only one point here, so the search takes
- * thousands of tries.
- */
-function collidingPair(): readonly [string, string] {
-  const pointToNode = new Map<number, string>();
-  for (let at = 0; ; at += 1) {
-    const nodeId = `n${at}`;
-    const ring = new Ring({ virtualNodes: 1 }, [
-      { nodeId, weight: 1 },
-      { nodeId: 'reference', weight: 1 },
-    ]);
-    const share = ring.shares().get(nodeId) as number;
-    const other = pointToNode.get(share);
-    if (other !== undefined) return [other, nodeId];
-    pointToNode.set(share, nodeId);
-  }
-}
+/** Two node ids whose first points on the ring are equal. */
+const COLLIDING_PAIR = ['n22800', 'n121837'] as const;
 
 describe('ring', () => {
   it('is the same built at once and node by node', () => {
@@ -33,7 +17,7 @@ describe('ring', () => {
   });
 
   it('breaks ties of equal points by node id, whoever came first', () => {
-    const [left, right] = collidingPair();
+    const [left, right] = COLLIDING_PAIR;
     const smaller = left < right ? left : right;
     for (const order of [
       [left, right],

@@ -36,7 +36,13 @@ const DAILY_SCHEDULE = { timing: { cron: { expression: '30 2 * * *' } }, job: { 
 /** Checks responses against the OpenAPI document. */
 class ResponseChecker {
   private readonly operations: ReadonlyMap<string, Operation>;
-  private readonly ajv = new Ajv2020({ strict: false, validateSchema: false });
+  // Each of the hundreds of validators runs only a few times, so optimising them costs more than it saves.
+  private readonly ajv = new Ajv2020({
+    strict: false,
+    validateSchema: false,
+    inlineRefs: false,
+    code: { optimize: false },
+  });
   private readonly validators = new Map<string, ValidateFunction>();
   /** For each API operation, how many responses had each HTTP status code. */
   readonly seen = new Map<string, Map<number, number>>();
