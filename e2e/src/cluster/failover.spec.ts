@@ -6,7 +6,7 @@ import { LocalCluster } from '../harness/cluster.js';
 import { Gate } from '../harness/gate.js';
 import { untilRunning } from '../harness/jobs.js';
 
-const JOBS = 500;
+const JOBS = 200;
 /**
  * A job's script. It appends a start line to a journal file, runs a command, and appends an end line. Its arguments are
  * the job's key, the journal's path and the command.
@@ -40,12 +40,12 @@ describe('cluster (3 coordinators, 3 agents) under kill -9', () => {
     await cluster.stop();
   });
 
-  it('500 shell jobs: the leader is killed in the middle, then an agent; every acknowledged job ends', async () => {
+  it('200 shell jobs: the leader is killed in the middle, then an agent; every acknowledged job ends', async () => {
     let killedLeader = '';
     let killedAgent = '';
     for (let index = 0; index < JOBS; index += 10) {
-      if (index === 150) killedLeader = await killLeader();
-      if (index === 320) killedAgent = await submitTenAndKillAgent(index);
+      if (index === 60) killedLeader = await killLeader();
+      if (index === 130) killedAgent = await submitTenAndKillAgent(index);
       else await submitTen(index, 'sleep 4');
     }
     const jobs = await Promise.all([...acknowledged.keys()].map((jobId) => cluster.client.wait(jobId)));

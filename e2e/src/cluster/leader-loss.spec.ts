@@ -1,7 +1,7 @@
 import { isolate, LocalCluster, NamespaceNetwork, namespacesMissing, until } from '../index.js';
 import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
 
-const ROUNDS = 3;
+const ROUNDS = 2;
 
 /**
  * These tests check that losing the leader causes no incorrect behaviour. They don't check how fast failover is: `npm

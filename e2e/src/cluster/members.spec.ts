@@ -13,7 +13,7 @@ describe('members that come and go under load', () => {
 
   it('three become five, and three others of them are left in the end: nothing is lost, done twice or refused', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 2, agents: 0 });
-    const load = await LoadUnderTest.start(cluster);
+    const load = await LoadUnderTest.start(cluster, { intervalMs: 100 });
     await load.servesAgain();
     await Promise.all(['c4', 'c5'].map((id) => cluster.joinCoordinator(id)));
     await cluster.voters('c1', 'c2', 'c3', 'c4', 'c5');
@@ -32,7 +32,7 @@ describe('members that come and go under load', () => {
 
   it('a member whose disk is lost is replaced; a removal that would cost the quorum is refused', async () => {
     cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0 });
-    const load = await LoadUnderTest.start(cluster);
+    const load = await LoadUnderTest.start(cluster, { intervalMs: 100 });
     await load.servesAgain();
     const [lost = '', other = ''] = cluster.coordinatorIds().reverse();
     await cluster.process(lost).end('SIGKILL');

@@ -27,7 +27,6 @@ export const FOLLOWED = {
     'docs/using/files.md',
     'docs/using/placement.md',
     'apps/cli/README.md',
-    // Keep README.md last in this list, because its commands kill the cluster's leader.
     'README.md',
   ],
   'cli/apply.spec.ts': ['docs/using/apply.md'],

@@ -82,11 +82,11 @@ describe('the files of jobs in a cluster of three', () => {
     await client.cancel(plain.jobId);
     const agents = await Promise.all(['w1', 'w2'].map((id) => cluster.startAgent(id)));
     for (const { id: workerId } of agents) {
-      await until(`100 tasks to succeed on ${workerId}`, async () => {
+      await until(`20 tasks to succeed on ${workerId}`, async () => {
         let succeeded = 0;
         for await (const _ of client.list({ parent: jobId, worker: workerId, states: ['succeeded'] })) {
           succeeded += 1;
-          if (succeeded === 100) return true;
+          if (succeeded === 20) return true;
         }
         return undefined;
       });

@@ -1,10 +1,11 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { AppProcess, ownEnv } from '../harness/processes.js';
 import { freePorts, ROOT, runToEnd } from '../index.js';
 import type { Finished } from '../index.js';
 import { FOLLOWED } from '../harness/pages.js';
+import { freeBasePort } from '../harness/ports.js';
 import { SnippetRun } from '../harness/snippets.js';
 import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
@@ -157,39 +158,50 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     expect(ours).toEqual([]);
   });
 
+  /** Replaces the running `synod dev`, if any, by a new cluster from the package. Returns where pages run against it. */
+  async function startDev(coordinators: number) {
+    await dev?.end('SIGTERM');
+    const data = join(directory, '.synod');
+    rmSync(data, { recursive: true, force: true });
+    const basePort = await freeBasePort();
+    const args = ['dev', '--data', data, '--base-port', String(basePort), '--coordinators', String(coordinators)];
+    const apps = join(directory, 'node_modules', 'synod', 'apps');
+    dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
+    await dev.line('ready');
+    const addresses = Array.from({ length: coordinators }, (_, index) => `127.0.0.1:${basePort + 1 + index}`);
+    const synod = JSON.stringify(join(directory, 'node_modules', '.bin', 'synod'));
+    return {
+      directory,
+      env: { ...env, SYNOD_ADDRESS: addresses.join(',') },
+      prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
+      placeholders: { '127.0.0.1:7501': `127.0.0.1:${basePort + 101}` },
+    };
+  }
+
   describe('with `synod dev` from the package', () => {
     let run: SnippetRun;
     let quicker: SnippetRun;
     let address: string;
 
     beforeAll(async () => {
-      const [port = 0] = await freePorts(1);
-      const basePort = Math.min(port, 60_000);
-      const args = ['dev', '--data', join(directory, '.synod'), '--base-port', String(basePort)];
-      const apps = join(directory, 'node_modules', 'synod', 'apps');
-      dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
-      await dev.line('ready');
-      address = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`).join(',');
-      const place = { directory, env: { ...env, SYNOD_ADDRESS: address } };
-      const http = { '127.0.0.1:7501': `127.0.0.1:${String(basePort + 101)}` };
-      run = new SnippetRun({ ...place, prelude: RUN_TYPESCRIPT_FILES });
-      const synod = JSON.stringify(join(directory, 'node_modules', '.bin', 'synod'));
-      quicker = new SnippetRun({
-        ...place,
-        prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
-        placeholders: http,
-      });
+      const place = await startDev(1);
+      address = place.env.SYNOD_ADDRESS;
+      run = new SnippetRun({ directory, env: place.env, prelude: RUN_TYPESCRIPT_FILES });
+      quicker = new SnippetRun(place);
       // The client's README uses a zod schema. Users would install zod themselves.
       symlinkSync(join(ROOT, 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'));
     });
 
     afterAll(() => Promise.all([run.close(), quicker.close()]));
 
-    it.each(FOLLOWED['manual/packages.spec.ts'])('%s can be followed', async (page) => {
-      // Only one page runs its commands through npx, because npx adds almost a second to every command.
-      const place = page === 'docs/using/start-typescript.md' ? run : quicker;
-      expect(await place.follow(page)).toBeGreaterThan(0);
-    });
+    it.each(FOLLOWED['manual/packages.spec.ts'].filter((page) => page !== 'README.md'))(
+      '%s can be followed',
+      async (page) => {
+        // Only one page runs its commands through npx, because npx adds almost a second to every command.
+        const place = page === 'docs/using/start-typescript.md' ? run : quicker;
+        expect(await place.follow(page)).toBeGreaterThan(0);
+      },
+    );
 
     it.each([
       ['esm', 'program.mjs'],
@@ -230,5 +242,14 @@ describe('the npm packages, installed in an empty folder without a registry', ()
         },
       );
     });
+  });
+
+  it('README.md, which kills the leader, can be followed on three coordinators', async () => {
+    const run = new SnippetRun(await startDev(3));
+    try {
+      expect(await run.follow('README.md')).toBeGreaterThan(0);
+    } finally {
+      await run.close();
+    }
   });
 });

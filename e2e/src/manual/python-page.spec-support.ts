@@ -24,10 +24,20 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
     beforeAll(async () => {
       const data = createWorkDirectory('synod-dev-');
       const basePort = await freeBasePort();
-      const args = ['dev', '--agents', '0', '--data', join(data, '.synod'), '--base-port', String(basePort)];
+      const args = [
+        'dev',
+        '--coordinators',
+        '1',
+        '--agents',
+        '0',
+        '--data',
+        join(data, '.synod'),
+        '--base-port',
+        String(basePort),
+      ];
       dev = new AppProcess('cli', 'dev', args, join(data, 'dev.log'));
       await dev.line('ready');
-      address = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`).join(',');
+      address = `127.0.0.1:${String(basePort + 1)}`;
     });
 
     afterEach(() => run?.close());

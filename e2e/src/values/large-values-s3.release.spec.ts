@@ -7,7 +7,7 @@ if ('missing' in found) process.stderr.write(`skipped: large values in S3: ${fou
 ('missing' in found ? describe.skip : describe)('large values in S3 (3 coordinators; needs SeaweedFS)', () => {
   let server: S3Server;
 
-  largeValues(['TypeScript', 'Python'], async () => {
+  largeValues({ languages: ['TypeScript', 'Python'], steps: 500 }, async () => {
     server = await S3Server.start();
     const variables = Object.entries(server.env).map(([name, value]) => `${name}=${value}`);
     return {

@@ -11,7 +11,6 @@ import type { Operation } from '../worker-conformance/programs/durable.js';
 import { WorkerProcess } from '../worker-conformance/worker-process.js';
 
 const MIB = 1024 * 1024;
-const STEPS = 500;
 const STEP_RESULT_BYTES = 100_000;
 
 /** Runs the handler `echo` on the JSON in a file, and prints the hash of the result's JSON. */
@@ -33,10 +32,11 @@ function largeText(): string {
 
 /**
  * Declares the tests of large values on one cluster. `prepare` runs once, and returns the options that give the
- * coordinators their store. The long loop runs only on the workers of `loopLanguages`.
+ * coordinators their store. The long loop runs only on the workers of `loop.languages`.
+ * `loop.steps` is a multiple of five.
  */
 export function largeValues(
-  loopLanguages: readonly string[],
+  loop: { readonly languages: readonly string[]; readonly steps: number },
   prepare: () => Promise<Pick<ClusterOptions, 'coordinatorArgs' | 'coordinatorWrapper'>>,
 ) {
   const python = findPython();
@@ -144,23 +144,24 @@ export function largeValues(
         expect(batch.map(({ data }) => hashOf(data)).sort()).toEqual(texts.map(hashOf).sort());
       });
 
-      if (!loopLanguages.includes(language)) return;
+      if (!loop.languages.includes(language)) return;
 
-      it('a loop of 500 steps of 100 kB survives two kills of its worker, and repeats no stored step', async () => {
+      it(`a loop of ${loop.steps} steps of 100 kB survives two kills of its worker, and repeats no stored step`, async () => {
         const file = fileWith(`steps-${workerId}`, '');
-        const names = Array.from({ length: STEPS }, (_, index) => String(index).padStart(4, '0'));
+        const names = Array.from({ length: loop.steps }, (_, index) => String(index).padStart(4, '0'));
+        const fifth = loop.steps / 5;
         const copies = STEP_RESULT_BYTES / 4;
         const script: Operation[] = names.map((step) => ({ step, copies }));
         // The worker is killed while it works. The pauses only keep a fast worker from getting too far before that.
-        script.splice(400, 0, { pause: 'second' });
-        script.splice(200, 0, { pause: 'first' });
+        script.splice(4 * fifth, 0, { pause: 'second' });
+        script.splice(2 * fifth, 0, { pause: 'first' });
         const { jobId } = await cluster.client.submit(handlerJob('durable', { file, script }, { lostAfterMs: 60_000 }));
 
         /** The attempt that has run each step, for the steps that were stored at a kill. */
         const storedAttempts = new Map<string, number>();
         for (const [pause, step] of [
-          ['first', '0100'],
-          ['second', '0300'],
+          ['first', names[fifth]],
+          ['second', names[3 * fifth]],
         ]) {
           await until(`the step ${step}`, () => readFileSync(file, 'utf8').includes(`\n${step} `) || undefined);
           worker.signalAll('SIGKILL');
@@ -175,9 +176,9 @@ export function largeValues(
         const outcomes = resultOf<({ attempt: number; text: string } | null)[]>(job).filter((it) => it !== null);
         expect(job.attempts.map(({ state }) => state)).toEqual(['lost', 'lost', 'succeeded']);
         expect(names.filter((name, index) => outcomes[index]?.text !== name.repeat(copies))).toEqual([]);
-        expect(storedAttempts.size).toBeGreaterThanOrEqual(300);
+        expect(storedAttempts.size).toBeGreaterThanOrEqual(3 * fifth);
         for (const [name, attempt] of storedAttempts) expect(outcomes[Number(name)]?.attempt).toBe(attempt);
-        expect(readFileSync(file, 'utf8').match(/^\d{4} /gm)?.length).toBeLessThanOrEqual(STEPS + 2);
+        expect(readFileSync(file, 'utf8').match(/^\d{4} /gm)?.length).toBeLessThanOrEqual(loop.steps + 2);
       });
     });
   }

@@ -28,10 +28,10 @@ export interface Testbed {
   readonly network: ProxyNetwork;
 }
 
-export async function startTestbed({ hasValueStore = false } = {}): Promise<Testbed> {
-  const network = await ProxyNetwork.open({ coordinators: 3, pids: () => cluster.pids(), random: Math.random });
+export async function startTestbed({ coordinators = 3, hasValueStore = false } = {}): Promise<Testbed> {
+  const network = await ProxyNetwork.open({ coordinators, pids: () => cluster.pids(), random: Math.random });
   const coordinatorArgs = hasValueStore ? ['--value-store', createWorkDirectory('synod-values-')] : [];
-  const cluster: LocalCluster = await LocalCluster.create({ coordinators: 3, agents: 0, network, coordinatorArgs });
+  const cluster: LocalCluster = await LocalCluster.create({ coordinators, agents: 0, network, coordinatorArgs });
   try {
     await cluster.startAll();
     if (hasValueStore)

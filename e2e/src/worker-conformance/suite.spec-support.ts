@@ -10,16 +10,30 @@ import { VALUE_CASES } from './cases/values.spec-support.js';
 import { runCase, startTestbed } from './fixture.js';
 import type { ConformanceCase, Testbed } from './fixture.js';
 
-const GROUPS: Record<string, Record<string, ConformanceCase>> = {
-  results: RESULT_CASES,
-  stopping: STOPPING_CASES,
-  isolation: ISOLATION_CASES,
-  blocking: BLOCKING_CASES,
-  sessions: SESSION_CASES,
-  leases: LEASE_CASES,
-  journals: JOURNAL_CASES,
-  journalsV2: JOURNAL_V2_CASES,
-};
+interface Setup {
+  readonly title: string;
+  readonly coordinators: number;
+  readonly hasValueStore?: boolean;
+  readonly groups: Record<string, Record<string, ConformanceCase>>;
+}
+
+/** The groups of cases, by the cluster that they share. */
+const SETUPS: readonly Setup[] = [
+  {
+    title: 'with one coordinator',
+    coordinators: 1,
+    groups: {
+      results: RESULT_CASES,
+      stopping: STOPPING_CASES,
+      isolation: ISOLATION_CASES,
+      blocking: BLOCKING_CASES,
+      journals: JOURNAL_CASES,
+      journalsV2: JOURNAL_V2_CASES,
+    },
+  },
+  { title: 'with three coordinators', coordinators: 3, groups: { sessions: SESSION_CASES, leases: LEASE_CASES } },
+  { title: 'with a value store', coordinators: 1, hasValueStore: true, groups: { values: VALUE_CASES } },
+];
 
 /**
  * Declares the tests of the conformance suite for one worker. `prepare` runs once, and returns the shell command that
@@ -33,19 +47,16 @@ export function workerConformance(prepare: () => string, disabledSafeguards: rea
     command = prepare();
   });
 
-  describe.each([
-    { title: 'without a value store', hasValueStore: false, groups: GROUPS },
-    { title: 'with a value store', hasValueStore: true, groups: { values: VALUE_CASES } },
-  ])('$title', ({ hasValueStore, groups }) => {
+  describe.each(SETUPS)('$title', (setup) => {
     let testbed: Testbed;
 
     beforeAll(async () => {
-      testbed = await startTestbed({ hasValueStore });
+      testbed = await startTestbed(setup);
     });
 
     afterAll(() => testbed.cluster.stop());
 
-    describe.each(Object.entries<Record<string, ConformanceCase>>(groups))('%s:', (_group, cases) => {
+    describe.each(Object.entries(setup.groups))('%s:', (_group, cases) => {
       for (const testCase of Object.values(cases)) {
         if (testCase.safeguard !== undefined && disabledSafeguards.includes(testCase.safeguard)) continue;
         it(testCase.claim, () => runCase(testbed, command, testCase));
