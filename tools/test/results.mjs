@@ -21,7 +21,8 @@ export class Results {
   addJestReport({ testResults }) {
     for (const { name, status, assertionResults, startTime, endTime } of testResults) {
       const file = relative(ROOT, name);
-      this.#fileTimes.push({ name: file, ms: endTime - startTime });
+      // pytest's report has no times, and NaN would disturb the sorting.
+      if (endTime !== undefined) this.#fileTimes.push({ name: file, ms: endTime - startTime });
       if (status === 'failed' && !assertionResults.some((test) => test.status === 'failed')) {
         this.#failures.push(`${file} (failed outside its tests)`);
       }

@@ -31,7 +31,7 @@ describe('cluster (3 coordinators) under load, and one disk', () => {
     cluster = await LocalCluster.create({ coordinators: 3, agents: 0 });
     if (onSmallDisk) disk = SmallDisk.mount(cluster.dataOf('c1'), DISK_MIB);
     await cluster.startAll();
-    return LoadUnderTest.start(cluster);
+    return LoadUnderTest.start(cluster, { intervalMs: 100 });
   }
 
   afterEach(async () => {
