@@ -12,7 +12,7 @@ const CHECKS = [
   ['ruff', 'check', ...RUFF_FOLDERS],
   ['python', '-m', 'lint.check_internals'],
   ['python', '-m', 'lint.check_portability'],
-  ['lint-imports'],
+  ['lint-imports', '--no-logo'],
   ['mypy'],
 ];
 
