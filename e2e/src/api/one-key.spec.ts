@@ -17,10 +17,11 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
   });
 
-  afterAll(async () => {
-    for (const client of clients) client.close();
-    await cluster.stop();
+  afterEach(() => {
+    for (const client of clients.splice(0)) client.close();
   });
+
+  afterAll(() => cluster.stop());
 
   async function jobIdsIn(queue: string, client = cluster.client): Promise<string[]> {
     const jobIds: string[] = [];
