@@ -17,7 +17,7 @@ const PRINT_VERSION = 'import platform, sys; assert sys.version_info >= (3, 10);
 /** Many images turn off Python's cache of bytecode. Every process that a test starts would then compile its libraries. */
 export const CACHED_BYTECODE = { PYTHONDONTWRITEBYTECODE: '' };
 
-/** pytest's arguments for a run in several processes. Each process starts clusters of its own, so there are few. */
+/** pytest's arguments for a run in several processes. Each process starts clusters of its own, so at most four processes run. */
 export const PARALLEL_PYTEST = [`--numprocesses=${Math.min(4, availableParallelism() + 1)}`, '--dist=worksteal'];
 
 /** Creates or updates the virtual environment. Returns its Python as `{ path }`, or `{ reason }` if that fails. */

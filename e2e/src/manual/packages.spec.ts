@@ -158,7 +158,7 @@ describe('the npm packages, installed in an empty folder without a registry', ()
     expect(ours).toEqual([]);
   });
 
-  /** Replaces the running `synod dev`, if any, by a new cluster from the package. Returns where pages run against it. */
+  /** Replaces the running `synod dev`, if any, by a new cluster from the package. Returns the options for a `SnippetRun` on that cluster. */
   async function startDev(coordinators: number) {
     await dev?.end('SIGTERM');
     const data = join(directory, '.synod');

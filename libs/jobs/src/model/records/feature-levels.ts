@@ -13,8 +13,8 @@ export interface FeatureLevel {
  * here and check for it in the handler. A new command or field only declares its level, with `since`. Keep the old
  * behaviour for logs that were written at lower levels.
  *
- * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14, and
- * version 0.5 at level 15. "The first 0.2 release" is the one at level 9.
+ * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14,
+ * version 0.5 at level 15, and version 0.6 at level 16. "The first 0.2 release" is the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: ['jobs, workers, queues, schedules and the embedded node store'] },
@@ -165,6 +165,13 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'an HTTP step fails at once if its body would lack a stored result',
       'items keep their indexes after an allowed failure',
       'a freed slot is refilled in the log entry that frees it',
+    ],
+  },
+  {
+    level: 16,
+    starts: [
+      'unique keys that stay taken after their job has ended',
+      'a declared consumer always passes on the messages for its key',
     ],
   },
 ];
@@ -365,4 +372,4 @@ export const CRON_STEP_FROM_VALUE_LEVEL = 15;
 export const RETRY_REPAIRS_LEVEL = 14;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 15;
+export const MAX_FEATURE_LEVEL = 16;
