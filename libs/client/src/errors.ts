@@ -41,6 +41,8 @@ export type SynodClientErrorCode =
 export interface FieldViolation {
   readonly field: string;
   readonly description: string;
+  /** A stable code, such as `JOBS_TOO_LARGE`. Most violations have none. */
+  readonly reason?: string;
 }
 
 export interface SynodClientErrorFacts {

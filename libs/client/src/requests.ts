@@ -6,5 +6,5 @@ export { specsToWire } from './convert/spec.js';
 export { setNotificationRequest } from './admin/notifications.js';
 export { setQueueRequest } from './admin/queues.js';
 export { detachLargePayloads } from './stored-values/large-payloads.js';
-export { detachSurplus, detachUnsendable, SIZE_REFUSAL, type Specs } from './stored-values/surplus-payloads.js';
+export { detachSurplus, detachUnsendable, type Specs } from './stored-values/surplus-payloads.js';
 export { setWorkdaysRequest } from './schedules/workdays.js';

@@ -46,8 +46,8 @@ export function encodeStatus(description: StatusDescription): EncodedStatus {
     };
     add('RetryInfo', messages.RetryInfo.serialize({ retryDelay }));
   }
-  const texts = violations.map(({ field, description: text }) => [field, text] as const);
-  const fieldViolations = fitting(texts, room).map(([field, text]) => ({ field, description: text }));
+  const texts = violations.map((it) => [it.field, it.description + (it.reason ?? '')] as const);
+  const fieldViolations = violations.slice(0, fitting(texts, room).length);
   if (fieldViolations.length > 0) add('BadRequest', messages.BadRequest.serialize({ fieldViolations }));
   return { code: statusNumber(status), message, details };
 }
@@ -105,6 +105,7 @@ export function decodeStatus(status: {
       violations = messages.BadRequest.deserialize(bytes).fieldViolations.map((it) => ({
         field: it.field,
         description: it.description,
+        ...(it.reason !== '' && { reason: it.reason }),
       }));
     } else if (type_url === `${TYPE_PREFIX}RetryInfo`) {
       const delay = messages.RetryInfo.deserialize(bytes).retryDelay;

@@ -10,7 +10,7 @@ export { messageFields, messageIn, nestedFieldHeader } from './message-fields.js
 export { reflectionDefinition } from './reflection.js';
 export { commentOf, messageShape, methodShape } from './schema.js';
 export type { FieldShape, ScalarType } from './schema.js';
-export { STATUS_NAMES, statusName, statusNumber } from './status.js';
+export { JOBS_TOO_LARGE, STATUS_NAMES, statusName, statusNumber } from './status.js';
 export type { FieldViolation, StatusDescription, StatusName } from './status.js';
 /* eslint-disable no-restricted-syntax -- every export of these modules is public */
 // For a message M of synod.v1, `WireM` is the received form (with defaults filled in) and `WireMInput` is the form to

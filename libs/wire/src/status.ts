@@ -27,7 +27,15 @@ export interface FieldViolation {
   readonly field: string;
   /** A human-readable description of the problem and how to fix it. */
   readonly description: string;
+  /** A stable code in UPPER_SNAKE_CASE. Only the violations that programs react to have one. */
+  readonly reason?: string;
 }
+
+/**
+ * The reason of a violation by jobs that take too many bytes. The libraries then move payloads to the value store. Those
+ * of version 0.5 recognize such a violation by its description, so its wording must not change.
+ */
+export const JOBS_TOO_LARGE = 'JOBS_TOO_LARGE';
 
 /**
  * A transport-independent description of a failed call. gRPC encodes it as a status with details, and HTTP as a problem

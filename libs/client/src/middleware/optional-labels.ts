@@ -1,5 +1,5 @@
 import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX, ON_FAILURE_LABELS_MAX } from '@synod/wire';
-import { SynodClientError } from '../errors.js';
+import { isSizeRefusal } from '../stored-values/surplus-payloads.js';
 import type { JobSpec } from '../types.js';
 import { isUnset } from '../values/plain.js';
 import { warnOnce } from '../warnings.js';
@@ -32,7 +32,7 @@ export class OptionalLabels {
     try {
       return await send(jobs);
     } catch (error) {
-      if (this.added.size === 0 || !isTooLarge(error)) throw error;
+      if (this.added.size === 0 || !isSizeRefusal(error)) throw error;
     }
     const answer = await send(jobs.map((job, index) => this.withoutLabels(job, String(index))));
     for (const name of new Set([...this.added.values()].flat())) {
@@ -65,11 +65,6 @@ export class OptionalLabels {
     const onFailure = job.onFailure && this.withoutLabels(job.onFailure, `${place}.onFailure`);
     return Object.assign({}, job, { labels }, onFailure && { onFailure });
   }
-}
-
-/** A refusal for size has no reason code of its own, but it names its limit in bytes. */
-function isTooLarge(error: unknown): boolean {
-  return error instanceof SynodClientError && error.code === 'invalidArgument' && /\bbytes\b/.test(error.message);
 }
 
 function warnOfDropped(name: string, reason: string): void {

@@ -1,6 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { invalidArgument, unavailable } from '@synod/rpc';
-import { messageShape, methodShape, PAYLOAD_MAX_BYTES, services, VALUE_MAX_BYTES } from '@synod/wire';
+import {
+  messageShape,
+  methodShape,
+  PAYLOAD_MAX_BYTES,
+  services,
+  type FieldViolation,
+  VALUE_MAX_BYTES,
+} from '@synod/wire';
 import type { SynodClient } from '../client.js';
 import { Signal } from '../fake-coordinator.spec-support.js';
 import type { JobSpec } from '../types.js';
@@ -11,7 +18,7 @@ const PAYLOAD = randomBytes(PAYLOAD_MAX_BYTES + 1);
 const REF = refOf(PAYLOAD);
 const JOB = { handler: { handler: 'work', payload: PAYLOAD } };
 const MEDIUM = { handler: { handler: 'work', payload: randomBytes(200 * 1024) } };
-const TOO_LARGE = { field: 'specs', description: 'take 5000000 bytes as stored: submit them in parts' };
+const TOO_LARGE = { field: 'specs', description: 'are too large: submit them in parts', reason: 'JOBS_TOO_LARGE' };
 const workflowOf = (job: typeof JOB): JobSpec => ({ workflow: { steps: [{ name: 'first', job }] }, onFailure: job });
 
 type Send = (client: SynodClient) => Promise<unknown>;
@@ -103,9 +110,9 @@ it.each(WAYS_OUT)('%s sends a %s with references, after %i uploads', async (name
   expect(Object.keys(JOB.handler)).toEqual(['handler', 'payload']);
 });
 
-function refuseInlinePayloads(request: object): void {
+function refuseInlinePayloads(request: object, violation: FieldViolation = TOO_LARGE): void {
   const tasks = handlerTasksIn(request) as { payload: Buffer }[];
-  if (tasks.some(({ payload }) => payload.length > 0)) throw invalidArgument([TOO_LARGE]);
+  if (tasks.some(({ payload }) => payload.length > 0)) throw invalidArgument([violation]);
 }
 
 // The fake coordinator doesn't answer on a submitter's stream.
@@ -118,6 +125,14 @@ it.each(waysOut(MEDIUM).filter(([name]) => name !== 'a submitter'))(
     expect(store.values.size).toBe(uploads);
   },
 );
+
+it('a refusal for size by a coordinator of version 0.5 is recognized by its wording', async () => {
+  const violation = { field: 'specs', description: 'take 5000000 bytes as stored' };
+  store.onRequest = (request) => refuseInlinePayloads(request, violation);
+  const client = await store.start();
+  await client.submitMany([MEDIUM]);
+  expect(store.values.size).toBe(1);
+});
 
 it('without a value store, a refusal for size keeps its violations and names the option', async () => {
   const client = await store.start({ knowsValues: false });

@@ -2,7 +2,7 @@
 // jobs take, with their defaults and with what steps inherit or share. So a request is first sent as it is, and its
 // payloads go to the value store only if it doesn't fit. Jobs that fit never need the store, or a worker that can read it.
 import { MAX_MESSAGE_BYTES } from '@synod/rpc';
-import { ALWAYS_INLINE_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
+import { ALWAYS_INLINE_BYTES, JOBS_TOO_LARGE, PAYLOAD_MAX_BYTES } from '@synod/wire';
 import type { WireHandlerTaskInput, WireJobSpecInput } from '@synod/wire';
 import { SynodClientError } from '../errors.js';
 import { refOf } from './large-payloads.js';
@@ -17,8 +17,8 @@ type InlineTask = WireHandlerTaskInput & { readonly payload: Uint8Array };
  */
 const INLINE_BUDGETS_BYTES = [2 * 1024 * 1024, PAYLOAD_MAX_BYTES, 0];
 
-/** Matches a coordinator's refusal of jobs for their size. Released coordinators have no code for that. */
-export const SIZE_REFUSAL = /\btakes? (more than )?\d+ bytes(;| as stored| with what)/;
+/** Matches a refusal of jobs for their size by a coordinator before version 0.6, which gives no reason code. */
+const SIZE_REFUSAL = /\btakes? (more than )?\d+ bytes(;| as stored| with what)/;
 
 /** Returns the indexes of the payloads to store, largest first, so that the others fit the next smaller budget. */
 export function pickSurplus(sizes: readonly number[]): number[] {
@@ -65,7 +65,12 @@ export function isSizeRefusal(error: unknown): boolean {
   if (!(error instanceof SynodClientError)) return false;
   const { reason, violations } = error.facts;
   if (reason === 'MESSAGE_TOO_LARGE' || reason === 'REQUEST_TOO_LARGE') return true;
-  return violations.some(({ description }) => SIZE_REFUSAL.test(description));
+  return violations.some((violation) => areJobsTooLarge(violation.reason, violation.description));
+}
+
+/** Whether a violation, or the answer to a journal write, refuses jobs for their size. */
+export function areJobsTooLarge(reason: string | undefined, text: string): boolean {
+  return reason ? reason === JOBS_TOO_LARGE : SIZE_REFUSAL.test(text);
 }
 
 /** Returns the total size of the inline payloads that could go to the value store. */

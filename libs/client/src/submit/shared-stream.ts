@@ -208,6 +208,6 @@ function notAnswered(): SynodClientError {
 function refusalOf(status: NonNullable<WireSubmissionAnswer['error']>): SynodClientError {
   const { code, facts, message, cause } = toClientError(decodeStatus(status));
   const renamed = (text: string) => text.replaceAll('specs[0]', 'spec');
-  const violations = facts.violations.map(({ field, description }) => ({ field: renamed(field), description }));
+  const violations = facts.violations.map(({ field, ...rest }) => ({ field: renamed(field), ...rest }));
   return clientError(code, renamed(message), { ...facts, violations, cause });
 }

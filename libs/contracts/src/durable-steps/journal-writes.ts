@@ -14,6 +14,7 @@ import {
   CALLED_JOBS_MAX,
   DELAY_MAX_MS,
   ERROR_TYPE_MAX_CHARACTERS,
+  JOBS_TOO_LARGE,
   JOURNAL_ERROR_DETAILS_MAX_BYTES,
   JOURNAL_NAME_MAX_CHARACTERS,
   JOURNAL_VALUE_MAX_BYTES,
@@ -51,7 +52,7 @@ export interface CallDefaults {
 /** A worker's journal write with its sequence number. An invalid write has a `problem` for the handler's author. */
 export type ReadJournalWrite = { readonly sequence: string } & (
   | { readonly write: JournalWrite }
-  | { readonly write: undefined; readonly problem: string }
+  | { readonly write: undefined; readonly problem: string; readonly reason?: string | undefined }
 );
 
 /**
@@ -68,7 +69,9 @@ export function journalWritesFromWire(wires: readonly WireJournalWrite[], defaul
       return { sequence, write: readWrite(wire, defaults) };
     } catch (error) {
       if (!(error instanceof ContractError)) throw error;
-      return { sequence, write: undefined, problem: `${shown(wire.name)} can't be recorded: ${error.message}` };
+      const found = error.facts.code === 'invalidRequest' ? error.facts.violations : [];
+      const reason = found.find((violation) => violation.reason !== undefined)?.reason;
+      return { sequence, write: undefined, problem: `${shown(wire.name)} can't be recorded: ${error.message}`, reason };
     }
   });
 }
@@ -200,8 +203,12 @@ function readCall(
   if (specs.reduce((sum, spec) => sum + specBytesBound(spec), 0) <= SUBMIT_MAX_BYTES) return call;
   const sizeBytes = specs.reduce((sum, spec) => sum + specBytes(spec), 0);
   if (sizeBytes > SUBMIT_MAX_BYTES) {
-    // The libraries recognize these words, and then move payloads to the value store.
-    violations.add('', 'jobs', `take ${sizeBytes} bytes; at most ${SUBMIT_MAX_BYTES} are allowed: make several calls`);
+    violations.add(
+      '',
+      'jobs',
+      `take ${sizeBytes} bytes; at most ${SUBMIT_MAX_BYTES} are allowed: make several calls`,
+      JOBS_TOO_LARGE,
+    );
   }
   return call;
 }

@@ -1,6 +1,6 @@
 import { parseJobId } from '@synod/jobs';
 import type { CancelJob, ChangeJob, JobFilter, JobRecord, JobSpec, RetryJob, SubmitJobs } from '@synod/jobs';
-import { JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
+import { JOBS_TOO_LARGE, JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type {
   WireCancelJobRequest,
   WireChangeJobRequest,
@@ -153,9 +153,13 @@ export class SubmissionReader {
     if (this.sizeBytes + this.boundBytes <= SUBMIT_MAX_BYTES) return;
     this.measure();
     if (this.sizeBytes <= SUBMIT_MAX_BYTES) return;
-    // The libraries recognize these words, and then move payloads to the value store.
     const size = `take ${this.sizeBytes} bytes as stored, counting only the first ${this.measured}`;
-    this.violations.add('', 'specs', `${size}; at most ${SUBMIT_MAX_BYTES} are allowed: submit them in parts`);
+    this.violations.add(
+      '',
+      'specs',
+      `${size}; at most ${SUBMIT_MAX_BYTES} are allowed: submit them in parts`,
+      JOBS_TOO_LARGE,
+    );
     this.violations.throwIfAny();
   }
 

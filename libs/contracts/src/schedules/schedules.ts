@@ -19,6 +19,7 @@ import {
 } from '@synod/jobs';
 import {
   ENUM_NAMES,
+  JOBS_TOO_LARGE,
   writeSchedule,
   writeScheduleSpec,
   writeTiming,
@@ -123,9 +124,13 @@ function readSpec(
   );
   checkOptions('scheduled', job, 'spec.job', violations);
   if (!violations.any && !fitsReply(job)) {
-    // The libraries recognize these words, and then move payloads to the value store.
     const size = `takes more than ${REPLY_ITEM_MAX_BYTES} bytes with what each step inherits, so it could not be read back`;
-    violations.add('spec.job', '', `${size}: send long scripts and values as files, or split the workflow`);
+    violations.add(
+      'spec.job',
+      '',
+      `${size}: send long scripts and values as files, or split the workflow`,
+      JOBS_TOO_LARGE,
+    );
   }
   const catchUp = readCatchUp(wire.catchUp, violations, 'spec', 'catch_up');
   const days = readWorkdays(wire, 'spec', violations);

@@ -13,6 +13,7 @@ import {
   withInputs,
 } from '@synod/jobs';
 import {
+  JOBS_TOO_LARGE,
   NEEDS_PARTS_LABEL,
   writeExecTask,
   writeHandlerTask,
@@ -189,12 +190,12 @@ export function readJobSpec(
   const maxBytes = maxBytesOf(task);
   if (!violations.any && specBytesBound(spec) > maxBytes) {
     const problem = specSizeProblem(spec);
-    if (problem !== undefined) violations.add(prefix, '', problem);
+    if (problem !== undefined) violations.add(prefix, '', problem, JOBS_TOO_LARGE);
   }
   return spec;
 }
 
-/** Says why a valid spec is too large. The libraries recognize these words, and then move payloads to the value store. */
+/** Says why a valid spec is too large, for a violation with the reason `JOBS_TOO_LARGE`. */
 export function specSizeProblem(spec: JobSpec): string | undefined {
   const sizeBytes = specBytes(spec);
   const maxBytes = maxBytesOf(spec.task);

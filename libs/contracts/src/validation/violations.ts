@@ -37,14 +37,14 @@ export class Violations {
   }
 
   /** `prefix` is the path of the message (`specs[3]`), `field` the name in the proto (`exec.command`). */
-  add(prefix: string, field: string, description: string): void {
+  add(prefix: string, field: string, description: string, reason?: string): void {
     if (this.#found.length >= VIOLATIONS_MAX) this.#omitted += 1;
-    else this.#found.push({ field: pathOf(prefix, field), description });
+    else this.#found.push({ field: pathOf(prefix, field), description, ...(reason !== undefined && { reason }) });
   }
 
   /** Adds the violations of a nested message that was checked separately. `prefix` is the path of that message. */
   addAll(prefix: string, nested: Violations): void {
-    for (const { field, description } of nested.#found) this.add(prefix, field, description);
+    for (const { field, description, reason } of nested.#found) this.add(prefix, field, description, reason);
     this.#omitted += nested.#omitted;
   }
 

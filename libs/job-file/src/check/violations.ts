@@ -7,7 +7,6 @@ import {
   setNotificationRequest,
   setQueueRequest,
   setWorkdaysRequest,
-  SIZE_REFUSAL,
   specsToWire,
   within,
   type Specs,
@@ -26,7 +25,7 @@ import {
   type TimingQuery,
 } from '@synod/contracts';
 import { CronError, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
-import { services } from '@synod/wire';
+import { JOBS_TOO_LARGE, services } from '@synod/wire';
 import type { JobFile } from '../read/job-file.js';
 import type { NotificationOfFile } from '../read/notifications.js';
 import type { QueueOfFile } from '../read/queues.js';
@@ -95,7 +94,7 @@ function violationsOfSpecs(specs: Specs, validate: () => unknown): readonly Fiel
   detachUnsendable(specs);
   for (;;) {
     const violations = violationsOf(validate);
-    const isTooLarge = violations.some(({ description }) => SIZE_REFUSAL.test(description));
+    const isTooLarge = violations.some(({ reason }) => reason === JOBS_TOO_LARGE);
     if (!isTooLarge || detachSurplus(specs).length === 0) return violations;
   }
 }

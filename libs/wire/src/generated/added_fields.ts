@@ -339,6 +339,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JournalAnswer.failedAttempts",
   "JournalAnswer.message",
   "JournalAnswer.outcome",
+  "JournalAnswer.reason",
   "JournalAnswer.sequence",
   "JournalAnswer.triesLeft",
   "JournalAnswers.answers",

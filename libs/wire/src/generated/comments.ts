@@ -798,6 +798,7 @@ export const comments: Readonly<Record<string, string>> = {
   "JournalAnswer.message": "Why the write was refused or had no room, and what to do about it.",
   "JournalAnswer.entry": "The stored entry of an accepted wait, which may be over already. Unset for a step.",
   "JournalAnswer.failedAttempts": "After an accepted write, these replace the fields of the Assignment, because progress gives a job its tries back.",
+  "JournalAnswer.reason": "A stable code for a refusal, or empty. With JOBS_TOO_LARGE, a call may fit once its payloads are in the value store.",
   "RetryAdvice": "Changes how the job's retry policy treats one failed attempt. The attempt always uses up a try. A job that has no try left, is being cancelled or has the mode AT_MOST_ONCE is never retried.",
   "RetryAdvice.isFinal": "Fails the job, even if it has tries left.",
   "RetryAdvice.isRequested": "True if the handler has asked for the retry. The policy's not_retried_errors then doesn't apply.",

@@ -5715,6 +5715,10 @@ const schema: unknown = {
                 "triesLeft": {
                   "type": "uint32",
                   "id": 6
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 270
                 }
               }
             },

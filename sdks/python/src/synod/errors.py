@@ -26,11 +26,16 @@ __all__ = [
 ]
 
 
-class FieldViolation(NamedTuple):
-    """An invalid field of a request."""
-
+class _FieldAndDescription(NamedTuple):
     field: str
     description: str
+
+
+class FieldViolation(_FieldAndDescription):
+    """An invalid field of a request. It unpacks to `field` and `description`."""
+
+    reason: str = ""
+    """A stable code, such as `JOBS_TOO_LARGE`. Most violations have none."""
 
 
 class SynodError(Exception):

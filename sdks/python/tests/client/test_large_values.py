@@ -34,7 +34,7 @@ TOO_LARGE = {
     "status": 400,
     "code": "INVALID_REQUEST",
     "detail": "Submit them in parts.",
-    "violations": [{"field": "jobs", "description": "take 5000000 bytes as stored"}],
+    "violations": [{"field": "jobs", "description": "are too large", "reason": "JOBS_TOO_LARGE"}],
 }
 ANY_ANSWER = {"jobId": "j1", "jobIds": ["j1", "j2"], "replayed": False, "jobs": [], "changes": []}
 

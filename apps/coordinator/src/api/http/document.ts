@@ -44,7 +44,11 @@ const PROBLEM_SCHEMA: JsonSchema = {
       type: 'array',
       items: {
         type: 'object',
-        properties: { field: { type: 'string' }, description: { type: 'string' } },
+        properties: {
+          field: { type: 'string' },
+          description: { type: 'string' },
+          reason: { type: 'string', description: 'Stable. Most violations have none.', examples: ['JOBS_TOO_LARGE'] },
+        },
         required: ['field', 'description'],
       },
     },

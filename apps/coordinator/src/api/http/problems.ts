@@ -113,9 +113,10 @@ function fromStatus(described: StatusDescription, fieldNames: FieldNames): Probl
     described.reason === 'REQUEST_TOO_LARGE'
       ? ([413, 'Too large'] as const)
       : STATUSES[described.status as keyof typeof STATUSES];
-  const violations = described.violations.map(({ field, description }) => ({
+  const violations = described.violations.map(({ field, description, ...rest }) => ({
     field: camelCase(fieldNames(field)),
     description: withJsonNames(description),
+    ...rest,
   }));
   const retryAfterMs = described.retryAfterMs ?? (status === 503 ? RETRY_AFTER_DEFAULT_MS : undefined);
   return problemOf(

@@ -393,7 +393,12 @@ describe('the server', () => {
     const manyBytes = {
       jobs: Array.from({ length: 60 }, () => ({ exec: { command: 'cat', stdinText: 'x'.repeat(90_000) } })),
     };
-    expect(fieldsOf(await bench.post('/v1/jobs', manyBytes))).toEqual(['jobs']);
+    // The libraries of version 0.5 recognize this refusal by its wording.
+    const description = expect.stringMatching(/take \d+ bytes as stored/) as string;
+    expect((await bench.post('/v1/jobs', manyBytes)).json).toMatchObject({
+      code: 'INVALID_REQUEST',
+      violations: [{ field: 'jobs', description, reason: 'JOBS_TOO_LARGE' }],
+    });
     const payload = 'A'.repeat(8_000_000);
     expect(fieldsOf(await bench.post('/v1/jobs', { handler: { handler: 'x', payload } }))).toEqual(['handler.payload']);
   });

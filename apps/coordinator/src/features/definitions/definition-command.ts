@@ -32,9 +32,9 @@ export async function prepareDefinition(
     return await prepare(view, definition, submitter, call);
   } catch (error) {
     if (!(error instanceof ContractError) || error.facts.code !== 'invalidRequest') throw error;
-    const violations = error.facts.violations.map(({ field, description }) => ({
+    const violations = error.facts.violations.map(({ field, ...rest }) => ({
       field: `${definition.path}.${fieldInDefinition(field, definition)}`,
-      description,
+      ...rest,
     }));
     throw new ContractError({ code: 'invalidRequest', violations }, `${definition.path}: ${error.message}`);
   }

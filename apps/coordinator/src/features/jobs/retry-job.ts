@@ -3,6 +3,7 @@ import type { JobRecord, RetryJob } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
+import { JOBS_TOO_LARGE } from '@synod/wire';
 import type { WireRetryJobRequest, WireRetryJobResponseInput } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
 import { withKnownPayloads } from '../../api/known-payloads.js';
@@ -78,7 +79,9 @@ async function withCorrection(
   checkSpec(call, given);
   const spec = job === undefined ? given : withKnownPayloads(view, given, job.spec);
   const sizeProblem = spec === given ? undefined : specSizeProblem(spec);
-  if (sizeProblem !== undefined) throw invalidArgument([{ field: 'spec', description: sizeProblem }]);
+  if (sizeProblem !== undefined) {
+    throw invalidArgument([{ field: 'spec', description: sizeProblem, reason: JOBS_TOO_LARGE }]);
+  }
   if (job?.firing !== undefined) checkUpstreamsOfRun(view, job.firing.scheduleId, spec, call);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
   const corrected = { ...correctedRetry(job, command, spec), ...source };

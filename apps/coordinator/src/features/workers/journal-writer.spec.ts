@@ -55,6 +55,17 @@ describe('journal writes on a session', () => {
     expect(session.isOpen).toBe(true);
   });
 
+  it('a call that is too large is refused with a code, in the words that version 0.5 recognizes', async () => {
+    const { send, applyAll, answers } = await running();
+    const specs = Array.from({ length: 16 }, () => ({ handler: { handler: 'h', payload: Buffer.alloc(250_000) } }));
+    await send({ name: 'a', call: { specs, isList: true } }, STEP);
+    await applyAll();
+    expect(answers()[0]).toMatchObject({
+      reason: 'JOBS_TOO_LARGE',
+      message: expect.stringMatching(/take \d+ bytes;/) as string,
+    });
+  });
+
   it('a write whose attempt ends before the answer is built is answered as stale', async () => {
     const { coordinator, jobId, send, answers } = await running();
     await send(SLEEP);

@@ -98,7 +98,12 @@ export class JournalWriter {
     let next = 0;
     for (const item of read) {
       if (item.write === undefined) {
-        yield journalAnswerToWire(item.sequence, { outcome: 'refused', message: item.problem });
+        yield {
+          sequence: item.sequence,
+          outcome: 'JOURNAL_OUTCOME_REFUSED',
+          message: item.problem,
+          reason: item.reason,
+        };
       } else {
         yield this.answer(item.sequence, item.write, results[next] as JournalWriteResult, workerLabels);
         next += 1;

@@ -1,7 +1,7 @@
 import type { WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import { inParallel } from '../../stored-values/in-parallel.js';
-import { detachSurplus, movableBytes, SIZE_REFUSAL } from '../../stored-values/surplus-payloads.js';
+import { areJobsTooLarge, detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintOf, inStoredOrder, matchJobs } from './call-matching.js';
 import type { StoredEntry } from './entry-names.js';
@@ -41,8 +41,8 @@ export async function callJobs(
 
   async function write({ call, payloads }: PreparedCall): Promise<WireJournalAnswer | undefined> {
     const sent = call.specs ?? [];
-    const hasSurplus = ({ outcome, message }: WireJournalAnswer): boolean =>
-      outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && SIZE_REFUSAL.test(message) && movableBytes(sent) > 0;
+    const hasSurplus = ({ outcome, reason, message }: WireJournalAnswer): boolean =>
+      outcome === 'JOURNAL_OUTCOME_REFUSED' && hasStore && areJobsTooLarge(reason, message) && movableBytes(sent) > 0;
     if (payloads.length > 0) await upload(payloads);
     const answer = await run.send({ name, call: { ...call, fingerprints } }, hasSurplus);
     return answer !== undefined && hasSurplus(answer) ? write({ call, payloads: detachSurplus(sent) }) : answer;

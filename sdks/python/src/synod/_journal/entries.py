@@ -191,6 +191,8 @@ class Answer(NamedTuple):
     """The stored entry of an accepted wait, cancellation or failed try."""
     tries: tuple[int, int] | None = None
     """The job's failures and remaining tries after an accepted write."""
+    reason: str = ""
+    """The stable code of a refusal, if it has one."""
 
 
 class Store(Protocol):

@@ -52,10 +52,7 @@ def error_of_response(response: Response, content: bytes, url: str) -> errors.Sy
 
 def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
     """Convert a coordinator's RFC 9457 problem. Invalid fields get their Python names."""
-    violations = [
-        errors.FieldViolation(_with_python_names(item["field"]), _with_python_names(item["description"]))
-        for item in problem.get("violations", ())
-    ]
+    violations = [_violation_of(item) for item in problem.get("violations", ())]
     if any(it.field.endswith(".payload_ref") and it.description.startswith("is not known") for it in violations):
         return errors.InvalidArgumentError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW", violations=violations)
     retry_after_ms = problem.get("retryAfterMs")
@@ -67,6 +64,12 @@ def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
         violations=violations,
         retry_after=None if retry_after_ms is None else timedelta(milliseconds=retry_after_ms),
     )
+
+
+def _violation_of(item: Mapping[str, str]) -> errors.FieldViolation:
+    violation = errors.FieldViolation(_with_python_names(item["field"]), _with_python_names(item["description"]))
+    violation.reason = item.get("reason", "")
+    return violation
 
 
 def explain_failed_upload(error: errors.SynodError) -> errors.SynodError:

@@ -27,8 +27,8 @@ TypeScript library has the same.
 _ALWAYS_INLINE_BYTES = 64
 """The reference to a payload of this size would be no smaller."""
 
-SIZE_REFUSAL = re.compile(r"\btakes? (more than )?\d+ bytes(;| as stored| with what)")
-"""Matches a coordinator's refusal of jobs for their size. Released coordinators have no code for that."""
+_SIZE_REFUSAL = re.compile(r"\btakes? (more than )?\d+ bytes(;| as stored| with what)")
+"""Matches a refusal of jobs for their size by a coordinator before version 0.6, which gives no reason code."""
 
 
 def pick_surplus(sizes: Sequence[int]) -> list[int]:
@@ -61,7 +61,12 @@ def detach_unsendable(specs: Specs) -> None:
 def is_size_refusal(error: SynodError) -> bool:
     if error.reason in ("MESSAGE_TOO_LARGE", "REQUEST_TOO_LARGE"):
         return True
-    return any(SIZE_REFUSAL.search(violation.description) for violation in error.violations)
+    return any(are_jobs_too_large(violation.reason, violation.description) for violation in error.violations)
+
+
+def are_jobs_too_large(reason: str, text: str) -> bool:
+    """Whether a violation, or the answer to a journal write, refuses jobs for their size."""
+    return reason == "JOBS_TOO_LARGE" if reason else _SIZE_REFUSAL.search(text) is not None
 
 
 def _movable_tasks(specs: Specs) -> list[dict[str, Any]]:

@@ -11,6 +11,7 @@ export interface JournalAnswer {
   'entry'?: (_synod_v1_JournalEntry | null) | undefined;
   'failedAttempts'?: (number) | undefined;
   'triesLeft'?: (number) | undefined;
+  'reason'?: (string) | undefined;
 }
 
 export interface JournalAnswer__Output {
@@ -20,4 +21,5 @@ export interface JournalAnswer__Output {
   'entry': (_synod_v1_JournalEntry__Output | null);
   'failedAttempts': (number);
   'triesLeft': (number);
+  'reason': (string);
 }

@@ -281,7 +281,8 @@ class JournalAnswer(Message):
     entry: JournalEntry
     failed_attempts: int
     tries_left: int
-    def __init__(self, *, sequence: int | None = ..., outcome: int | None = ..., message: str | None = ..., entry: JournalEntry | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ...) -> None: ...
+    reason: str
+    def __init__(self, *, sequence: int | None = ..., outcome: int | None = ..., message: str | None = ..., entry: JournalEntry | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., reason: str | None = ...) -> None: ...
 
 class JournalAnswers(Message):
     answers: Sequence[JournalAnswer]

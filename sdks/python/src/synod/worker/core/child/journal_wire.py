@@ -75,6 +75,7 @@ def decode_answer(data: bytes) -> Answer:
         answer.message,
         _entry_of(answer.entry) if answer.HasField("entry") else None,
         (answer.failed_attempts, answer.tries_left) if answer.tries_left else None,
+        answer.reason,
     )
 
 
