@@ -7,7 +7,7 @@ const IDLE_MS = 60_000;
 // events, and a new event starts another job.
 const PERSISTENT = { retry: { maxAttempts: 1_000, maxMs: 360_000 }, timeoutMs: 30_000 };
 
-const accountEvents = defineHandler('account-events');
+const accountEvents = defineHandler('account-events', { consumer: true });
 
 /** Sends the event to the account's job, which is created if the account has none. */
 export function publish(client, account, event) {

@@ -16,7 +16,7 @@ export const JOBS = [
       ['Characters in the name of a label', count(WIRE, 'LABEL_NAME_MAX_CHARACTERS')],
       ['Characters in the value of a label', count(WIRE, 'LABEL_VALUE_MAX_CHARACTERS')],
       ['`--priority`', '-', count(WIRE, 'PRIORITY_MAX'), ' to ', count(WIRE, 'PRIORITY_MAX')],
-      ['`--delay` and `--start-within`', duration(WIRE, 'DELAY_MAX_MS')],
+      ['`--delay`, `--start-within` and `--unique-for`', duration(WIRE, 'DELAY_MAX_MS')],
       ['`--timeout` of an attempt', duration(WIRE, 'TIMEOUT_MAX_MS')],
       ['`--kill-grace`, the time between SIGTERM and SIGKILL', duration(WIRE, 'KILL_GRACE_MAX_MS')],
       [

@@ -3,8 +3,8 @@ import { DELAY_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { checked } from '../flags/flags.js';
 
-/** The cluster would read 0 as no limit, which is the opposite of what it says. */
-const maxDelay = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
+/** The cluster would read 0 as if the flag were not given. */
+const positiveDuration = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
 
 /** Adds the flags for unique jobs and debouncing. */
 export function addUniqueFlags(command: Command): void {
@@ -20,9 +20,24 @@ export function addUniqueFlags(command: Command): void {
     new Option(
       '--max-delay <duration>',
       'how long replacements may delay the job, counted from its first submission (default: no limit)',
-    ).argParser(checked('--max-delay', maxDelay)),
+    ).argParser(checked('--max-delay', positiveDuration)),
+    ...keyLifetimeFlags(),
   ];
   for (const flag of flags) command.addOption(flag.helpGroup('Unique jobs:'));
+}
+
+/** Returns the flags that say whether a unique key has one job, or one after another. */
+export function keyLifetimeFlags(): readonly Option[] {
+  return [
+    new Option(
+      '--unique-for <duration>',
+      "reserve the key until this long after the job's end, so that no second job can have it",
+    ).argParser(checked('--unique-for', positiveDuration)),
+    new Option(
+      '--consumer',
+      "if the job succeeds with unread messages for its key, pass them on to the key's next job",
+    ),
+  ];
 }
 
 /** An empty key usually comes from an unset shell variable, and the cluster would read it as no key. */

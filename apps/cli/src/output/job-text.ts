@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
+import { formatDuration } from '@synod/config';
 import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
@@ -103,6 +104,8 @@ export function jobText(
   if (snoozes > 0 && job.journal === undefined) lines.push(['snoozes', String(snoozes)]);
   if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
+  if (spec.uniqueForMs) lines.push(['unique for', `${formatDuration(spec.uniqueForMs)} after the job's end`]);
+  if (spec.consumer) lines.push(['consumer', 'passes on the unread messages for its key']);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '')

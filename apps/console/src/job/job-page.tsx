@@ -219,6 +219,8 @@ function Origin({ job }: { job: Job }) {
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
           'Unique key': spec?.uniqueKey,
+          'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,
+          Consumer: spec?.consumer && 'passes on the unread messages for its key',
           'A duplicate':
             spec?.uniqueKey && (spec.onDuplicate === 'replace' ? 'replaces the pending job' : 'is dropped'),
           'Longest delay': Number(spec?.maxDelayMs) > 0 && exactly(Number(spec?.maxDelayMs)),

@@ -7,7 +7,7 @@ const RETRY = 'write retry: { maxAttempts }, which counts the first attempt too'
 const JOB_HINTS: ReadonlyMap<string, string> = new Map([
   ['idempotencyKey', SECOND_ARGUMENT],
   ['idempotencyKeyLifetimeMs', SECOND_ARGUMENT],
-  ['jobId', "the cluster assigns ids; for an id of your own, write uniqueKey and onDuplicate: 'drop'"],
+  ['jobId', 'the cluster assigns ids; for an id of your own, write uniqueKey and uniqueForMs'],
   ['timeout', 'write startToCloseTimeoutMs, in milliseconds'],
   ['timeoutMs', 'write startToCloseTimeoutMs'],
   ['startWithin', 'write scheduleToStartTimeoutMs, in milliseconds'],

@@ -675,6 +675,19 @@ export interface JobOptions {
    */
   readonly maxDelayMs?: number;
   /**
+   * Reserves the unique key from the submission until this many milliseconds after the job's end, however it
+   * ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts another job.
+   * Deleting the job frees the key. At most 366 days. By default (0), the key is free once the job has ended.
+   * Needs feature level 16.
+   */
+  readonly uniqueForMs?: number;
+  /**
+   * Declares that the job handles the messages for its unique key. If it succeeds with some of them unread, they
+   * go to the key's next job, which is created if necessary. Not together with `uniqueForMs`. Needs feature level
+   * 16.
+   */
+  readonly consumer?: boolean;
+  /**
    * Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls by
    * itself. Needs feature level 13.
    */

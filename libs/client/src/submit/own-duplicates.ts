@@ -11,7 +11,7 @@ export function warnOfOwnDuplicate<Answer extends SubmitResult | readonly (Submi
     const results = [answer].flat() as (SubmitResult | string)[];
     if (results.some((result) => isDuplicateOf(attempt.jobId, result))) {
       attempt.warn(
-        `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep'`,
+        `no job was added, because the submitted job is a duplicate of job ${attempt.jobId}, which has submitted it: to run this job again, call restart(payload), or submit with onDuplicate: 'keep' and without uniqueForMs`,
       );
     }
     return answer;

@@ -209,6 +209,19 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Job ${refusal.jobId} in queue ${refusal.queue} has the same unique key and has not finished. Wait for it, or run: synod job cancel ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, queue: refusal.queue } },
       );
+    case 'uniqueKeyReserved':
+      return status(
+        'FAILED_PRECONDITION',
+        'UNIQUE_KEY_TAKEN',
+        `The unique key is reserved for job ${refusal.jobId} in queue ${refusal.queue}, so no other job can have it. To repeat that job after its end, run: synod job retry ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId, queue: refusal.queue } },
+      );
+    case 'uniqueKeysFull':
+      return tooMany(
+        'UNIQUE_KEYS_FULL',
+        refusal.limit,
+        `The cluster has room for ${refusal.limit} reserved unique keys, and forgets none early. Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
+      );
     case 'tooManyQueues':
       return tooMany(
         'TOO_MANY_QUEUES',

@@ -31,7 +31,7 @@ export function describeUndeliverable(refusal: Undeliverable): StatusDescription
 function undeliverableText({ jobId, cause }: Undeliverable): string {
   switch (cause) {
     case 'finished':
-      return `Job ${jobId} has finished, so it takes no more messages. Retry it first, or send by unique key, which creates a job when one is needed.`;
+      return `Job ${jobId} has finished, so it takes no more messages. Retry it first. Sending by unique key creates a job when one is needed, unless uniqueForMs has reserved the key.`;
     case 'noHandler':
       return `Job ${jobId} runs no handler of its own, so it takes no messages. For a workflow or array, name a step or task that runs a handler, as in ${jobId}.NAME.`;
     case 'atMostOnce':

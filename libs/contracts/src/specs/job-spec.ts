@@ -123,6 +123,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     limitKey: orNone(text(LIMIT_KEY_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
+    uniqueForMs: orNone(span(DELAY_MAX_MS)),
     cleanUpTimeoutMs: orNone(span(DELAY_MAX_MS)),
     array: inside(readArraySpec),
     resources: wantedResources,

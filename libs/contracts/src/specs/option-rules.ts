@@ -22,6 +22,7 @@ interface OptionRule {
 const AT_MOST_ONCE: Condition = ['mode', 'is', 'atMostOnce'];
 const RUNS_AGAIN = 'asks to run the job again, which mode AT_MOST_ONCE forbids';
 const NOT_FOR_WORKFLOWS = 'is not for a workflow as a whole: give it to its steps';
+const HAS_NO_MAILBOX = 'is only for a single handler job, because no other job receives messages: remove it';
 const NOT_FOR_WAITS = 'is not for a wait step, which runs on no worker: remove it';
 
 function refuseAll(options: readonly (keyof JobSpec)[], problem: string): OptionRule[] {
@@ -35,6 +36,10 @@ function requirePlacementKey(value: string, policy: string): OptionRule {
 
 function refuseCleanUp(kind: string, problem: string): OptionRule {
   return { option: 'cleanUpTimeoutMs', when: [['task.kind', 'is', kind]], problem };
+}
+
+function refuseConsumer(condition: Condition, problem: string): OptionRule {
+  return { option: 'consumer', when: [condition], problem };
 }
 
 const ATTEMPT_OPTIONS = ['retry', 'poll', 'array', 'broadcast', 'resources', 'constraints', 'limitKey'] as const;
@@ -81,6 +86,16 @@ export const OPTION_RULES = {
       ],
       problem: 'is shorter than the delay: raise it, or shorten the delay',
     },
+    { option: 'uniqueForMs', when: [['uniqueKey', 'is', null]], problem: 'needs a unique key, which it reserves' },
+    refuseConsumer(['uniqueKey', 'is', null], 'needs a unique key, to which its messages are sent'),
+    refuseConsumer(
+      ['uniqueForMs', 'isNot', null],
+      'starts further jobs for its key, which unique_for_ms forbids: keep one of the two',
+    ),
+    refuseConsumer(['task.kind', 'isNot', 'handler'], HAS_NO_MAILBOX),
+    refuseConsumer(['array', 'isNot', null], HAS_NO_MAILBOX),
+    refuseConsumer(['broadcast', 'isNot', null], HAS_NO_MAILBOX),
+    refuseConsumer(AT_MOST_ONCE, 'waits for messages, which mode AT_MOST_ONCE forbids: keep one of the two'),
     {
       option: 'poll',
       when: [['task.kind', 'is', 'handler']],

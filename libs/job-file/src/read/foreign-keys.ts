@@ -53,7 +53,7 @@ const INSTEAD_IN_SCHEDULE: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Keys that no step may have, so that moving them there doesn't help. */
-const NOT_IN_STEPS = /^(paramValues|maxDelay|maxDelayMs)$/;
+const NOT_IN_STEPS = /^(paramValues|maxDelay|maxDelayMs|uniqueFor|uniqueForMs|consumer)$/;
 
 /** Throws if a job has a key from another workflow system, or a key that only the steps of a workflow may have. */
 export function refuseMisplaced(job: Fields, place: FilePlace, role: JobRole): void {

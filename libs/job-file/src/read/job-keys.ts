@@ -44,9 +44,26 @@ export const RUN_KEYS: readonly string[] = [
  * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
  * a workflow.
  */
-export const WORKFLOW_KEYS: readonly string[] = [...RUN_KEYS, 'runAt', 'uniqueKey', 'onDuplicate', 'maxDelay'];
+export const WORKFLOW_KEYS: readonly string[] = [
+  ...RUN_KEYS,
+  'runAt',
+  'uniqueKey',
+  'onDuplicate',
+  'maxDelay',
+  'uniqueFor',
+];
 
-const SUBMISSION_KEYS = ['uniqueKey', 'onDuplicate', 'maxDelay', 'maxDelayMs', 'params', 'paramValues'];
+const SUBMISSION_KEYS = [
+  'uniqueKey',
+  'onDuplicate',
+  'maxDelay',
+  'maxDelayMs',
+  'uniqueFor',
+  'uniqueForMs',
+  'consumer',
+  'params',
+  'paramValues',
+];
 
 /** The keys of a job that the cluster refuses in each role. Its messages say why, so the reader lets them pass. */
 const REFUSED_KEYS: Readonly<Record<JobRole, readonly string[]>> = {

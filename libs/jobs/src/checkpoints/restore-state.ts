@@ -81,6 +81,7 @@ export class StateRestore {
     state.applied.finishRestore();
     yield* this.finishChildren();
     yield* state.keys.finishRestore();
+    yield* state.keyReservations.finishRestore();
     state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
     state.secrets.finishRestore();
@@ -108,7 +109,7 @@ export class StateRestore {
   }
 
   private addPage(key: string, value: unknown): void {
-    const { rows, keys, nodes, queues, sessions, schedules, bundles } = this.state;
+    const { rows, keys, keyReservations, nodes, queues, sessions, schedules, bundles } = this.state;
     const { letter, number } = parseCheckpointKey(key) ?? { letter: '', number: 0 };
     const isNew = ((): boolean => {
       switch (letter) {
@@ -123,6 +124,8 @@ export class StateRestore {
           return rows.keyBlocks.restore(number, value, (row) => requireRestored(keys.pools[row.kind].restore(row)));
         case 'kd':
           return rows.keyDrops.restore(number, value, (row) => requireRestored(this.state.keyDrops.restore(row)));
+        case 'kr':
+          return rows.keyReservations.restore(number, value, (row) => requireRestored(keyReservations.restore(row)));
         case 'h':
           return rows.hold.restore(number, value, (row) => requireRestored(this.state.held.restore(row)));
         case 'm':

@@ -9,13 +9,16 @@ import type { Journal } from '../model/records/journals/journal.js';
 import { hasReceivedInRound, obstacleToMessages, summarizeReceives } from '../model/records/journals/mailbox.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
+import { reservedFor } from './reserved-keys.js';
 import { endWait, waitForUniqueKey } from './transitions.js';
 
 /**
  * Whether a finished job may be retried although its key is taken, because it holds messages that no other job gets.
  * Those of its earlier rounds may be in its payload.
  */
-export function mayShareKey({ featureLevel, jobs }: JobsState, job: JobRecord | JobEntry): boolean {
+export function mayShareKey(jobsState: JobsState, job: JobRecord | JobEntry): boolean {
+  if (job.spec.uniqueForMs !== undefined || reservedFor(jobsState, job.spec) !== undefined) return false;
+  const { featureLevel, jobs } = jobsState;
   const { journal, state, firing } = job;
   if (featureLevel < FINAL_RETURNS_LEVEL || state === 'succeeded' || firing !== undefined) return false;
   if (journal === undefined || (journal.mailbox === undefined && !summarizeReceives(journal)?.hasReceived))

@@ -40,6 +40,7 @@ import type { ParentEntry } from '../model/tables/jobs/parents.js';
 import { rememberJournal } from './remember-journal.js';
 import { rememberRun } from './remember-run.js';
 import { redefineJob } from './redefine-job.js';
+import { renewReservations, startExpiryOfKeys } from './reserved-keys.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/workers/placement.js';
@@ -197,6 +198,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   job.renewRepairSlot(entry.slot);
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
+  if (job.terms.uniqueKey !== undefined) renewReservations(state, job);
   if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
@@ -475,6 +477,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.backlog.remove(job);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
+  if (job.terms.uniqueKey !== undefined) startExpiryOfKeys(state, job);
   keepValuesOfFinishedJob(state, job);
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);

@@ -38,6 +38,7 @@ import { keyDrops, keyDropsId } from './records/jobs/idempotency-key.js';
 import { KEY_ROWS } from './tables/keys/earlier-keys.js';
 import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
 import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
+import { KEY_RESERVATION_ROWS, KeyReservations } from './tables/keys/key-reservations.js';
 import { COUNTERS_KEY } from './rows/checkpoint-keys.js';
 import { JobRows } from './storage/job-rows.js';
 import { JobStore } from './storage/job-store.js';
@@ -110,6 +111,7 @@ export class JobsState {
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     keys: new RowTable(KEY_ROWS, this.hash),
     keyBlocks: new RowTable(KEY_BLOCK_ROWS, this.hash),
+    keyReservations: new RowTable(KEY_RESERVATION_ROWS, this.hash),
     keyDrops: new RowTable(keyedRowKind('kd', keyDrops), this.hash),
     keyBuckets: new RowTable(KEY_BUCKET_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
@@ -158,6 +160,7 @@ export class JobsState {
   readonly nodes: NodeTable;
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
+  readonly keyReservations = new KeyReservations(this.rows.keyReservations);
   readonly keyDrops = new KeyedRows(this.rows.keyDrops, (drops) => keyDropsId(drops));
   readonly activeByQueue = new ActiveByQueue();
   readonly parents = new Parents();

@@ -20,6 +20,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   state.bundles.expire();
   expireValues(state, entry);
   state.keys.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
+  state.keyReservations.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
   fitSpareBundles(state);
   endRetention(state, entry);
   advanceSweep(state, entry);

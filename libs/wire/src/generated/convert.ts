@@ -848,6 +848,8 @@ export interface ReadJobSpec {
   readonly uniqueKey?: string;
   readonly onDuplicate?: Word<'DuplicatePolicy'>;
   readonly maxDelayMs?: number;
+  readonly uniqueForMs?: number;
+  readonly consumer?: boolean;
   readonly poll?: ReadPollPolicy;
   readonly cleanUpTimeoutMs?: number;
 }
@@ -890,6 +892,8 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   const onDuplicate = DUPLICATE_POLICY[wire.onDuplicate];
   if (onDuplicate !== undefined) read.onDuplicate = onDuplicate;
   if (wire.maxDelayMs !== '0') read.maxDelayMs = Number(wire.maxDelayMs);
+  if (wire.uniqueForMs !== '0') read.uniqueForMs = Number(wire.uniqueForMs);
+  if (wire.consumer) read.consumer = wire.consumer;
   if (wire.poll) read.poll = readPollPolicy(wire.poll);
   if (wire.cleanUpTimeoutMs !== '0') read.cleanUpTimeoutMs = Number(wire.cleanUpTimeoutMs);
   return read;
@@ -3039,6 +3043,8 @@ export interface GivenJobSpec {
   readonly uniqueKey?: string | undefined;
   readonly onDuplicate?: Word<'DuplicatePolicy'> | undefined;
   readonly maxDelayMs?: number | string | undefined;
+  readonly uniqueForMs?: number | string | undefined;
+  readonly consumer?: boolean | undefined;
   readonly poll?: GivenPollPolicy | null | undefined;
   readonly cleanUpTimeoutMs?: number | string | undefined;
 }
@@ -3079,6 +3085,8 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     uniqueKey: given.uniqueKey,
     onDuplicate: given.onDuplicate && ENUM_NAMES.DuplicatePolicy[given.onDuplicate],
     maxDelayMs: given.maxDelayMs,
+    uniqueForMs: given.uniqueForMs,
+    consumer: given.consumer,
     poll: given.poll && writePollPolicy(given.poll),
     cleanUpTimeoutMs: given.cleanUpTimeoutMs,
   };

@@ -2227,6 +2227,14 @@ const schema: unknown = {
                   "type": "uint64",
                   "id": 102
                 },
+                "uniqueForMs": {
+                  "type": "uint64",
+                  "id": 230
+                },
+                "consumer": {
+                  "type": "bool",
+                  "id": 231
+                },
                 "poll": {
                   "type": "PollPolicy",
                   "id": 140

@@ -378,6 +378,15 @@ class JobSpec(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    unique_for: dt.timedelta
+    """Reserves the unique key from the submission until this many milliseconds after the job's end, however
+    it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
+    another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
+    the job has ended. Needs feature level 16."""
+    consumer: bool
+    """Declares that the job handles the messages for its unique key. If it succeeds with some of them
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
+    Needs feature level 16."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
@@ -835,6 +844,15 @@ class JobOptions(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    unique_for: dt.timedelta
+    """Reserves the unique key from the submission until this many milliseconds after the job's end, however
+    it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
+    another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
+    the job has ended. Needs feature level 16."""
+    consumer: bool
+    """Declares that the job handles the messages for its unique key. If it succeeds with some of them
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
+    Needs feature level 16."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
@@ -951,6 +969,15 @@ class WorkflowOptions(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    unique_for: dt.timedelta
+    """Reserves the unique key from the submission until this many milliseconds after the job's end, however
+    it ends. Meanwhile every submission with the key is a duplicate of this job, and no message starts
+    another job. Deleting the job frees the key. At most 366 days. By default (0), the key is free once
+    the job has ended. Needs feature level 16."""
+    consumer: bool
+    """Declares that the job handles the messages for its unique key. If it succeeds with some of them
+    unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
+    Needs feature level 16."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""

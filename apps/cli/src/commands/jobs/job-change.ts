@@ -173,7 +173,7 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     const { jobId, duplicate, warnings } = await session.client.resubmit(likeId, flags);
     noteWarnings(session, { warnings });
     noteUsedDays(session, usedDays);
-    if (duplicate) session.note(duplicateText(jobId));
+    if (duplicate) session.note(await duplicateText(session.client, jobId));
     await session.show({ jobId, ...(duplicate && { duplicate }), ...(warnings && { warnings }) }, () => `${jobId}\n`);
   });
 }

@@ -5,6 +5,7 @@ import type { CliIo } from '../../io/io.js';
 import { readText } from '../../io/text-file.js';
 import { keyOptions } from '../../job-options/job-options.js';
 import type { CliSession } from '../../session/session.js';
+import { keyLifetimeFlags } from '../../job-options/unique-options.js';
 
 interface SendFlags {
   readonly data?: string;
@@ -13,6 +14,8 @@ interface SendFlags {
   readonly handler?: string;
   readonly queue?: string;
   readonly payload?: string;
+  readonly uniqueFor?: number;
+  readonly consumer?: boolean;
 }
 
 export function addSend(job: UsageCommand, session: CliSession): void {
@@ -32,9 +35,13 @@ export function addSend(job: UsageCommand, session: CliSession): void {
     .option('--handler <name>', 'send by unique key, and create a job for this handler if the key has none')
     .option('--queue <name>', 'with --handler: queue of the job (default "default")')
     .option('--payload <text>', 'with --handler: input for the handler, if the job is created');
+  for (const flag of keyLifetimeFlags()) command.addOption(flag);
   withExamples(command, [
     [`synod job send ID add --data '{"item": "tea"}'`, 'send a message with the topic add'],
-    ['synod job send account:7 deposit --data 20 --handler account', 'send to the job with the unique key account:7'],
+    [
+      'synod job send account:7 deposit --data 20 --handler account --consumer',
+      'send to the job with the unique key account:7',
+    ],
   ]);
   command.action(async (id: string, topic: string, flags: SendFlags) => {
     const options = { ...keyOptions(flags), dataText: await dataOf(session.io, flags) };
@@ -57,16 +64,19 @@ async function dataOf(io: CliIo, { data, dataFile }: SendFlags): Promise<string 
   return text;
 }
 
-function recipientOf(id: string, { handler, queue, payload }: SendFlags): string | JobSpec {
+function recipientOf(id: string, { handler, queue, payload, uniqueFor, consumer }: SendFlags): string | JobSpec {
   if (handler !== undefined) {
     return {
       uniqueKey: id,
       handler: { handler, payload: Buffer.from(payload ?? '') },
       ...(queue !== undefined && { queue }),
+      ...(uniqueFor !== undefined && { uniqueForMs: uniqueFor }),
+      ...(consumer && { consumer }),
     };
   }
-  if (queue === undefined && payload === undefined) return id;
-  const option = payload === undefined ? '--queue' : '--payload';
+  const flagsOfJob = { '--payload': payload, '--queue': queue, '--unique-for': uniqueFor, '--consumer': consumer };
+  const option = Object.entries(flagsOfJob).find(([, value]) => value !== undefined)?.[0];
+  if (option === undefined) return id;
   throw new UsageError(
     { code: 'invalidCombination', option },
     `${option} describes the job of a unique key, and needs --handler; the message itself takes --data`,

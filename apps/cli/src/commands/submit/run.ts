@@ -97,7 +97,7 @@ class JobRun {
     ];
     try {
       const { jobId, duplicate } = await client.submit(spec, { signal: this.leaving.signal, ...key });
-      if (duplicate) this.session.note(duplicateText(jobId, spec.onDuplicate));
+      if (duplicate) this.session.note(await duplicateText(this.session.client, jobId, spec));
       this.jobId = jobId;
       if (this.interrupts > 0) this.cancel();
       return await this.follow();

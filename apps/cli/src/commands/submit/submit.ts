@@ -126,7 +126,7 @@ async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags)
   await noteSentFiles(session, spec);
   await uploadBundles(session.client, [spec]);
   const { jobId, duplicate } = await session.client.submit(spec, keyOptions(flags));
-  if (duplicate) session.note(duplicateText(jobId, spec.onDuplicate));
+  if (duplicate) session.note(await duplicateText(session.client, jobId, spec));
   await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
   if (flags.wait !== true) return;
   session.exitStatus = await reportOutcomeAndTail(

@@ -12,6 +12,12 @@ export function addKeyMetrics(metrics: ExposedMetrics, keys: KeysView, clock: Pi
     metrics.observed(name, help, ['kind', 'queue'], () =>
       keys.drops().map((drops) => ({ value: read(drops), labels: { kind: drops.kind, queue: drops.queue } })),
     );
+  metrics.observed('synod_reserved_keys', 'Unique keys that uniqueForMs has reserved', [], () => [
+    { value: keys.reservations().keys, labels: {} },
+  ]);
+  metrics.observed('synod_reserved_max_keys', 'The limit of reserved unique keys', [], () => [
+    { value: keys.reservations().maxKeys, labels: {} },
+  ]);
   ofPools('synod_idempotency_keys', 'Stored idempotency keys', (pool) => pool.keys);
   ofPools('synod_idempotency_max_keys', 'The limit of idempotency keys', (pool) => pool.maxKeys);
   ofQueues(

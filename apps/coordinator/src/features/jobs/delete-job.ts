@@ -4,7 +4,7 @@ import { hasItems, queuesOfSpec } from '@synod/jobs';
 import type { CommandRefusal, DeletedJob, DeleteJob, JobId, JobRecord, JobSpec, Step } from '@synod/jobs';
 import { failedPrecondition, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import { findJobFor } from '../../api/access/caller.js';
+import { findJobFor, queuesOf } from '../../api/access/caller.js';
 import { SUBMIT } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -44,7 +44,10 @@ export function deleteRpcs(modules: DeleteModules) {
         const { jobId, ifRevision } = deleteJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const job = await findJobFor(call, modules.findJob)(jobId);
-        if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+        if (job === undefined) {
+          await freeKeyOfPrunedJob(modules, jobId, call);
+          return {};
+        }
         if (ifRevision !== undefined && ifRevision !== job.revision)
           throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
         const { ancestorIds } = await deleteJob(modules, job, call);
@@ -52,6 +55,26 @@ export function deleteRpcs(modules: DeleteModules) {
       }),
     },
   });
+}
+
+/**
+ * A reserved unique key outlives its job's record in the history. The job's queue is unknown by then, so only a caller
+ * with access to all queues may free the key.
+ */
+async function freeKeyOfPrunedJob(modules: DeleteModules, jobId: JobId, call: CallContext): Promise<void> {
+  if (queuesOf(call).length > 0 || !modules.view.idempotencyKeys.isReservedFor(jobId, modules.stampClock.wallMs())) {
+    throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  }
+  const command: DeleteJob = {
+    type: 'deleteJob',
+    jobId,
+    revision: 0,
+    queues: [],
+    childCount: 0,
+    ancestorIds: [],
+    related: [],
+  };
+  expectReply(await changingFor(modules, call).propose(command), 'jobDeleted');
 }
 
 /** Deletes a job that the caller may see, and returns the command that did it. Throws if the deletion is refused. */

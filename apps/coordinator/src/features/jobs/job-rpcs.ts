@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
+  CommandRefusedError,
   estimateShownJob,
   jobIdFromWire,
   jobToWire,
@@ -162,6 +163,9 @@ export function jobRpcs(modules: JobRpcModules) {
         const submission = resubmitJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const job = withOtherValues(modules.view, await knownJob(modules, jobId, call), request.params);
+        if (modules.view.idempotencyKeys.isReservedFor(job.jobId, modules.stampClock.wallMs())) {
+          throw new CommandRefusedError({ code: 'uniqueKeyReserved', jobId: job.jobId, queue: job.spec.queue });
+        }
         const copy = copyOf(job, modules.view.featureLevel);
         const submitted = await submit(modules, { ...submission, ...copy }, call);
         return {

@@ -8,6 +8,7 @@ import { coversQueue, tokenState } from '../../model/records/cluster/tokens.js';
 import type { CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
+import { originalOf, reservedFor } from '../../life-cycle/reserved-keys.js';
 
 /**
  * Returns why this caller may not run this command, or undefined if it may.
@@ -66,12 +67,11 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
   }
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
-    ...('specs' in command
-      ? command.specs.filter(hasUniqueKey).map((it) => state.jobs.unique.mergeTarget(it)?.spec)
-      : []),
+    ...('specs' in command ? command.specs.filter(hasUniqueKey).map((it) => originalOf(state, it)?.job?.spec) : []),
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
     command.type === 'sendMessage' ? command.job : undefined,
+    command.type === 'sendMessage' && command.job ? reservedFor(state, command.job)?.job?.spec : undefined,
     'ended' in command ? command.ended?.spec : undefined,
     'corrected' in command ? command.corrected : undefined,
     'scheduleId' in command ? state.schedules.get(command.scheduleId)?.job : undefined,

@@ -15,6 +15,7 @@ import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/c
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
 import type { BacklogUsage } from '../../model/records/queues/backlog.js';
+import { originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
 
 /** The limit of unfinished jobs below feature level 12. */
 const EARLIER_MAX_JOBS = 2_000_000;
@@ -104,7 +105,9 @@ export function submissionGrowth(state: JobsState, specs: readonly JobSpec[]): n
     if (spec.uniqueKey !== undefined) {
       const key = scopedKey(spec.queue, spec.uniqueKey);
       pendingByKey ??= new Map();
-      const pending = pendingByKey.get(key) ?? state.jobs.unique.mergeTarget(spec)?.spec;
+      const original = pendingByKey.has(key) ? undefined : originalOf(state, spec);
+      if (original !== undefined && !replacesOriginal(spec, original)) continue;
+      const pending = pendingByKey.get(key) ?? original?.job?.spec;
       if (pending !== undefined && spec.onDuplicate !== 'replace') continue;
       if (pending !== undefined) growth -= specCharge(pending);
       pendingByKey.set(key, spec);

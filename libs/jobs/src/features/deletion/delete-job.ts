@@ -6,10 +6,12 @@ import type { DeletedJob, DeleteJob } from '../../model/records/jobs/deletion.js
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { forgetRun } from '../schedules/keep-runs.js';
 import { forgetFailedRun } from '../run-days/record-days.js';
+import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
 
 /**
  * Deletes a finished job and its child jobs. What is in the state goes at once. For the rest, the deletion is recorded,
- * so that reads leave the jobs out and each member purges them from its own stores. Idempotency keys stay.
+ * so that reads leave the jobs out and each member purges them from its own stores. Idempotency keys stay, and
+ * unique keys become free.
  */
 export function deleteJob(state: JobsState, entry: EntryContext, command: DeleteJob): StoredReply {
   const { jobId, childCount, related, scheduleId } = command;
@@ -21,6 +23,7 @@ export function deleteJob(state: JobsState, entry: EntryContext, command: Delete
     const job = state.jobs.find(deleted.jobId);
     if (job !== undefined) state.jobs.delete(job);
   }
+  for (const reservation of reservationsOfJob(state, jobId)) state.keyReservations.delete(reservation);
   state.deletions.add({ order: state.nextOrder(), atMs: entry.timeMs, jobs });
   if (scheduleId !== undefined) {
     forgetRun(state, { scheduleId, runId: jobId });

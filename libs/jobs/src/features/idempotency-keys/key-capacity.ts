@@ -10,8 +10,17 @@ const KEY_BYTES = (4 * 2 ** 30 * USER_KEYS_SHARE) / 5_000_000;
 const HEAP_FRACTION = 1 / 16;
 
 /** Returns how many keys a pool may hold. The result doesn't depend on the jobs, so neither can push out the other. */
-export function keyCapacity({ options, backlog }: JobsState, kind: KeyPoolKind): number {
-  if (kind === 'generated') return options.maxIdempotencyKeys;
+export function keyCapacity(state: JobsState, kind: KeyPoolKind): number {
+  if (kind === 'generated') return state.options.maxIdempotencyKeys;
+  return roomForUsersKeys(state) - Math.min(state.keyReservations.size, reservationCapacity(state));
+}
+
+/** Reserved unique keys may take half of the room for users' keys. Idempotency keys get whatever they leave. */
+export function reservationCapacity(state: JobsState): number {
+  return Math.floor(roomForUsersKeys(state) / 2);
+}
+
+function roomForUsersKeys({ options, backlog }: JobsState): number {
   let limitBytes = backlog.budgetBytes;
   for (const { totalBytes, heapBytes } of backlog.memoryLimits) {
     limitBytes = Math.min(limitBytes, totalBytes, heapBytes / HEAP_FRACTION);

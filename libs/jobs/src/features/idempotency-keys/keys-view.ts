@@ -1,7 +1,9 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { KeyDrops, KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
-import { keyCapacity } from './key-capacity.js';
+import { keyCapacity, reservationCapacity } from './key-capacity.js';
+import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 
 export interface KeyPoolUsage {
   readonly kind: KeyPoolKind;
@@ -10,11 +12,15 @@ export interface KeyPoolUsage {
   readonly maxKeys: number;
 }
 
-/** Read access to the pools of idempotency keys. Both lists are empty below feature level 13. */
+/** Read access to the pools of keys. Both lists are empty below feature level 13. */
 export interface KeysView {
   pools(): readonly KeyPoolUsage[];
   /** The queues that have lost keys before the end of their lifetime. */
   drops(): readonly KeyDrops[];
+  /** How many unique keys are reserved, and how many may be. */
+  reservations(): Omit<KeyPoolUsage, 'kind'>;
+  /** Whether a unique key is reserved for this job at this time. */
+  isReservedFor(jobId: JobId, nowMs: number): boolean;
 }
 
 const POOL_KINDS: readonly KeyPoolKind[] = ['user', 'generated'];
@@ -32,5 +38,7 @@ export function keysView(current: () => JobsState): KeysView {
       }));
     },
     drops: () => current().keyDrops.all(),
+    reservations: () => ({ keys: current().keyReservations.size, maxKeys: reservationCapacity(current()) }),
+    isReservedFor: (jobId, nowMs) => reservationsOfJob(current(), jobId, nowMs).length > 0,
   };
 }

@@ -36,6 +36,8 @@ import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../used-days/take-uses.js';
 import { refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';
+import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
+import { reserveKey } from '../../life-cycle/reserved-keys.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -59,7 +61,9 @@ export function retryJob(
   if (job.waitReason === 'sleep' || job.waitReason === 'stepBackOff') {
     moveSleep(state, entry, job, 0);
   } else if (job.state === 'waiting') {
-    const refused = waitProperties(job.waitReason).waitsOnlyForKey ? refuseTakenKey(state, job.terms) : undefined;
+    const refused = waitProperties(job.waitReason).waitsOnlyForKey
+      ? refuseTakenKey(state, job.terms, job.jobId)
+      : undefined;
     if (refused !== undefined) return refused;
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {
@@ -118,7 +122,9 @@ function refuseRetryOnTakenKey(
   job: JobRecord | JobEntry,
   { corrected }: RetryJob,
 ): StoredReply | undefined {
-  return mayShareKey(state, job) ? undefined : refuseTakenKey(state, corrected ?? job.spec);
+  if (mayShareKey(state, job)) return undefined;
+  const spec = corrected ?? job.spec;
+  return refuseTakenKey(state, spec, job.jobId) ?? makeRoomForReservations(state, [spec]);
 }
 
 function refuseByBundlesAndValues(
@@ -172,6 +178,8 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
     refuseMove(state, job, command) ??
     changePriorityOrQueue(state, entry, job, command);
   if (reply.type === 'refused') return reply;
+  // The key stays reserved in the earlier queue too, because the application still submits its duplicates there.
+  if (job.terms.queue !== before.queue) reserveKey(state, job, job.terms.uniqueForMs);
   if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
   // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
   releaseUniqueKey(state, entry, before);
@@ -197,11 +205,13 @@ function refuseMove(state: JobsState, job: JobEntry, { queue, part }: ChangeJob)
 
 function refuseMoveToTakenKey(
   state: JobsState,
-  { terms }: JobEntry,
+  { jobId, terms }: JobEntry,
   { queue, part }: ChangeJob,
 ): StoredReply | undefined {
   const isMove = queue !== undefined && queue !== terms.queue && part === undefined;
-  return isMove ? refuseTakenKey(state, { ...terms, queue }) : undefined;
+  if (!isMove) return undefined;
+  const moved = { ...terms, queue };
+  return refuseTakenKey(state, moved, jobId) ?? makeRoomForReservations(state, [moved]);
 }
 
 /**

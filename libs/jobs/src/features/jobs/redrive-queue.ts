@@ -16,6 +16,8 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { mayShareKey } from '../../life-cycle/shared-keys.js';
 import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
 import { budgetFor } from '../../model/entry-budget.js';
+import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
+import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
@@ -88,6 +90,7 @@ export function redriveQueue(
     const prepared =
       refuseOverCaps(state, [job.spec]) ??
       refuseReopening(state, record) ??
+      makeRoomForReservations(state, [job.terms]) ??
       prepareRetry(state, record, { type: 'retryJob', jobId: job.jobId, ifRevision: undefined });
     if ('type' in prepared) {
       if (redriven === 0) return prepared;
@@ -115,5 +118,6 @@ export function redriveQueue(
 /** Whether the job's unique key rules out its retry. `earlier` is a job with that key that the redrive retries first. */
 function isDuplicate(state: JobsState, job: JobEntry, earlier: JobEntry | undefined): boolean {
   if (earlier !== undefined && obstacleToMessages(earlier.spec) !== undefined) return true;
-  return (earlier ?? state.jobs.unique.holder(job.terms)) !== undefined && !mayShareKey(state, job);
+  if (earlier?.terms.uniqueForMs !== undefined) return true;
+  return (earlier ?? refuseTakenKey(state, job.terms, job.jobId)) !== undefined && !mayShareKey(state, job);
 }

@@ -22,6 +22,7 @@ import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { refuseLossOfMessages } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
 import { refuseSubmittedValues } from '../values/check-specs.js';
+import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -52,7 +53,8 @@ export function submitJobs(
     (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
-    refusalByCaps(state, newSpecs, slices);
+    refusalByCaps(state, newSpecs, slices) ??
+    makeRoomForReservations(state, command.specs);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
     return answer;

@@ -17,6 +17,8 @@ import { hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js'
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
+import { originalOf, replacesOriginal, reserveKey } from '../../life-cycle/reserved-keys.js';
+import type { KeyReservation } from '../../model/records/jobs/key-reservation.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
@@ -25,7 +27,7 @@ export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): 
   return specs.filter((spec) => {
     if (spec.uniqueKey === undefined) return true;
     const key = scopedKey(spec.queue, spec.uniqueKey);
-    if (addedKeys.has(key) || state.jobs.unique.mergeTarget(spec) !== undefined) return false;
+    if (addedKeys.has(key) || originalOf(state, spec) !== undefined) return false;
     addedKeys.add(key);
     return true;
   });
@@ -57,16 +59,23 @@ function mergeJobs(
   const replaced = new Set<JobEntry>();
   const replacedRuns: Firing[] = [];
   for (const [position, shared] of specs.entries()) {
-    const target = state.jobs.unique.mergeTarget(shared.spec);
-    if (target === undefined) {
-      created.add(createJob(state, entry, shared, origin));
+    const { spec } = shared;
+    const original = originalOf(state, spec);
+    if (original === undefined) {
+      const job = createJob(state, entry, shared, origin);
+      reserveKey(state, job, spec.uniqueForMs);
+      created.add(job);
       continue;
     }
     duplicates ??= {};
-    duplicates[position] = target.jobId;
-    if (shared.spec.onDuplicate !== 'replace') continue;
+    duplicates[position] = original.jobId;
+    const { job: target, reservation } = original;
+    if (target === undefined) continue;
+    if (reservation === undefined) reserveKey(state, target, spec.uniqueForMs);
+    if (!replacesOriginal(spec, original)) continue;
     if (target.firing !== undefined) replacedRuns.push(target.firing);
-    replaceJob(state, entry, target, shared.spec, origin);
+    replaceJob(state, entry, target, reservation ? keepingReservation(spec, reservation) : spec, origin);
+    reserveKey(state, target, target.terms.uniqueForMs);
     if (!created.has(target)) replaced.add(target);
   }
   // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.
@@ -74,6 +83,11 @@ function mergeJobs(
   for (const job of replaced) reschedule(state, entry, job);
   for (const firing of replacedRuns) resumeAfterReplacedRun(state, entry, firing);
   return duplicates;
+}
+
+/** A replacement may change how long its key is reserved, but can't end the reservation. */
+function keepingReservation({ consumer: _, ...spec }: JobSpec, { uniqueForMs }: KeyReservation): JobSpec {
+  return Object.assign(spec, { uniqueForMs: spec.uniqueForMs ?? uniqueForMs });
 }
 
 /** Gives a pending job a new spec and submitter. The job keeps its id, and with it its place in the queue. */

@@ -3,6 +3,10 @@ import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { handlerHashOf, originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
+
+/** Stands for the handler of a job that has ended, because its reservation has only a hash of the name. */
+const UNKNOWN_HANDLER = '(unknown)';
 
 /**
  * Finds the first spec of a submission that will be merged with a job of another handler. Call it before the jobs are
@@ -15,10 +19,15 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
     const { uniqueKey } = spec;
     if (uniqueKey === undefined) continue;
     const key = scopedKey(spec.queue, uniqueKey);
-    const pending = earlierSpecs.get(key) ?? state.jobs.unique.mergeTarget(spec)?.spec;
+    const original = originalOf(state, spec);
+    if (original !== undefined && original.job === undefined) {
+      if (original.reservation?.handlerHash === handlerHashOf(spec)) continue;
+      return { uniqueKey, handler: handlerOf(spec), pendingHandler: UNKNOWN_HANDLER, replaced: false };
+    }
+    const pending = earlierSpecs.get(key) ?? original?.job?.spec;
     if (pending === undefined) earlierSpecs.set(key, spec);
     if (pending === undefined || handlerOf(pending) === handlerOf(spec)) continue;
-    const replaced = spec.onDuplicate === 'replace';
+    const replaced = original ? replacesOriginal(spec, original) : spec.onDuplicate === 'replace';
     return { uniqueKey, handler: handlerOf(spec), pendingHandler: handlerOf(pending), replaced };
   }
   return undefined;

@@ -1,14 +1,19 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import type { JobSpec } from '../../model/records/jobs/job.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
 import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
+import { reservedFor } from '../../life-cycle/reserved-keys.js';
 
 /**
- * Returns a refusal if an unfinished job has this unique key. A job that is retried or moved has its own id and past,
- * so it can't be merged into that job as a submission is.
+ * Returns a refusal if an unfinished job has this unique key, or if it is reserved for a job other than `jobId`. A job
+ * that is retried or moved has its own id and past, so it can't be merged into that job as a submission is.
  */
-export function refuseTakenKey(state: JobsState, key: KeyInQueue): StoredReply | undefined {
+export function refuseTakenKey(state: JobsState, key: KeyInQueue, jobId: JobId): StoredReply | undefined {
+  const reserved = reservedFor(state, key);
+  if (reserved !== undefined && reserved.jobId !== jobId) {
+    return { type: 'refused', refusal: { code: 'uniqueKeyReserved', jobId: reserved.jobId, queue: key.queue } };
+  }
   const holder = state.jobs.unique.holder(key);
   return holder && { type: 'refused', refusal: { code: 'uniqueKeyTaken', jobId: holder.jobId, queue: key.queue } };
 }

@@ -127,6 +127,9 @@ const commandRefusal = choice('code', {
   }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
+  /** A job can't be retried or moved, because its unique key in `queue` is reserved for the job `jobId`. */
+  uniqueKeyReserved: record({ code: only('uniqueKeyReserved'), jobId: text, queue: text }),
+  uniqueKeysFull: record({ code: only('uniqueKeysFull'), limit: count }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
   definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),

@@ -8,7 +8,7 @@ import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
 import { hidesJournal } from '../../../model/records/journals/hidden-journals.js';
 import { awaitedEntry, EMPTY_JOURNAL } from '../../../model/records/journals/journal.js';
-import type { MailboxMessage } from '../../../model/records/journals/journal.js';
+import type { Journal, MailboxMessage } from '../../../model/records/journals/journal.js';
 import {
   hasMessageFor,
   lastOrder,
@@ -23,6 +23,7 @@ import {
 import { submittedSpec } from '../../../model/records/jobs/rounds.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { handlerOf } from '../../unique-jobs/handler-conflict.js';
+import { reservedFor } from '../../../life-cycle/reserved-keys.js';
 
 /**
  * Messages that are passed on may overfill a mailbox, but the job's record must still fit into a log entry. Only many
@@ -43,18 +44,27 @@ export function passMessagesOn(state: JobsState, entry: EntryContext, job: JobEn
   if (predatesFinalReturns(state, job)) return;
   const journal = job.journal ?? EMPTY_JOURNAL;
   const { mailbox = [] } = journal;
-  const passed = mailbox.filter(({ byKey }) => byKey);
-  // The next job has to take a message at its start, or jobs would follow each other for ever.
-  const receives = summarizeReceives(journal);
-  if (!receives?.hasReceived || !passed.some(({ topic }) => takesTopic(receives, topic))) return;
+  const unread = mailbox.filter(({ byKey }) => byKey);
+  if (!needsNextJob(job, journal, unread)) return;
+  const passed = job.terms.consumer ? unread.map((message) => ({ wasPassedOn: true as const, ...message })) : unread;
   const existing = state.jobs.unique.successorOf(job);
   if (existing !== undefined && !canTakeOver(existing, job, passed)) return;
+  if (existing === undefined && reservedFor(state, job.terms) !== undefined) return;
 
   const next = existing ?? createSuccessor(state, entry, job);
   const kept = mailbox.filter(({ byKey }) => !byKey);
   replaceJournal(state, job, { ...withMailbox(journal, kept), passedOn: { jobId: next.jobId, count: passed.length } });
   const own = next.journal?.mailbox ?? [];
   refillMailbox(state, entry, next, job.jobId < next.jobId ? [...passed, ...own] : [...own, ...passed]);
+}
+
+/** Whether the unread messages for a job's key go on. The rules keep jobs from following each other for ever. */
+function needsNextJob({ terms }: JobEntry, journal: Journal, unread: readonly MailboxMessage[]): boolean {
+  const receives = summarizeReceives(journal);
+  // Each job in a chain of declared consumers has received a message, or is the first to leave one unread.
+  if (terms.consumer) return unread.some(({ wasPassedOn }) => receives?.hasReceived || !wasPassedOn);
+  // Without that declaration, the next job has to take a message at its start.
+  return receives?.hasReceived === true && unread.some(({ topic }) => takesTopic(receives, topic));
 }
 
 /** A job without a secret payload would reveal the messages of a job that has one. */

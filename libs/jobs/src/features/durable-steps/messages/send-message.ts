@@ -24,6 +24,8 @@ import { handlerOf } from '../../unique-jobs/handler-conflict.js';
 import { rememberMessageKey, replyOfKnownKey } from './message-keys.js';
 import { refusalOfRoom, refusalOfStoredData } from './room-for-messages.js';
 import { refuseForeignValues } from '../../values/check-specs.js';
+import { makeRoomForReservations } from '../../unique-jobs/room-for-reservations.js';
+import { reservedFor, reserveKey } from '../../../life-cycle/reserved-keys.js';
 
 /** Appends a message to a job's mailbox, and creates the job if its unique key has none. A refusal changes nothing. */
 export function sendMessage(
@@ -34,6 +36,12 @@ export function sendMessage(
 ): StoredReply {
   const repeated = replyOfKnownKey(state, command);
   if (repeated !== undefined) return repeated;
+  const reserved = command.job && reservedFor(state, command.job);
+  if (reserved !== undefined && reserved.job === undefined) {
+    return refused({ code: 'messageUndeliverable', jobId: reserved.jobId, cause: 'finished' });
+  }
+  const poolRefusal = command.job && makeRoomForReservations(state, [command.job]);
+  if (poolRefusal !== undefined) return poolRefusal;
   let job = recipientOf(state, command);
   const created = job === undefined;
   if (job !== undefined) {
@@ -45,6 +53,7 @@ export function sendMessage(
     if (refusal !== undefined) return refusal;
     job = createJob(state, entry, state.specs.share(command.job), state.jobs.origins.of(principal, command.source));
   }
+  if (reserved === undefined) reserveKey(state, job, command.job?.uniqueForMs);
 
   const journal = job.journal ?? EMPTY_JOURNAL;
   const { topic, data, dataRef } = command;
@@ -65,10 +74,14 @@ export function sendMessage(
   return { type: 'messageSent', jobId: job.jobId, created, replayed: false };
 }
 
-/** Returns the existing job that would get the message. A job that is being cancelled gets no messages for its key. */
-export function recipientOf({ jobs }: JobsState, { jobId, job }: SendMessage): JobEntry | undefined {
+/**
+ * Returns the existing job that would get the message. A job that is being cancelled gets no messages for its key,
+ * unless the key is reserved for it.
+ */
+export function recipientOf(state: JobsState, { jobId, job }: SendMessage): JobEntry | undefined {
+  const { jobs } = state;
   if (job === undefined) return jobs.find(jobId);
-  return jobs.unique.newestStarted(job) ?? jobs.unique.pending(job);
+  return reservedFor(state, job)?.job ?? jobs.unique.newestStarted(job) ?? jobs.unique.pending(job);
 }
 
 /** Returns how many bytes the message, and a job that is created for it, add to the backlog. */

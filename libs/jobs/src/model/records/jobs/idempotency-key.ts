@@ -27,7 +27,7 @@ export function poolKindOf(key: string, lifetimeMs: number | undefined): KeyPool
   return lifetimeMs === GENERATED_KEY_LIFETIME_MS || MARKED_KEY.test(key) ? 'generated' : 'user';
 }
 
-const fingerprint = record({ a: integer, b: integer, c: integer, d: integer });
+export const fingerprint = record({ a: integer, b: integer, c: integer, d: integer });
 /** A 128-bit hash that stands for a key, so that a key takes the same room however long it is. */
 export type Fingerprint = ValueOf<typeof fingerprint>;
 

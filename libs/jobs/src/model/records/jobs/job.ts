@@ -393,6 +393,10 @@ export const jobSpec = record({
   maxDelayMs: added(since(11, count)),
   poll,
   cleanUpTimeoutMs,
+  /** Reserves the unique key until this long after the job's end. */
+  uniqueForMs: added(since(16, count), 'uniqueForMs'),
+  /** Set if the job always passes on the unread messages for its unique key. */
+  consumer: added(since(16, only(true)), 'consumer'),
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;

@@ -47,6 +47,8 @@ const mailboxMessage = record({
   byKey: added(since(15, only(true)), 'byKey'),
   /** Set if the data is in the value store. `data` is then empty. */
   dataRef: added(since(15, valueRef), 'dataRef'),
+  /** Set once a declared consumer has left the message unread, and has passed it on. */
+  wasPassedOn: added(since(16, only(true)), 'wasPassedOn'),
 });
 /** A message for a job's handler. It is either in the job's mailbox, or in the entry that has received it. */
 export type MailboxMessage = ValueOf<typeof mailboxMessage>;

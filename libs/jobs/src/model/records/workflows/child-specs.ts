@@ -30,6 +30,7 @@ export function arrayTaskSpec(parent: JobSpec): JobSpec {
     uniqueKey: _uniqueKey,
     onDuplicate: _onDuplicate,
     maxDelayMs: _maxDelay,
+    uniqueForMs: _uniqueFor,
     ...spec
   } = parent;
   return { ...spec, workerLabels: { ...spec.workerLabels, [CHILD_JOBS_LABEL]: '' } };

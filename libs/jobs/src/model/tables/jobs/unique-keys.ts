@@ -110,12 +110,13 @@ export class UniqueKeys {
   }
 
   /**
-   * Returns the job that a submission would be merged into, or undefined if it would add a job. A started job that is
+   * Returns the job that a submission would be merged into, if its key is not reserved. A started job that is
    * being cancelled takes no duplicates, because their work would never be done.
    */
   mergeTarget(spec: JobSpec): JobEntry | undefined {
     const pending = this.pending(spec);
-    if (pending !== undefined || spec.onDuplicate !== 'drop') return pending;
+    const joinsStarted = spec.onDuplicate === 'drop' || spec.uniqueForMs !== undefined;
+    if (pending !== undefined || !joinsStarted) return pending;
     return this.newestStarted(spec);
   }
 

@@ -39,7 +39,7 @@ export class KeyPool {
   /** Returns the key, unless it is unknown or has expired. Changes nothing. */
   find(fingerprint: Fingerprint, nowMs: number): StoredKey | undefined {
     if (this.totalWeight === 0) return undefined;
-    const handle = this.store.find(fingerprint);
+    const handle = this.store.fingerprints.find(fingerprint);
     return handle === undefined || this.store.expiresAtMs(handle) <= nowMs ? undefined : this.read(handle);
   }
 
@@ -67,7 +67,7 @@ export class KeyPool {
 
   forget(fingerprint: Fingerprint): void {
     if (this.totalWeight === 0) return;
-    const handle = this.store.find(fingerprint);
+    const handle = this.store.fingerprints.find(fingerprint);
     if (handle !== undefined) this.remove(handle);
   }
 
@@ -81,7 +81,7 @@ export class KeyPool {
   restore({ order, keys }: KeyBlockRow): KeyBlock | undefined {
     const handles: number[] = [];
     for (const key of keys) {
-      if (this.store.find(key.fingerprint) !== undefined) return undefined;
+      if (this.store.fingerprints.find(key.fingerprint) !== undefined) return undefined;
       handles.push(this.keep(key, key.queue));
     }
     return handles.length === 0 ? undefined : this.blocks.restore(order, handles);

@@ -53,6 +53,8 @@ export interface JobSpec {
   'maxDelayMs'?: (number | string | Long) | undefined;
   'poll'?: (_synod_v1_PollPolicy | null) | undefined;
   'cleanUpTimeoutMs'?: (number | string | Long) | undefined;
+  'uniqueForMs'?: (number | string | Long) | undefined;
+  'consumer'?: (boolean) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -96,6 +98,8 @@ export interface JobSpec__Output {
   'maxDelayMs': (string);
   'poll': (_synod_v1_PollPolicy__Output | null);
   'cleanUpTimeoutMs': (string);
+  'uniqueForMs': (string);
+  'consumer': (boolean);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

@@ -1,0 +1,159 @@
+import { Column } from '../../../collections/column.js';
+import { HandleHeap } from '../../../collections/handle-heap.js';
+import { HandleIndex } from '../../../collections/handle-index.js';
+import { Handles, NO_HANDLE } from '../../../collections/handles.js';
+import { count } from '../../../record-declarations/cells.js';
+import { HashLanes } from '../../../record-declarations/hash-lanes.js';
+import { list, record } from '../../../record-declarations/records.js';
+import type { ValueOf } from '../../../record-declarations/shape.js';
+import type { Fingerprint } from '../../records/jobs/idempotency-key.js';
+import { keyReservation } from '../../records/jobs/key-reservation.js';
+import type { KeyReservation } from '../../records/jobs/key-reservation.js';
+import { Blocks } from '../../rows/blocks.js';
+import type { Block } from '../../rows/blocks.js';
+import type { RowKind, RowTable } from '../../rows/rows.js';
+import { Fingerprints } from './fingerprints.js';
+
+const reservationsRow = record({ order: count, reservations: list(keyReservation) });
+type ReservationsRow = ValueOf<typeof reservationsRow>;
+
+export const KEY_RESERVATION_ROWS: RowKind<Block<ReservationsRow>, ReservationsRow> = {
+  letter: 'kr',
+  shape: reservationsRow,
+  valueOf: (block) => block.blocks.rowOf(block),
+  rowsPerPage: 1,
+  changeWeight: 64,
+};
+
+/**
+ * The reserved unique keys, outside the JavaScript heap. An expired reservation is ignored at once, but is removed
+ * later, a few at a time.
+ */
+export class KeyReservations {
+  private readonly handles = new Handles();
+  private readonly fingerprints = new Fingerprints();
+  private readonly slot = new Column(Float64Array);
+  private readonly index = new Column(Int32Array);
+  private readonly handlerHash = new Column(Int32Array);
+  private readonly uniqueForMs = new Column(Float64Array);
+  /** Infinity while the job is unfinished. */
+  private readonly expiresAtMs = new Column(Float64Array);
+  private readonly lanes = new HashLanes();
+  private readonly byJob = new HandleIndex((handle) => this.hashOfJob(this.slot.get(handle), this.index.get(handle)));
+  private readonly expiry = new HandleHeap((left, right) => this.expiresBefore(left, right));
+  private readonly blocks: Blocks<ReservationsRow>;
+
+  constructor(rows: RowTable<Block<ReservationsRow>>) {
+    this.blocks = new Blocks<ReservationsRow>(rows, {
+      rowOf: (order, handles) => ({ order, reservations: handles.map((handle) => this.read(handle)) }),
+      weightOf: () => 1,
+    });
+  }
+
+  /** Includes expired reservations until they are removed. */
+  get size(): number {
+    return this.expiry.size;
+  }
+
+  all(): readonly KeyReservation[] {
+    return this.blocks.items().map((handle) => this.read(handle));
+  }
+
+  /** Returns the key's reservation, unless it has expired. */
+  find(fingerprint: Fingerprint, nowMs: number): KeyReservation | undefined {
+    const handle = this.fingerprints.find(fingerprint);
+    return handle === undefined || this.expiresAtMs.get(handle) <= nowMs ? undefined : this.read(handle);
+  }
+
+  /** Returns a job's unexpired reservations. A job has several if its queue or its key has changed. */
+  ofJob({ slot, index }: Pick<KeyReservation, 'slot' | 'index'>, nowMs: number): readonly KeyReservation[] {
+    const found: number[] = [];
+    const hash = this.hashOfJob(slot, index);
+    for (let handle = this.byJob.first(hash); handle !== NO_HANDLE; handle = this.byJob.next(handle)) {
+      const isOfJob = this.slot.get(handle) === slot && this.index.get(handle) === index;
+      if (isOfJob && this.expiresAtMs.get(handle) > nowMs) found.push(handle);
+    }
+    return found.sort((left, right) => this.fingerprints.compare(left, right)).map((handle) => this.read(handle));
+  }
+
+  /** Stores a reservation in place of any other one of its key. */
+  set(reservation: KeyReservation): void {
+    this.delete(reservation);
+    this.blocks.add(this.store(reservation));
+  }
+
+  delete({ fingerprint }: KeyReservation): void {
+    const handle = this.fingerprints.find(fingerprint);
+    if (handle !== undefined) this.remove(handle);
+  }
+
+  forgetExpired(nowMs: number, limit: number): void {
+    for (let removed = 0; removed < limit; removed += 1) {
+      const { first } = this.expiry;
+      if (first === undefined || this.expiresAtMs.get(first) > nowMs) return;
+      this.remove(first);
+    }
+  }
+
+  /** Restores a block from a checkpoint. Returns undefined if it is empty, or if one of its keys already exists. */
+  restore({ order, reservations }: ReservationsRow): Block<ReservationsRow> | undefined {
+    const handles: number[] = [];
+    for (const reservation of reservations) {
+      if (this.fingerprints.find(reservation.fingerprint) !== undefined) return undefined;
+      handles.push(this.store(reservation));
+    }
+    return handles.length === 0 ? undefined : this.blocks.restore(order, handles);
+  }
+
+  /** Puts the restored blocks in order, pausing after each. */
+  *finishRestore(): Generator<void> {
+    for (const _handles of this.blocks.finishRestore()) yield;
+  }
+
+  private store(reservation: KeyReservation): number {
+    const handle = this.handles.take();
+    this.fingerprints.add(handle, reservation.fingerprint);
+    this.slot.set(handle, reservation.slot);
+    this.index.set(handle, reservation.index);
+    this.handlerHash.set(handle, reservation.handlerHash);
+    this.uniqueForMs.set(handle, reservation.uniqueForMs);
+    this.expiresAtMs.set(handle, reservation.expiresAtMs ?? Infinity);
+    this.byJob.add(handle);
+    this.expiry.add(handle);
+    return handle;
+  }
+
+  private read(handle: number): KeyReservation {
+    const reservation = {
+      fingerprint: this.fingerprints.get(handle),
+      slot: this.slot.get(handle),
+      index: this.index.get(handle),
+      handlerHash: this.handlerHash.get(handle),
+      uniqueForMs: this.uniqueForMs.get(handle),
+    };
+    const expiresAtMs = this.expiresAtMs.get(handle);
+    return expiresAtMs === Infinity ? reservation : Object.assign(reservation, { expiresAtMs });
+  }
+
+  private remove(handle: number): void {
+    this.blocks.remove(handle);
+    this.expiry.remove(handle);
+    this.byJob.remove(handle);
+    this.fingerprints.remove(handle);
+    this.handles.release(handle);
+  }
+
+  private expiresBefore(left: number, right: number): boolean {
+    const leftMs = this.expiresAtMs.get(left);
+    const rightMs = this.expiresAtMs.get(right);
+    return leftMs === rightMs ? this.fingerprints.compare(left, right) < 0 : leftMs < rightMs;
+  }
+
+  private hashOfJob(slot: number, index: number): number {
+    return this.lanes
+      .begin(0)
+      .word(slot | 0)
+      .word(index)
+      .finish().a;
+  }
+}
