@@ -232,6 +232,48 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     }
   });
 
+  it('unread messages for a key, and a clean-up that is held up or unfinished, need attention until they are dealt with', async () => {
+    const { client, addresses, token } = cluster;
+    const account = defineHandler<null>('account');
+    const cruise = defineHandler<null>('cruise', { queue: 'cruises', cleanUpTimeoutMs: 3_600_000 });
+    const handlers = [account.handler(() => undefined), cruise.handler(({ sleep }) => sleep('sail', 3_600_000))];
+    const worker = new SynodWorker({ addresses, token, workerId: 'harbour', handlers, log: false });
+    await worker.start();
+    try {
+      const deposit = await client.send({ ...account.job(null), uniqueKey: 'ada' }, 'deposit', 5);
+      await client.wait(deposit.jobId);
+      const { jobId } = await client.submit(cruise.job(null));
+      await page.goto(`${base}/jobs/${jobId}`);
+      await see(page, 'Wake now');
+      await client.queues.pause('cruises');
+      await client.cancel(jobId);
+      await page.goto(base);
+      const attention = card('Needs attention');
+      await see(attention, /can’t clean up: .*cruises is paused/, 'with the key ada succeeded with 1 unread message');
+      expect(await pageFlaws(page)).toEqual([]);
+
+      await client.cancel(jobId, { force: true });
+      await page.reload();
+      await see(attention, /cruise.* ended without finishing its clean-up/);
+
+      await client.queues.resume('cruises');
+      await client.retry(jobId);
+      await client.cancel(jobId);
+      await client.wait(jobId);
+      await page.reload();
+      await see(attention, 'with the key ada');
+      expect(await attention.textContent()).not.toContain('cruise');
+
+      await page.goto(`${base}/jobs?needsAttention=true`);
+      await see(page, 'account');
+      expect(await page.getByRole('table').textContent()).not.toContain('cruise');
+      await client.delete(deposit.jobId);
+      expect(await client.bulk.count({ needsAttention: true, handler: 'account' })).toMatchObject({ total: 0 });
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
+  });
+
   it('a stuck workflow needs attention and says why, to those who may see its queue', async () => {
     const { client } = cluster;
     await client.queues.pause('night', { reason: MARKUP });

@@ -24,11 +24,13 @@
       as: trip
     - until: $trip
       expect: { waitReason: signal, cleanUp: { state: running } }
+    - { list: { needsAttention: true }, expect: [] }
     - cancel: $trip
     - signal: $trip.release
     - wait: $trip
       expect: { state: failed, cleanUp: { state: failed, failure: { type: DurableStepError } } }
     - untilRan: { alarm: 1 }
+    - { list: { needsAttention: true }, expect: [$trip] }
     - retry: $trip
       with: { fromEntry: hotel }
       refused: { code: failedPrecondition }
@@ -36,6 +38,7 @@
       expect: { journal: { resumesCleanUp: true } }
     - wait: $trip
       expect: { state: failed, cleanUp: { state: finished } }
+    - { list: { needsAttention: true }, expect: [] }
     - retry: $trip
       refused: { code: failedPrecondition }
     - retry: $trip

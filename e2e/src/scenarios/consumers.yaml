@@ -9,6 +9,24 @@
     - wait: $order
       expect: { result: [charge, [1], ship], journal: { unreadCount: 1, passedOnTo: null } }
     - ran: { charge: 1, ship: 1 }
+    - { list: { needsAttention: true }, expect: [] }
+
+- name: an order with uniqueForMs needs no attention for its unread message
+  actions:
+    - { send: { uniqueKey: order, uniqueForMs: 600000, script: [{ step: ship }] }, topic: paid, data: 1, as: order }
+    - { wait: $order, expect: { state: succeeded, journal: { unreadCount: 1 } } }
+    - { list: { needsAttention: true }, expect: [] }
+
+- name: a job that succeeds with an unread message for its key needs attention until it is deleted
+  actions:
+    - { send: { uniqueKey: account, script: [{ pause: closing }] }, topic: deposit, data: 1, as: account }
+    - { list: { needsAttention: true }, expect: [] }
+    - resume: closing
+    - wait: $account
+    - { list: { needsAttention: true }, expect: [$account] }
+    - { count: { needsAttention: true }, expect: { total: 1 } }
+    - { deleteMany: { needsAttention: true }, expect: { jobIds: [$account] } }
+    - { list: { needsAttention: true }, expect: [] }
 
 - name: a last receive that found nothing takes a message that comes before the return
   actions:
@@ -35,6 +53,7 @@
     - resume: closing
     - wait: $first
       expect: { state: succeeded, journal: { unreadCount: 1, passedOnCount: 2 } }
+    - { list: { needsAttention: true }, expect: [] }
     - untilRan: [handle 1, closing, handle 2, closing, handle 3, closing]
 
 - name: unread messages for a key go to its pending job

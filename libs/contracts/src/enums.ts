@@ -32,6 +32,7 @@ const { succeeded, failed, timedOut, cancelled, lost } = ENUM_NAMES.AttemptState
 
 export const attemptOutcomes = enumCodec({ succeeded, failed, timedOut, cancelled, lost });
 export const attemptStates = enumCodec(ENUM_NAMES.AttemptState);
+export const cleanUpStates = enumCodec(ENUM_NAMES.CleanUpState);
 export const containerNetworks = enumCodec(ENUM_NAMES.ContainerNetwork);
 export const executionModes = enumCodec(ENUM_NAMES.ExecutionMode);
 export const firingOutcomes = enumCodec(ENUM_NAMES.FiringOutcome);

@@ -26,11 +26,13 @@ export type { GivenDefinition } from './cluster/definitions.js';
 export { describeError } from './errors/describe-error.js';
 export {
   attemptStates,
+  cleanUpStates,
   firingOutcomes,
   jobStates,
   nodeKinds,
   overlapPolicies,
   placementVerdicts,
+  waitReasons,
   workerChanges,
 } from './enums.js';
 export type { DiskState, MemberRole, PlacementVerdict } from './enums.js';

@@ -4,7 +4,7 @@
  */
 
 /** For these fields of a filter, an unset value means false. */
-const SWITCHES: ReadonlySet<string> = new Set(['childJobs', 'awaitingSignal']);
+const SWITCHES: ReadonlySet<string> = new Set(['childJobs', 'awaitingSignal', 'needsAttention']);
 
 /** Returns the names of the conditions that are undefined, null, an empty string or an empty list. */
 export function emptyConditionsOf(filter: object): string[] {

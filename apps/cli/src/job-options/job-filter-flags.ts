@@ -19,6 +19,7 @@ export interface FilterFlags {
   readonly text?: string;
   readonly childJobs?: boolean;
   readonly awaitingSignal?: boolean;
+  readonly needsAttention?: boolean;
   readonly since?: number;
   readonly until?: number;
 }
@@ -41,6 +42,10 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--child-jobs', 'select steps and array tasks in place of their workflows and arrays')
     .option('--awaiting-signal', 'select only the steps and jobs that are waiting for a signal')
     .option(
+      '--needs-attention',
+      'only jobs whose clean-up is held up or did not finish, or that succeeded and left messages for their unique key unread',
+    )
+    .option(
       '--since <time>',
       'only jobs submitted at or after this time: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',
       pastTimeFlag('--since'),
@@ -61,6 +66,7 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     text: flags.text,
     childJobs: flags.childJobs,
     awaitingSignal: flags.awaitingSignal,
+    needsAttention: flags.needsAttention,
     sinceMs: flags.since,
     untilMs: flags.until,
   });

@@ -21,3 +21,9 @@ export function isTransient(error: unknown): boolean {
 export function withParameterNames(message: string): string {
   return message.replace(/(?:(?:specs|jobs)\[\d+\]\.)?param(?:s|Values)\["([\w-]+)"\]:/g, '$1');
 }
+
+/** Catches the error for a job or schedule that has been deleted, or is hidden from the user's token. */
+export function ignoreRefusal(error: unknown): undefined {
+  if (isTransient(error)) throw error;
+  return undefined;
+}

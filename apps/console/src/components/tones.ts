@@ -3,7 +3,7 @@ export const TONES = ['bad', 'warn', 'stale', 'busy', 'good', 'idle'] as const;
 export type Tone = (typeof TONES)[number];
 
 const WORDS: Readonly<Record<Tone, readonly string[]>> = {
-  bad: ['failed', 'expired', 'timedOut', 'lost', 'late', 'missed', 'unreachable', 'workerLost', 'unsent'],
+  bad: ['failed', 'expired', 'timedOut', 'lost', 'late', 'missed', 'unreachable', 'workerLost', 'unsent', 'unfinished'],
   warn: [
     'approval',
     'awaitsApproval',
@@ -25,6 +25,8 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'leaves',
     'backlog',
     'stuck',
+    'heldUp',
+    'unread',
     'cluster',
   ],
   stale: ['outdated'],

@@ -4,11 +4,13 @@ import { withBase } from '../api/public-url.js';
 import type { Cluster } from '../api/types.js';
 import { Field, Form, Select, toggled, useFields } from '../components/fields.js';
 import { navigate } from '../shell/router.js';
+import { spaced } from '../text/format.js';
 import { timeField } from '../text/times.js';
 import { isoOf, type JobFilter } from './job-filter.js';
 import { useStateCounts } from './state-counts.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'];
+const SWITCHES = ['outdated', 'needsAttention'] as const;
 const PARENT_FORMS = { '': 'As one job each', true: 'As their child jobs' };
 const JOB_ID = /^j[0-9][0-9a-z]{15}(\.[\w-]+)*$/;
 
@@ -22,7 +24,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
   const given = fieldsOf(filter);
   const [values, bind, setValues] = useFields(given);
   const further = Object.entries(given).filter(
-    ([name, value]) => name !== 'text' && name !== 'outdated' && value !== '',
+    ([name, value]) => !['text', ...SWITCHES].includes(name) && value !== '',
   );
   const [isOpen, setOpen] = useState(false);
   useLayoutEffect(() => setValues(given), [JSON.stringify(given)]);
@@ -67,14 +69,17 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
             {state} {countOf(state) && <strong>{countOf(state)}</strong>}
           </button>
         ))}
-        <button
-          type="button"
-          class="small pill"
-          aria-pressed={filter.outdated !== ''}
-          onClick={() => apply({ outdated: filter.outdated ? '' : 'true' })}
-        >
-          outdated
-        </button>
+        {SWITCHES.map((name) => (
+          <button
+            key={name}
+            type="button"
+            class="small pill"
+            aria-pressed={filter[name] !== ''}
+            onClick={() => apply({ [name]: filter[name] ? '' : 'true' })}
+          >
+            {spaced(name)}
+          </button>
+        ))}
         {!isOpen &&
           further.map(([name, value]) => (
             <span key={name} class="chip busy">

@@ -16,6 +16,7 @@ export function filterOf(parameters: URLSearchParams) {
     date: one('date'),
     worker: one('worker'),
     childJobs: one('childJobs') === 'true' ? 'true' : '',
+    needsAttention: one('needsAttention') === 'true' ? 'true' : '',
     outdated: one('outdated') === 'true' ? 'true' : '',
     since: isoOf(one('since')),
     until: isoOf(one('until')),
@@ -38,7 +39,15 @@ function parseTime(text: string): number {
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. That form has no `outdated`. */
-export function filterBody({ labels, since, until, childJobs, outdated: _outdated, ...others }: JobFilter): object {
+export function filterBody({
+  labels,
+  since,
+  until,
+  childJobs,
+  needsAttention,
+  outdated: _outdated,
+  ...others
+}: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);
   // A bulk action refuses empty conditions.
@@ -46,6 +55,7 @@ export function filterBody({ labels, since, until, childJobs, outdated: _outdate
   return {
     ...Object.fromEntries(conditions),
     childJobs: childJobs !== '',
+    ...(needsAttention !== '' && { needsAttention: true }),
     labels: Object.fromEntries(pairs),
     sinceMs: timeMs(since),
     untilMs: timeMs(until),

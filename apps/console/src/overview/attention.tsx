@@ -15,6 +15,7 @@ import { outcomeOf } from '../text/jobs.js';
 import { counted } from '../text/format.js';
 import { StuckJob, useStuckJobs } from '../workflow/stuck-jobs.js';
 import { newestFailure } from './newest-failure.js';
+import { readUndoneWork, type UndoneWork } from './undone-work.js';
 
 /** A queue is listed as backlogged once its oldest ready job has waited this long. */
 const BACKLOG_MS = 5 * MINUTE_MS;
@@ -26,7 +27,7 @@ type Alert = readonly [word: string, text: Children];
 
 /**
  * The overview card that lists the newest failure, pending approvals, stuck workflows, late or failing schedules,
- * outdated runs, unsent notifications and stuck queues.
+ * outdated runs, unsent notifications, stuck queues, and jobs with an unfinished clean-up or unread messages.
  */
 export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<QueueList> }) {
   const failedId = stats.data?.lastFailedJobId;
@@ -39,6 +40,7 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
   const stuck = useStuckJobs();
   const approvals = useLive<JobList>(APPROVALS_PATH, ['jobs'], { busyMs: 15_000 });
   const outdated = useLive<JobList>(OUTDATED_PATH, ['schedules'], { busyMs: 15_000 });
+  const undone = useLive('undone work', ['jobs', 'queues', 'workers'], { busyMs: 15_000, load: readUndoneWork });
   const alerts = [
     ...approvalAlerts(approvals.data),
     ...(stuck.data?.jobs ?? []).map((it): Alert => ['stuck', <StuckJob {...it} />]),
@@ -46,6 +48,7 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
     ...outdatedAlerts(outdated.data),
     ...(notified.data?.notifications ?? []).flatMap(notificationAlerts),
     ...(queues.data?.queues ?? []).flatMap(queueAlerts),
+    ...undoneAlerts(undone.data),
   ];
   const list = (some: readonly Alert[]) => (
     <ul class="list">
@@ -73,6 +76,7 @@ export function Attention({ stats, queues }: { stats: Live<Stats>; queues: Live<
       )}
       {stuck.data?.incomplete && <small>Not all running workflows were checked, so more may be stuck.</small>}
       {stuck.error && !queues.error && <small>{stuck.error}</small>}
+      {undone.error && !queues.error && <small>Clean-ups and unread messages were not checked: {undone.error}</small>}
     </Card>
   );
 }
@@ -95,6 +99,24 @@ function approvalAlerts(waiting: JobList | undefined): Alert[] {
   const noun = waiting.jobs.some(({ journal }) => journal) ? 'job' : 'step';
   const howMany = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, noun);
   return [['approval', <a href={withBase('/approvals')}>{howMany} to approve or reject</a>]];
+}
+
+function undoneAlerts(undone: UndoneWork | undefined): Alert[] {
+  if (undone === undefined) return [];
+  const alerts = undone.jobs.map(({ job, kind, text }): Alert => [
+    kind,
+    <>
+      Job <a href={withBase(path`/jobs/${job.jobId}`)}>{jobTitle(job)}</a> {text}
+      {job.finishedAtMs && (
+        <>
+          , <Ago timeMs={job.finishedAtMs} />
+        </>
+      )}
+    </>,
+  ]);
+  if (undone.hasMore)
+    alerts.push(['more', <a href={withBase('/jobs?needsAttention=true')}>All jobs that need attention</a>]);
+  return alerts;
 }
 
 function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Alert[] {

@@ -1,5 +1,5 @@
 import { path } from '../api/paths.js';
-import { isTransient } from '../api/problem.js';
+import { ignoreRefusal } from '../api/problem.js';
 import { read } from '../api/requests.js';
 import type { Job, JobList, ScheduleDay } from '../api/types.js';
 import { readDays } from '../calendar/use-days.js';
@@ -48,10 +48,4 @@ function cachingDayReader(stop: AbortSignal): DayReader {
 
 function readJob(jobId: string, stop: AbortSignal): Promise<Job | undefined> {
   return read<Job>(path`/v1/jobs/${jobId}`, stop).catch(ignoreRefusal);
-}
-
-/** A job or schedule may have been deleted, or be hidden from the user's token. */
-function ignoreRefusal(error: unknown): undefined {
-  if (isTransient(error)) throw error;
-  return undefined;
 }

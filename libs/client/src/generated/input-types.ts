@@ -557,6 +557,12 @@ export interface JobFilter {
    * refused.
    */
   readonly handler?: string;
+  /**
+   * If true, selects only the jobs, steps and array tasks whose clean-up is held up or didn't finish, and the
+   * jobs that succeeded although messages for their unique key were neither read nor passed on. The task store is
+   * not searched.
+   */
+  readonly needsAttention?: boolean;
 }
 
 /** Describes how, where and when a job runs. */

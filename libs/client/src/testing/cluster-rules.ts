@@ -5,6 +5,7 @@ import {
   cancelJobFromWire,
   cancelJobsFromWire,
   checkScheduleValues,
+  cleanUpStates,
   ContractError,
   countJobsFromWire,
   deleteJobsFromWire,
@@ -16,6 +17,7 @@ import {
   submitJobFromWire,
   submitJobsFromWire,
   triggerScheduleFromWire,
+  waitReasons,
 } from '@synod/contracts';
 import { CronError, dateAt, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
 import { expiryMs, matchesFilter, notBeforeMs, withoutTraceContext, type ScheduleSpec } from '@synod/jobs';
@@ -28,6 +30,7 @@ export const clusterRules = {
   cancelJobFromWire,
   cancelJobsFromWire,
   checkScheduleValues,
+  cleanUpStates,
   ContractError,
   countJobsFromWire,
   dateAt,
@@ -43,6 +46,7 @@ export const clusterRules = {
   submitJobFromWire,
   submitJobsFromWire,
   triggerScheduleFromWire,
+  waitReasons,
   withoutTraceContext,
 };
 

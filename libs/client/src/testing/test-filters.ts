@@ -9,6 +9,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
   // A cluster creates a child job only when it is to run. Until then, only its parent lists it.
   if (place && filter.parent === undefined && !hasStarted(found) && job.state !== 'JOB_STATE_EXPIRED') return false;
   const { scheduleId, date } = inputsOf(found);
+  const cleanUpState = clusterRules.cleanUpStates.fromWire(job.cleanUp?.state);
   const filtered = {
     state: clusterRules.jobStates.fromWire(job.state) ?? 'ready',
     submittedAtMs: Number(job.submittedAtMs),
@@ -16,6 +17,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
       queue: spec.queue,
       labels: spec.labels,
       uniqueKey: spec.uniqueKey,
+      ...(Number(spec.uniqueForMs) > 0 && { uniqueForMs: Number(spec.uniqueForMs) }),
       inputs: { date },
       // Only a search by text or handler needs this conversion.
       get task() {
@@ -25,7 +27,8 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
     firing: job.scheduleId ? { scheduleId } : undefined,
     part: place && { parent: place.parent.job.jobId, index: place.index, step: place.step?.name ?? '', scheduleId },
     parts: children ?? spec.workflow ?? spec.array ?? undefined,
-    waitReason: job.waitReason === 'WAIT_REASON_SIGNAL' ? ('signal' as const) : undefined,
+    waitReason: clusterRules.waitReasons.fromWire(job.waitReason),
+    journal: { cleanUp: cleanUpState && { state: cleanUpState }, mailbox: found.journal.mailbox },
     attempts: job.attempts.map(({ workerId = '' }) => ({ workerId })),
   };
   return clusterRules.matchesFilter(filtered, { ...filter, dateOfParent: () => date });

@@ -8,6 +8,7 @@ import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../model/records/jobs/job-filter.js';
+import { needsAttention } from '../model/records/jobs/needs-attention.js';
 import { isIndexed } from '../model/tables/jobs/job-index.js';
 import { isAssignedFirst } from '../model/storage/ordered-jobs.js';
 import type { JobList } from '../model/storage/job-list.js';
@@ -90,8 +91,17 @@ function checkJobs(state: JobsState): void {
 }
 
 function checkIndex({ jobs }: JobsState): void {
-  const { queues, schedules, workers, uniqueKeys, begun, children, signalWaits } = jobs.index;
-  const expected = { queues: 0, schedules: 0, workers: 0, uniqueKeys: 0, begun: 0, children: 0, signalWaits: 0 };
+  const { queues, schedules, workers, uniqueKeys, begun, children, signalWaits, attention } = jobs.index;
+  const expected = {
+    queues: 0,
+    schedules: 0,
+    workers: 0,
+    uniqueKeys: 0,
+    begun: 0,
+    children: 0,
+    signalWaits: 0,
+    attention: 0,
+  };
   for (const job of jobs.values()) {
     const isChild = job.part !== undefined;
     assert(children.has(job.handle) === isChild, 'J13 child jobs are apart', () => job.jobId);
@@ -99,6 +109,12 @@ function checkIndex({ jobs }: JobsState): void {
     const awaitsSignal = job.waitReason === 'signal';
     assert(signalWaits.has(job.handle) === awaitsSignal, 'J13 the waits for signals are apart', () => job.jobId);
     expected.signalWaits += awaitsSignal ? 1 : 0;
+    assert(
+      attention.has(job.handle) === needsAttention(job),
+      'J13 jobs that need attention are apart',
+      () => job.jobId,
+    );
+    expected.attention += needsAttention(job) ? 1 : 0;
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: JobList): boolean => list.has(job.handle);
@@ -126,6 +142,7 @@ function checkIndex({ jobs }: JobsState): void {
     begun: begun.size,
     children: children.size,
     signalWaits: signalWaits.size,
+    attention: attention.size,
   };
   const isExact = Object.entries(expected).every(([name, count]) => found[name as keyof typeof found] === count);
   assert(isExact, 'J13 the index holds nothing else', () => JSON.stringify({ expected, found }));

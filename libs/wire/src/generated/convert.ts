@@ -2945,6 +2945,7 @@ export interface GivenJobFilter {
   readonly date?: string | undefined;
   readonly uniqueKey?: string | undefined;
   readonly handler?: string | undefined;
+  readonly needsAttention?: boolean | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -2962,6 +2963,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     date: given.date,
     uniqueKey: given.uniqueKey,
     handler: given.handler,
+    needsAttention: given.needsAttention,
   };
 }
 
@@ -3470,6 +3472,7 @@ export interface GivenListJobsRequest {
   readonly uniqueKey?: string | undefined;
   readonly outdated?: boolean | undefined;
   readonly handler?: string | undefined;
+  readonly needsAttention?: boolean | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -3492,6 +3495,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     uniqueKey: given.uniqueKey,
     outdated: given.outdated,
     handler: given.handler,
+    needsAttention: given.needsAttention,
   };
 }
 

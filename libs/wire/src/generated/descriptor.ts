@@ -6800,6 +6800,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "needsAttention": {
+                  "type": "bool",
+                  "id": 250
                 }
               }
             },
@@ -8060,6 +8064,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "needsAttention": {
+                  "type": "bool",
+                  "id": 250
                 }
               }
             },

@@ -1021,6 +1021,10 @@ class JobFilter(TypedDict, total=False):
     handler: str
     """Only jobs of the handler with exactly this name. Set child_jobs to find workflow steps too. An empty
     name is refused."""
+    needs_attention: bool
+    """If true, selects only the jobs, steps and array tasks whose clean-up is held up or didn't finish, and
+    the jobs that succeeded although messages for their unique key were neither read nor passed on. The
+    task store is not searched."""
 
 
 class ListOptions(TypedDict, total=False):
@@ -1066,6 +1070,10 @@ class ListOptions(TypedDict, total=False):
     handler: str
     """Only jobs of the handler with exactly this name. Set child_jobs to find workflow steps too. An empty
     name is refused."""
+    needs_attention: bool
+    """If true, selects only the jobs, steps and array tasks whose clean-up is held up or didn't finish, and
+    the jobs that succeeded although messages for their unique key were neither read nor passed on. The
+    task store is not searched."""
 
 
 class CancelOptions(TypedDict, total=False):

@@ -69,12 +69,20 @@ async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[
   return { jobs, notKept };
 }
 
-function columns(session: CliSession, jobs: readonly Job[], { outdated }: JobsFlags) {
+function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAttention }: JobsFlags) {
   const { paint } = session;
   const leading = [
     { title: 'job', value: (job: Job) => jobName(job) },
     { title: 'state', value: (job: Job) => paintState(paint, stateOf(job)) + outdatedMark(job, paint) },
   ];
+  if (needsAttention) {
+    return [
+      ...leading,
+      { title: 'queue', value: (job: Job) => job.spec.queue ?? '', shrinks: true },
+      { title: 'task', value: (job: Job) => taskWithProgress(job), shrinks: true },
+      { title: 'cause', value: attentionCause },
+    ];
+  }
   if (outdated) {
     return [
       ...leading,
@@ -94,6 +102,11 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated }: JobsFl
     { title: 'submitted', value: submitted(localTime), narrow: submitted(shortLocalTime), dispensable: 5 },
     { title: 'took', value: took, align: 'right' as const, dispensable: 2 },
   ];
+}
+
+function attentionCause({ cleanUp }: Job): string {
+  if (cleanUp === undefined) return 'unread messages';
+  return cleanUp.state === 'running' ? 'clean-up held up' : 'clean-up not finished';
 }
 
 /** The exit status of a check that answered "not yet" would look like a failure. */

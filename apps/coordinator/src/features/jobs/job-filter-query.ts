@@ -13,6 +13,7 @@ export const FILTER_FIELDS = [
   'text',
   'childJobs',
   'awaitingSignal',
+  'needsAttention',
 ];
 
 export const SUBMITTED_TIMES = {

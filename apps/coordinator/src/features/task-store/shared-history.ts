@@ -76,6 +76,8 @@ export class SharedHistory {
     limit: number,
     countLoaded?: CountLoaded,
   ): Promise<HistoryPage> {
+    // Every open console repeats this search, which would scan the store each time.
+    if (filter.needsAttention) return EMPTY_PAGE;
     const records: JobRecord[] = [];
     let from = beforeJobId;
     let scanned = 0;

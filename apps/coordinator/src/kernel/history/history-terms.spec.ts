@@ -31,6 +31,18 @@ describe('the search terms of finished jobs', () => {
     expect(history.recordOf).toHaveBeenCalledTimes(1);
   });
 
+  it('find a job that needs attention without reading any other record', async () => {
+    const records = (['finished', 'timedOut', 'finished'] as const).map((state, at) =>
+      aFinishedJob(at, {
+        journal: { entries: [], keptSignals: [], cleanUp: { state, deadlineMs: 1, afterAttempt: 1 } },
+      }),
+    );
+    const history = await historyOf(records);
+    const page = await searchHistory(history, { ...ALL, needsAttention: true }, undefined, 10);
+    expect(page.records).toEqual([records[1]]);
+    expect(history.recordOf).toHaveBeenCalledTimes(1);
+  });
+
   it('are not trusted for a unique key until the jobs of an older version have been indexed', async () => {
     const record = aFinishedJob(1, { spec: aSpec({ uniqueKey: 'k' }) });
     const history = await historyOf([record], [aFinishedJob(1)]);

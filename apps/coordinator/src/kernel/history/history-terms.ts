@@ -1,5 +1,5 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
-import { childGroupOf, isTraceLabel, scheduleIdOf } from '@synod/jobs';
+import { childGroupOf, isTraceLabel, needsAttention, scheduleIdOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // The fields by which finished jobs can be searched. The search index stores a short hash of each field and value,
@@ -7,7 +7,17 @@ import type { JobTerms } from '@synod/storage';
 // same hash, so a search must check each job that it finds. Trace labels have no terms, because nearly every job would
 // add an index row of its own.
 
-const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup', 'keyLow', 'keyHigh'] as const;
+const FIELDS = [
+  'state',
+  'queue',
+  'schedule',
+  'worker',
+  'label',
+  'partGroup',
+  'keyLow',
+  'keyHigh',
+  'attention',
+] as const;
 const TERMS_PER_FIELD = 1_024;
 
 /**
@@ -27,7 +37,8 @@ function termOf(field: (typeof FIELDS)[number], value: string): number {
  */
 export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, readonly number[]> {
   const terms = new Map<number, number[]>();
-  for (const [number, { state, spec, firing, attempts, part }] of records.entries()) {
+  for (const [number, record] of records.entries()) {
+    const { state, spec, firing, attempts, part, journal } = record;
     const add = (field: (typeof FIELDS)[number], value: string): void => {
       const term = termOf(field, value);
       const numbers = terms.get(term);
@@ -36,6 +47,7 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     };
     add('state', state);
     add('queue', spec.queue);
+    if (journal !== undefined && needsAttention(record)) add('attention', '');
     if (part !== undefined) add('partGroup', `${part.parent} ${childGroupOf(part.index)}`);
     const scheduleId = scheduleIdOf({ firing, part });
     if (scheduleId !== undefined) add('schedule', scheduleId);
@@ -56,6 +68,7 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
 export function termsOfFilter(filter: JobFilter, hasKeyTerms: boolean): JobTerms {
   const { states, queue, schedule = '', worker = '', labels = {}, uniqueKey, parent, partGroup } = filter;
   const terms: number[][] = [];
+  if (filter.needsAttention) terms.push([termOf('attention', '')]);
   if (uniqueKey !== undefined && hasKeyTerms) terms.push([termOf('keyLow', uniqueKey)], [termOf('keyHigh', uniqueKey)]);
   for (const [name, value] of Object.entries(labels)) {
     if (!isTraceLabel(name)) terms.push([termOf('label', labelText(name, value))]);

@@ -11,7 +11,7 @@ from synod.errors import InvalidArgumentError
 OMITTED: Any = ...
 """The default of `job_ids`, which tells ids that were left out from a variable that is None."""
 
-_SWITCHES = ("child_jobs", "awaiting_signal")
+_SWITCHES = ("child_jobs", "awaiting_signal", "needs_attention")
 """For these fields of a filter, None means False."""
 
 

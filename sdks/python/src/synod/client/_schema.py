@@ -304,6 +304,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "date": Field("date", "string", has_presence=True),
         "unique_key": Field("uniqueKey", "string", has_presence=True),
         "handler": Field("handler", "string", has_presence=True),
+        "needs_attention": Field("needsAttention", "bool"),
     },
     "ListOptions": {
         "page_size": Field("pageSize", "int32"),
@@ -323,6 +324,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "unique_key": Field("uniqueKey", "string", has_presence=True),
         "outdated": Field("outdated", "bool"),
         "handler": Field("handler", "string", has_presence=True),
+        "needs_attention": Field("needsAttention", "bool"),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
+from typing import Any
 
 from synod._journal import limits
 from synod.context import Context
@@ -20,6 +22,24 @@ from synod.testing.journal_record import now
 
 class InMemoryCleanUps(InMemoryConsumers):
     """Only the waits that a test client skips count towards `clean_up_timeout`, so a slow test has the same outcome."""
+
+    def is_match(self, job_id: str, options: Mapping[str, Any]) -> bool:
+        if options.get("needs_attention") and not self._needs_attention(self._jobs[job_id]):
+            return False
+        return super().is_match(job_id, options)
+
+    def _needs_attention(self, job: Job) -> bool:
+        if job.clean_up is None:
+            return self._has_stranded_messages(job)
+        if job.clean_up.state == "running":
+            return job.state == "ready" or job.wait_reason == "uniqueKey"
+        return job.clean_up.state != "finished"
+
+    def _has_stranded_messages(self, job: Job) -> bool:
+        record = self._records.get(job.job_id)
+        if record is None or job.state != "succeeded" or job.spec.get("unique_for"):
+            return False
+        return any(id(message) in record.sent_by_key for message in record.mailbox)
 
     def cancel(self, job_id: str, reason: str, *, force: bool = False) -> CancelResult:
         with self._lock:

@@ -25,7 +25,9 @@ _CONDITIONS: Mapping[str, Callable[[Job, Any], bool]] = {
     # No run is outdated here, because no run waits for another.
     "outdated": lambda job, _: False,
 }
-_SELECTING_CHILDREN = ("parent", "child_jobs", "awaiting_signal")
+# `InMemoryCleanUps` applies `needs_attention`, because a `Job` doesn't say which messages were sent to its key.
+_SUPPORTED = {*_CONDITIONS, "needs_attention", "page_size", "view"}
+_SELECTING_CHILDREN = ("parent", "child_jobs", "awaiting_signal", "needs_attention")
 
 
 def check_filter(options: ListOptions) -> None:
@@ -35,7 +37,7 @@ def check_filter(options: ListOptions) -> None:
         raise invalid("handler", "is empty: give a name, or leave it out")
     if options.get("awaiting_signal") and set(options.get("states") or ()) - {"waiting"}:
         raise invalid("states", "can only be waiting for jobs that await a signal: leave it out")
-    if unsupported := {name for name, value in options.items() if value} - {*_CONDITIONS, "page_size", "view"}:
+    if unsupported := {name for name, value in options.items() if value} - _SUPPORTED:
         raise needs_cluster(f"listing by {min(unsupported)}")
 
 

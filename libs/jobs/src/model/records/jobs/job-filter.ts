@@ -1,4 +1,5 @@
 import type { JobId, JobRecord, JobState } from './job.js';
+import { needsAttention, type AttentionFields } from './needs-attention.js';
 import { containsText } from './text-search.js';
 import { childGroupOf } from '../workflows/workflow.js';
 
@@ -25,6 +26,8 @@ export interface JobFilter {
   readonly childJobs?: boolean;
   /** Matches the `wait` steps and handler jobs that are waiting for a signal. */
   readonly awaitingSignal?: boolean;
+  /** Matches the jobs and child jobs for which `needsAttention` holds. */
+  readonly needsAttention?: boolean;
   /** Matches jobs whose run is for this day, such as `2026-12-20`. */
   readonly date?: string;
   /**
@@ -44,12 +47,11 @@ export interface JobFilter {
 }
 
 /** The fields of a job that filters read. */
-export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
-  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs' | 'uniqueKey'>;
+export interface FilteredJob extends AttentionFields, Pick<JobRecord, 'submittedAtMs'> {
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs' | 'uniqueKey' | 'uniqueForMs'>;
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
-  readonly waitReason?: JobRecord['waitReason'] | undefined;
   readonly attempts: readonly { readonly workerId: string }[];
 }
 
@@ -59,6 +61,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   const { states, queue, labels = {}, schedule = '', worker = '', sinceMs = 0, untilMs = Infinity } = filter;
   if (!matchesParent(job, filter)) return false;
   if (filter.awaitingSignal && job.waitReason !== 'signal') return false;
+  if (filter.needsAttention && !needsAttention(job)) return false;
   if (states.length > 0 && !states.includes(state)) return false;
   if (submittedAtMs < sinceMs || submittedAtMs >= untilMs) return false;
   if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
@@ -90,6 +93,7 @@ function dateOf({ spec, firing, part }: FilteredJob, { dateOfParent }: JobFilter
 function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {
   const { parent, partGroup, worker = '', childJobs = false, awaitingSignal = false } = filter;
   if (childJobs && parts !== undefined) return false;
-  if (parent === undefined) return part === undefined || worker !== '' || childJobs || awaitingSignal;
+  const includesChildren = worker !== '' || childJobs || awaitingSignal || filter.needsAttention === true;
+  if (parent === undefined) return part === undefined || includesChildren;
   return part?.parent === parent && (partGroup === undefined || partGroup === childGroupOf(part.index));
 }

@@ -2,6 +2,7 @@ import { matchesFilter, scheduleIdOf } from '../../records/jobs/job-filter.js';
 import { parseJobId } from '../../records/jobs/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
 import type { JobFilter } from '../../records/jobs/job-filter.js';
+import { needsAttention } from '../../records/jobs/needs-attention.js';
 import { textSearchCost } from '../../records/jobs/text-search.js';
 import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
@@ -73,6 +74,8 @@ export class JobIndex {
   readonly begun: JobList;
   /** The `wait` steps and suspended jobs that wait for a signal. */
   readonly signalWaits: JobList;
+  /** The jobs for which `needsAttention` holds. Each of them has a journal. */
+  readonly attention: JobList;
   /** The child jobs of workflows and arrays, including those that are in no other index. */
   readonly children: JobList;
 
@@ -87,6 +90,7 @@ export class JobIndex {
     this.uniqueKeys = new JobsByUniqueKey(store.handles);
     this.begun = new JobList(store.handles);
     this.signalWaits = new JobList(store.handles);
+    this.attention = new JobList(store.handles);
     this.children = new JobList(store.handles);
   }
 
@@ -104,6 +108,7 @@ export class JobIndex {
   private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
+    if (job.journal !== undefined) this.updateAttention(job);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
     const scheduleId = scheduleIdOf(job);
@@ -114,6 +119,7 @@ export class JobIndex {
 
   remove(job: JobEntry): void {
     if (job.part !== undefined) this.children.remove(job.handle);
+    if (job.journal !== undefined) this.attention.remove(job.handle);
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
     this.uniqueKeys.remove(job);
@@ -127,10 +133,17 @@ export class JobIndex {
   moved(job: JobEntry, from: JobState): void {
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
     if (job.part?.quiet) return this.add(job);
+    if (job.journal !== undefined) this.updateAttention(job);
     const isBegun = hasBegun(job.state);
     if (isBegun === hasBegun(from)) return;
     if (isBegun) this.begun.insert(job.handle);
     else this.begun.remove(job.handle);
+  }
+
+  /** Must be called after each change of the job's state or journal. */
+  updateAttention(job: JobEntry): void {
+    if (needsAttention(job)) this.attention.insert(job.handle);
+    else this.attention.remove(job.handle);
   }
 
   /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
@@ -171,6 +184,8 @@ export class JobIndex {
    * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
    */
   private shortest(filter: JobFilter): JobList {
+    // The other lists lack the unfinished tasks of very large arrays.
+    if (filter.needsAttention) return this.attention;
     const { states, queue, schedule = '', worker = '', parent, childJobs, awaitingSignal } = filter;
     // A state without jobs needs no search. That shortcut isn't taken for child jobs, of which `begun` lacks some.
     const isUnused = (state: JobState): boolean => this.counts[state] === 0 && parent === undefined && !childJobs;

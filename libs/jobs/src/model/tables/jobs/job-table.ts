@@ -266,6 +266,7 @@ export class JobTable {
     const isRefiled = job.state === 'ready' && featuresOfJournal(journal) !== featuresOfJournal(job.journal);
     if (isRefiled) this.queues.of(job).moved(job, 'ready', undefined);
     job.journal = journal;
+    this.index.updateAttention(job);
     if (isRefiled) this.queues.of(job).moved(job, undefined, 'ready');
     this.touch(job);
   }

@@ -17,6 +17,7 @@ export interface JobFilter {
   'date'?: (string) | undefined;
   'uniqueKey'?: (string) | undefined;
   'handler'?: (string) | undefined;
+  'needsAttention'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
@@ -38,6 +39,7 @@ export interface JobFilter__Output {
   'date'?: (string);
   'uniqueKey'?: (string);
   'handler'?: (string);
+  'needsAttention': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";

@@ -23,6 +23,7 @@ export interface ListJobsRequest {
   'uniqueKey'?: (string) | undefined;
   'outdated'?: (boolean) | undefined;
   'handler'?: (string) | undefined;
+  'needsAttention'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
@@ -49,6 +50,7 @@ export interface ListJobsRequest__Output {
   'uniqueKey'?: (string);
   'outdated': (boolean);
   'handler'?: (string);
+  'needsAttention': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
