@@ -224,7 +224,7 @@ export type {
   TryCounts,
 } from './worker/handlers/context.js';
 export { defineHandler } from './worker/handlers/define-handler.js';
-export type { HandlerDefinition, HandlerOptions } from './worker/handlers/define-handler.js';
+export type { HandlerDefinition, HandlerJobOptions, HandlerOptions } from './worker/handlers/define-handler.js';
 export type { WorkerHandlers } from './worker/handlers/handlers.js';
 export type { PayloadIssue, PayloadSchema, PayloadVerdict } from './worker/handlers/schema.js';
 export { INVALID_PAYLOAD, typedHandler } from './worker/handlers/typed-handler.js';

@@ -76,6 +76,16 @@ def test_a_wrong_result_is_refused_on_both_sides() -> None:
         double.decode_result(b'"2"')
 
 
+def test_a_definition_can_make_its_payloads_secret_unless_a_job_says_otherwise() -> None:
+    def charge(card: int) -> None: ...
+
+    local = synod.handler("charge", secret_payload=True)(charge)
+    remote = synod.remote_handler("charge", secret_payload=True)(charge)
+    for definition in (local, remote):
+        assert definition.job(1).spec == {"handler": {"handler": "charge", "payload": b"1", "secret_payload": True}}
+        assert definition.job(1, secret_payload=False).spec == {"handler": {"handler": "charge", "payload": b"1"}}
+
+
 def test_the_error_for_a_secret_payload_has_no_details() -> None:
     assert double.job(1, secret_payload=True).spec["handler"]["secret_payload"]
     with pytest.raises(synod.InvalidPayload, match=r"^the secret payload is not what double takes$") as raised:

@@ -94,12 +94,12 @@ function expandShorthands(spec: JobSpec): GivenJobSpec {
   return given;
 }
 
-type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
+export type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   if (task.json === undefined) return task;
   if (task.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
-  const text = jsonText(task.json, placeInHandler('payload', task.handler), 'handler.json');
+  const text = jsonText(task.json, placeInHandler('payload', task.handler, task.secretPayload), 'handler.json');
   return Object.assign({}, task, { json: undefined, payload: Buffer.from(text) });
 }
 

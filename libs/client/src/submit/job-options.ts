@@ -52,10 +52,12 @@ export function snapshotOf<Value>(value: Value): Value {
   if (types.isUint8Array(value)) return Buffer.from(value) as Value;
   if (!isPlainObject(value)) return value;
   const copy: Record<string, unknown> = { ...value };
-  const { handler } = copy;
+  const { handler, secretPayload } = copy;
   for (const [key, field] of Object.entries(copy)) {
     const isPayload = key === 'json' && typeof handler === 'string' && field !== undefined;
-    copy[key] = isPayload ? JSON.parse(jsonText(field, placeInHandler('payload', handler))) : snapshotOf(field);
+    copy[key] = isPayload
+      ? JSON.parse(jsonText(field, placeInHandler('payload', handler, secretPayload === true)))
+      : snapshotOf(field);
   }
   return copy as Value;
 }

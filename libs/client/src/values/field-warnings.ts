@@ -7,6 +7,8 @@ export type FieldPath = readonly (string | number)[];
 export interface Place {
   readonly name: string;
   readonly owner: string;
+  /** If true, messages name no field of the value, because keys can be data. */
+  readonly isSecret?: boolean;
 }
 
 export interface Problem {
@@ -25,7 +27,8 @@ const MAX_PATH_CHARACTERS = 200;
 const reportedFields = new Map<string, Set<string>>();
 
 /** Warns once of a problem with a field. All items of an array count as the same field. */
-export function warnOfField({ name, owner }: Place, path: FieldPath, { code, text }: Problem): void {
+export function warnOfField({ name, owner, isSecret }: Place, fieldPath: FieldPath, { code, text }: Problem): void {
+  const path = isSecret ? [] : fieldPath;
   const problem = `${name} ${owner} ${text}`;
   const fields = reportedFields.get(problem) ?? new Set();
   const field = path.filter((key) => typeof key === 'string').join('.');
@@ -41,8 +44,8 @@ export function fieldName(name: string, path: FieldPath): string {
   return name + keys.join('').slice(0, MAX_PATH_CHARACTERS);
 }
 
-export function placeInHandler(name: string, handler: string): Place {
-  return { name, owner: `the handler ${handler}` };
+export function placeInHandler(name: string, handler: string, isSecret = false): Place {
+  return { name, owner: `the handler ${handler}`, isSecret };
 }
 
 /** Creates the problem of a value that doesn't arrive as it was sent. */

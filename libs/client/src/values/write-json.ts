@@ -16,17 +16,17 @@ export interface WrittenJson {
  * @throws SynodClientError `invalidArgument` if JSON can't hold the value
  */
 export function jsonText(value: unknown, place: Place, field = place.name): string {
-  const { text, changes } = writeJson(value, field);
+  const { text, changes } = writeJson(value, field, place.isSecret);
   warnOfChanges(place, changes);
   return text;
 }
 
 /**
- * Like {@link jsonText}, but returns the changes instead of warning of them.
+ * Like {@link jsonText}, but returns the changes instead of warning of them. With `isSecret`, an error has no details.
  * @throws SynodClientError `invalidArgument` if JSON can't hold the value
  */
-export function writeJson(value: unknown, field: string): WrittenJson {
-  const written = tryToWrite(value, field);
+export function writeJson(value: unknown, field: string, isSecret = false): WrittenJson {
+  const written = tryToWrite(value, field, isSecret);
   if (written === undefined) throw invalid(field, `can't be written as JSON: it is a ${typeof value}`);
   return written;
 }
@@ -36,13 +36,14 @@ export function warnOfChanges(place: Place, changes: readonly JsonChange[]): voi
 }
 
 /** Returns undefined for a value that has no JSON text, such as a function. */
-function tryToWrite(value: unknown, field: string): WrittenJson | undefined {
+function tryToWrite(value: unknown, field: string, isSecret: boolean): WrittenJson | undefined {
   try {
     const text = JSON.stringify(value) as string | undefined;
     if (text === undefined) return undefined;
     const { found, hasNegativeZero } = new JsonChanges(value);
     return { text: hasNegativeZero ? withNegativeZeros(value) : text, changes: found };
   } catch (error) {
+    if (isSecret) throw invalid(field, "can't be written as JSON");
     const path = pathOfBigInt(value);
     const why = path === undefined ? textOf(error) : `${fieldName(field, path)} is a bigint: send it as a string`;
     throw invalid(field, `can't be written as JSON: ${why}`);

@@ -9,8 +9,8 @@ def payload_size_problem(size_bytes: int, *, is_secret: bool, has_store: bool = 
     """Says why a payload is too large, in words that follow its name."""
     if is_secret and size_bytes > MAX_INLINE_PAYLOAD_BYTES:
         return (
-            f"has {size_bytes} bytes, but a secret payload may have only {MAX_INLINE_PAYLOAD_BYTES}, because the value "
-            "store keeps no secrets: store the data and pass its id"
+            f"has {size_bytes} bytes, but a secret payload may have only {MAX_INLINE_PAYLOAD_BYTES}: "
+            "store the data and pass its id"
         )
     return _size_problem(size_bytes, MAX_INLINE_PAYLOAD_BYTES, has_store)
 

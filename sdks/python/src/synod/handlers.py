@@ -35,7 +35,13 @@ if TYPE_CHECKING:
 
     from synod.models import JobOptions, JobSpec
 
-    class HandlerOptions(JobOptions, total=False):
+    class DefinitionOptions(JobOptions, total=False):
+        """The defaults for a handler's jobs."""
+
+        secret_payload: bool
+        """The cluster shows the payload, or a task's arguments, only to the worker."""
+
+    class HandlerOptions(DefinitionOptions, total=False):
         """The defaults for a handler's jobs, and the options that apply to every job that the function runs."""
 
         retry_for: type[BaseException] | Iterable[type[BaseException]] | None
@@ -71,9 +77,11 @@ class HandlerDefinition(Generic[Payload, Result]):
     """Whether another program implements the handler, perhaps in another language."""
     _signature_class = HandlerSignature
 
-    def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
+    def __init__(self, name: str, function: Callable[..., Any], options: DefinitionOptions) -> None:
         self.name = name
-        self.options = snapshot(options)
+        defaults = snapshot(options)
+        self._secret_payload = bool(defaults.pop("secret_payload", False))
+        self.options: JobOptions = defaults
         self.function = function
         self._signature = self._signature_class(name, function)
         self.__doc__ = function.__doc__
@@ -82,21 +90,25 @@ class HandlerDefinition(Generic[Payload, Result]):
         return f"<synod handler {self.name!r}>"
 
     @overload
-    def job(self: HandlerDefinition[None, Result], **options: Unpack[JobOptions]) -> HandlerJob[Result]: ...
+    def job(
+        self: HandlerDefinition[None, Result], *, secret_payload: bool | None = None, **options: Unpack[JobOptions]
+    ) -> HandlerJob[Result]: ...
 
     @overload
     def job(
-        self, payload: Payload, *, secret_payload: bool = False, **options: Unpack[JobOptions]
+        self, payload: Payload, *, secret_payload: bool | None = None, **options: Unpack[JobOptions]
     ) -> HandlerJob[Result]: ...
 
     def job(
-        self, payload: Any = _NO_PAYLOAD, *, secret_payload: bool = False, **options: Unpack[JobOptions]
+        self, payload: Any = _NO_PAYLOAD, *, secret_payload: bool | None = None, **options: Unpack[JobOptions]
     ) -> HandlerJob[Result]:
         """Describes a job that calls this handler. `options` override the handler's defaults, unless they are None.
 
         The payload and the options are copied. With `secret_payload`, the cluster shows the payload only to the worker.
         Raises InvalidPayload, and warns with SynodWarning if the handler would get something else than `payload`.
         """
+        if secret_payload is None:
+            secret_payload = self._secret_payload
         try:
             data = self._encode_payload(payload, secret=secret_payload)
         except ValueError as error:
@@ -226,7 +238,7 @@ class Handler(HandlerDefinition[Payload, Result]):
         job_options: dict[str, Any] = dict(options)
         self.retry_for = checked_retry_for(job_options.pop("retry_for", None))
         self.soft_timeout = checked_soft_timeout(job_options.pop("soft_timeout", None), options.get("timeout"))
-        super().__init__(name, function, cast("JobOptions", job_options))
+        super().__init__(name, function, cast("DefinitionOptions", job_options))
         self._signature.warn_of_unclear_parameters()
 
     @cached_property
@@ -293,7 +305,7 @@ def handler(name: str, /, **options: Unpack[HandlerOptions]) -> _HandlerDecorato
 
 
 def remote_handler(
-    name: str, /, **options: Unpack[JobOptions]
+    name: str, /, **options: Unpack[DefinitionOptions]
 ) -> Callable[[Callable[[Payload], Result]], HandlerDefinition[Payload, Result]]:
     """Declares a handler that another program implements, in any language. Only the function's annotations are used."""
     _check_name(name)

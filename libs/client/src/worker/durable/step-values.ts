@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import { JOURNAL_VALUE_MAX_BYTES, PAYLOAD_MAX_BYTES } from '@synod/wire';
-import { placeInHandler, warnOfField } from '../../values/field-warnings.js';
-import { jsonText, writeJson, type WrittenJson } from '../../values/write-json.js';
+import { placeInHandler } from '../../values/field-warnings.js';
+import { jsonText, warnOfChanges, writeJson, type WrittenJson } from '../../values/write-json.js';
 import { sizeProblem } from '../stored-values/too-large.js';
 import { DurableStepError } from './errors.js';
 
@@ -25,8 +25,8 @@ export function encodeStepValue(
   if (value === undefined) return '';
   const { text, changes } = writeResult(name, value, hasSecretPayload);
   // The warning doesn't name the step, because a loop over many steps would then warn for each of them.
-  const place = { name: 'result', owner: `a step of the handler ${handlerName}` };
-  for (const { path, problem } of changes) warnOfField(place, hasSecretPayload ? [] : path, problem);
+  const place = { name: 'result', owner: `a step of the handler ${handlerName}`, isSecret: hasSecretPayload };
+  warnOfChanges(place, changes);
   const tooLarge = sizeProblem(Buffer.byteLength(text), JOURNAL_VALUE_MAX_BYTES, hasStore);
   if (tooLarge === undefined) return text;
   throw new DurableStepError(`the result of the step "${name}" ${tooLarge}`);

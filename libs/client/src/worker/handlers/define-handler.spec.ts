@@ -93,3 +93,36 @@ it('a default duplicate policy is sent only with a unique key, even if the key i
   // A policy that is given for one job is sent, so that the cluster reports the missing key.
   expect(specToWire(refresh.job(1, { onDuplicate: 'drop' })).onDuplicate).toBe('DUPLICATE_POLICY_DROP');
 });
+
+describe('a secret payload', () => {
+  afterEach(() => jest.restoreAllMocks());
+
+  it('a job is secret if its options say so, or else if its definition does', () => {
+    const plain = defineHandler('charge');
+    const secret = defineHandler('charge', { secretPayload: true });
+    const jobs = [
+      plain.job(1, { secretPayload: true }),
+      secret.job(1),
+      secret.job(undefined, { secretPayload: undefined }),
+      secret.job(1, { secretPayload: false }),
+      plain.job(1),
+    ];
+    expect(jobs.map((job) => specToWire(job).handler?.secretPayload === true)).toEqual([
+      true,
+      true,
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('the sender’s errors and warnings quote no part of a secret payload', () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const limits = defineHandler('limits', { payload: z.record(z.string(), z.number()), secretPayload: true });
+    expect(() => limits.job({ hunter2: NaN })).toThrow(/is not what limits takes: the details are hidden/);
+    expect(() => limits.job({ hunter2: 1n as never })).toThrow(/can't be written as JSON\W*$/);
+    specToWire({ handler: { handler: 'untyped', json: { hunter2: NaN }, secretPayload: true } });
+    expect(emitWarning).toHaveBeenCalledTimes(2);
+    expect(JSON.stringify(emitWarning.mock.calls)).not.toContain('hunter2');
+  });
+});

@@ -1,4 +1,5 @@
 import { invalid } from '../../convert/checks.js';
+import type { Writable } from '../../convert/spec.js';
 import type { JobOptions } from '../../generated/api-types.js';
 import { mergedOptions, snapshotOf } from '../../submit/job-options.js';
 import type { HandlerJob } from '../../types.js';
@@ -9,10 +10,16 @@ import type { Handler, NamedHandler, RetryMethods, TryCounts } from './context.j
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { isPromiseLike, whenResolved } from '../../promises.js';
 import { issuesText, type PayloadSchema } from './schema.js';
-import { typedHandler, type TypedContext } from './typed-handler.js';
+import { taskOf, typedHandler, type TypedContext } from './typed-handler.js';
+
+/** The options of a job that a handler definition creates. */
+export interface HandlerJobOptions extends JobOptions {
+  /** If true, only the worker gets the payload, the results of the job's steps and its messages. */
+  readonly secretPayload?: boolean | undefined;
+}
 
 /** The options of a handler definition: default options for its jobs, and schemas for its payload and result. */
-export interface HandlerOptions<Payload, Result, Input> extends JobOptions {
+export interface HandlerOptions<Payload, Result, Input> extends HandlerJobOptions {
   /** The payload's schema, checked when a job is created and again by the worker. By default, any JSON is accepted. */
   readonly payload?: PayloadSchema<Payload, Input>;
   /**
@@ -31,7 +38,9 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
    * @throws SynodClientError `invalidArgument` if the payload can't be written as JSON, or doesn't match the schema
    */
   job(
-    ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
+    ...given: undefined extends Input
+      ? [payload?: Input, options?: HandlerJobOptions]
+      : [payload: Input, options?: HandlerJobOptions]
   ): HandlerJob<Result>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
   handler(
@@ -57,19 +66,26 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
   name: string,
   { payload: schema = ANY, result: resultSchema = ANY, ...given }: HandlerOptions<Payload, Result, Input> = {},
 ): HandlerDefinition<Payload, Result, Input> {
-  const defaults: JobOptions = snapshotOf(given);
+  const defaults: HandlerJobOptions = snapshotOf(given);
   return {
     name,
-    job(payload?: Input, options?: JobOptions) {
-      const json = checkedPayload(name, schema, payload);
+    job(payload?: Input, options?: HandlerJobOptions) {
+      const merged: Writable<HandlerJobOptions> = mergedOptions(defaults, options);
+      const { secretPayload } = merged;
+      const json = checkedPayload(name, schema, payload, secretPayload);
       const handler = json === undefined ? { handler: name } : { handler: name, json };
-      return Object.assign(mergedOptions(defaults, options), { handler });
+      // In a job spec, the mark stands beside the payload.
+      delete merged.secretPayload;
+      if (secretPayload) Object.assign(handler, { secretPayload: true });
+      return Object.assign(merged, { handler });
     },
     handler(implementation) {
       const run = typedHandler(schema, (context) => {
         const { restart } = context;
         context.restart = (payload) =>
-          restart(payload === undefined ? undefined : checkedPayload(name, schema, payload));
+          restart(
+            payload === undefined ? undefined : checkedPayload(name, schema, payload, taskOf(context).secretPayload),
+          );
         return whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result));
       });
       jsonHandlers.add(run);
@@ -86,10 +102,12 @@ export function returnsJson(handler: Handler): boolean {
 /**
  * Returns a copy of the payload as the worker will receive it, and warns if the handler won't get what was given. The
  * schema validates that form too. If the schema validates asynchronously, only the worker refuses an invalid payload.
+ * Errors and warnings quote no part of a secret payload.
  */
-function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown): unknown {
-  const place = placeInHandler('payload', name);
-  const { text, changes } = payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload');
+function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown, isSecret = false): unknown {
+  const place = placeInHandler('payload', name, isSecret);
+  const { text, changes } =
+    payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload', isSecret);
   if (schema === ANY) {
     warnOfChanges(place, changes);
     return parsePayload(text);
@@ -100,7 +118,8 @@ function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: u
     if (validation.issues !== undefined) {
       // A change, such as a Set that became {}, is the likely reason.
       warnOfChanges(place, changes);
-      throw invalid('payload', `is not what ${name} takes: ${issuesText(validation.issues)}`);
+      const details = isSecret ? 'the details are hidden, because it is secret' : issuesText(validation.issues);
+      throw invalid('payload', `is not what ${name} takes: ${details}`);
     }
     const validated = { schema, input, output: validation.value };
     warnOfLastingChanges(place, payload, changes, validated);

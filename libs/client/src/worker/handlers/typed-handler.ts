@@ -97,7 +97,10 @@ function warnIfRounded(context: HandlerContext, payloadText: string): void {
 }
 
 /** Returns the handler task of the context's job. A context that a test has built may have no spec. */
-function taskOf({ spec }: Partial<HandlerContext>): { readonly handler?: string; readonly secretPayload?: boolean } {
+export function taskOf({ spec }: Partial<Pick<HandlerContext, 'spec'>>): {
+  readonly handler?: string;
+  readonly secretPayload?: boolean;
+} {
   return spec?.handler ?? {};
 }
 

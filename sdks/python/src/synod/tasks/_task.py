@@ -29,8 +29,6 @@ if TYPE_CHECKING:
     class TaskOptions(HandlerOptions, total=False):
         name: str
         """The name by which jobs call the task. Defaults to `module.qualname`, without `<locals>`."""
-        secret_payload: bool
-        """The cluster shows the arguments only to the worker."""
 
 
 _recordings: list[list[Task[..., Any]]] = []
@@ -54,7 +52,7 @@ class Task(TaskWithOptions[Parameters, Returned], Handler[Mapping[str, Any], Any
         name = defaults.pop("name", None)
         if name is not None and (not isinstance(name, str) or not name):
             raise TypeError(f"a task's name must be a str that is not empty, not {name!r}")
-        TaskWithOptions.__init__(self, self, {"secret_payload": defaults.pop("secret_payload", False)})
+        TaskWithOptions.__init__(self, self, {})
         Handler.__init__(self, name or default_name(function), function, cast("HandlerOptions", defaults))
         functools.update_wrapper(self, function, updated=())
         if sys.version_info >= (3, 12) and inspect.iscoroutinefunction(function):
@@ -85,8 +83,7 @@ class Task(TaskWithOptions[Parameters, Returned], Handler[Mapping[str, Any], Any
         if is_interactive(self.name):
             message = f"no worker can import the task {self.name!r}: define it in a file, or give it the worker's name"
             warn_once((self, "interactive"), message)
-        is_secret = bool(self._overrides["secret_payload"] if secret_payload is None else secret_payload)
-        return Handler.job(self, arguments, secret_payload=is_secret, **options)
+        return Handler.job(self, arguments, secret_payload=secret_payload, **options)
 
     def decode_payload(self, data: bytes, *, secret: bool = False) -> Mapping[str, Any]:
         try:
