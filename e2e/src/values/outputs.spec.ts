@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Job } from '@synod/client';
 import { createWorkDirectory } from '../harness/work-directory.js';
@@ -150,7 +150,7 @@ describe('files between steps (1 coordinator, 2 agents)', () => {
     const { script, open } = gate('value-is-lost');
     const jobId = await submit({
       jobs: {
-        make: { script: 'echo soon lost > file', outputs: ['file'] },
+        make: { script: 'head -c 4321 /dev/zero > file', outputs: ['file'] },
         // The last step runs on an agent that doesn't have the file in its cache.
         pause: { needs: ['make'], script, ...on('w1') },
         use: { needs: ['make', 'pause'], script: 'true', retries: 3, ...on('w2') },
@@ -160,7 +160,8 @@ describe('files between steps (1 coordinator, 2 agents)', () => {
     await untilRunning(`${jobId}.pause`);
     for (const entry of readdirSync(store, { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
-      if (entry.isFile() && readFileSync(path, 'utf8') === 'soon lost\n') rmSync(path);
+      // Objects are encrypted, so only the size identifies the file.
+      if (statSync(path, { throwIfNoEntry: false })?.size === 4321) rmSync(path);
     }
     open();
     await cluster.client.wait(jobId);

@@ -224,6 +224,7 @@ export { bundlesOf } from './model/records/values/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/values/bundle.js';
 export type { Output, ValueRef } from './model/records/values/value-ref.js';
 export {
+  ENCRYPTED_VALUES_LEVEL,
   VALUE_RETENTION_LEVEL,
   RESULT_COPIES_LEVEL,
   STORED_MESSAGES_LEVEL,

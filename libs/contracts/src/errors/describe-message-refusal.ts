@@ -39,7 +39,7 @@ function undeliverableText({ jobId, cause }: Undeliverable): string {
     case 'otherHandler':
       return `Job ${jobId} has this unique key, but another handler. Give each handler its own keys, for example by starting them with its name.`;
     case 'secretPayload':
-      return `The job has a secret payload, and the value store keeps no secrets. Send at most ${JOURNAL_VALUE_MAX_BYTES} bytes of data.`;
+      return `The job has a secret payload, so its messages never go to the value store. Send at most ${JOURNAL_VALUE_MAX_BYTES} bytes of data.`;
     default:
       return unreachable(cause);
   }

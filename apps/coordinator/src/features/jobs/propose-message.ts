@@ -33,7 +33,7 @@ export async function proposeMessage(
   const reply = await (message.dataRef ? propose(modules, message, call) : proposeLarge(modules, message, call));
   const refusal = refusalOf(reply);
   if (refusal?.code === 'messageUndeliverable' && refusal.cause === 'secretPayload') {
-    throw tooLarge(sizeBytes, 'because the job has a secret payload, and the value store keeps no secrets');
+    throw tooLarge(sizeBytes, 'because the job has a secret payload');
   }
   if (refusal !== undefined && modules.view.values.store() === undefined) throw tooLarge(sizeBytes, NEEDS_STORE);
   return reply;

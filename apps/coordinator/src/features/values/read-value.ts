@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { StoredValue } from '@synod/jobs';
 import { ValueStoreError } from '@synod/value-store';
 import type { ValueStore } from '@synod/value-store';
+import { decrypt } from './encryption.js';
 import type { Loss } from './value-errors.js';
 
 /**
@@ -9,16 +10,17 @@ import type { Loss } from './value-errors.js';
  * right, so that nobody receives the whole of a damaged value. Resolves with what is wrong with the object, if anything.
  */
 export async function readValue(
-  store: ValueStore,
+  store: Pick<ValueStore, 'read'>,
   sha256: string,
-  { object, sizeBytes }: StoredValue,
+  { object, sizeBytes, encryptionKey }: StoredValue,
   take: (chunk: Uint8Array) => Promise<void> | void,
 ): Promise<Loss | undefined> {
   const hash = createHash('sha256');
   let readBytes = 0;
   let held: Uint8Array | undefined;
   try {
-    for await (const chunk of store.read(object)) {
+    const stored = store.read(object);
+    for await (const chunk of encryptionKey === undefined ? stored : decrypt(stored, encryptionKey)) {
       readBytes += chunk.length;
       if (readBytes > sizeBytes) return 'damaged';
       hash.update(chunk);

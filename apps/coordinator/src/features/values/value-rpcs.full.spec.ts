@@ -14,7 +14,7 @@ import { request } from 'node:http';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { Metadata } from '@grpc/grpc-js';
-import { SynodWorker } from '@synod/client';
+import { defineHandler, SynodClient, SynodWorker } from '@synod/client';
 import { connect, messagesOf, receiveValue, sendValue, sourceOfBytes } from '@synod/rpc';
 import { services, VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireAssignment, WireSessionResponse } from '@synod/wire';
@@ -37,10 +37,6 @@ afterAll(async () => {
   values.close();
   await site.stop();
 });
-
-function objectOf(bytes: Buffer): string {
-  return objectsIn(store).find((path) => readFileSync(path).equals(bytes)) ?? '';
-}
 
 function metadataOf({ authorization }: Headers): Metadata {
   const metadata = new Metadata();
@@ -124,15 +120,41 @@ describe('the stored result of a durable step', () => {
       await eventually(async () =>
         expect((await coordinator.fetch(`/v1/jobs/${jobId}`)).json['state']).toBe('succeeded'),
       );
-      const [stored] = objectsIn(store)
-        .map((path) => readFileSync(path))
-        .filter((content) => content.includes(text));
-      if (stored === undefined) throw new Error('the result of the step is not in the store');
-      expect(await coordinator.download(jobId, stored)).toMatchObject(answer);
+      expect(await coordinator.download(jobId, Buffer.from(JSON.stringify(text)))).toMatchObject(answer);
     } finally {
       await worker.stop({ graceMs: 0 });
     }
   });
+});
+
+it('the store holds no plain text of a secret job’s steps, calls, result or refused message', async () => {
+  const secret = 'made-up-token';
+  const long = (what: string) => `${what} ${secret.repeat(30_000)}`;
+  const echo = defineHandler<string, string>('echo');
+  const sync = defineHandler('sync', { secretPayload: true });
+  const handlers = [
+    echo.handler(({ payload }) => `echo of ${payload}`),
+    sync.handler(async ({ step, call }) => {
+      const page = await step('page', () => long('page'));
+      return `${page} ${await call('echo', echo.job(long('payload')))}`;
+    }),
+  ];
+  const addresses = [coordinator.address];
+  const worker = new SynodWorker({ addresses, handlers });
+  const client = new SynodClient({ addresses });
+  const earlier = objectsIn(store);
+  try {
+    const { jobId } = await client.submit(sync.job(secret, { delayMs: 3_600_000 }));
+    await expect(client.send(jobId, 'rows', secret.repeat(400_000))).rejects.toThrow('secret payload');
+    await worker.start();
+    expect(await client.run(sync.job(secret))).toBe(`${long('page')} echo of ${long('payload')}`);
+  } finally {
+    await worker.stop({ graceMs: 0 });
+    client.close();
+  }
+  const added = objectsIn(store).filter((path) => !earlier.includes(path));
+  expect(added).toHaveLength(5);
+  expect(added.filter((path) => readFileSync(path).includes(secret))).toEqual([]);
 });
 
 describe('an upload', () => {
@@ -183,8 +205,9 @@ describe('a lost object', () => {
     ['is too long', 'VALUE_DAMAGED', (path: string) => appendFileSync(path, '!')],
   ])('that %s is reported as %s, until its content is uploaded again', async (_what, reason, damage) => {
     const bytes = randomBytes(2 * MIB);
+    const earlier = objectsIn(store);
     const jobId = await coordinator.submitWith(bytes);
-    damage(objectOf(bytes));
+    damage(objectsIn(store).find((path) => !earlier.includes(path)) ?? '');
     const answer = await coordinator.download(jobId, bytes);
     expect(answer).toMatchObject(refusedWith(500, reason));
     expect(answer.json['detail']).toContain(`in ${store}, read by coordinator c1`);

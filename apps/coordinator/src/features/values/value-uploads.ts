@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
-import { VALUE_RETENTION_LEVEL, VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
+import { ENCRYPTED_VALUES_LEVEL, VALUE_RETENTION_LEVEL, VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
 import type { Command, ValueRef } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -9,6 +9,7 @@ import type { ValueStore } from '@synod/value-store';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import { encrypt } from './encryption.js';
 import { readValue } from './read-value.js';
 import type { StoreAccess } from './store-access.js';
 import type { StoreMonitor } from './store-monitor.js';
@@ -26,6 +27,13 @@ export interface Upload {
   readonly chunks: AsyncIterable<Uint8Array>;
   /** The queue of the attempt that uploads the value. Absent for a client's upload. */
   readonly queue?: string;
+}
+
+interface WrittenObject {
+  readonly object: string;
+  /** The hash of the value as the caller has sent it. */
+  readonly sha256: string;
+  readonly encryptionKey: string | undefined;
 }
 
 const RENEW_INTERVAL_MS = VALUE_UPLOAD_LIFETIME_MS / 4;
@@ -50,9 +58,9 @@ export class ValueUploads {
         void this.tryTo({ type: 'renewValueUpload', object });
       });
       try {
-        const sha256 = await this.write(store, object, upload, pace);
-        await this.commit(store, { object, sha256, queue: upload.queue }, call);
-        return { sha256, sizeBytes };
+        const written = await this.write(store, object, upload, pace);
+        await this.commit(store, written, upload, call);
+        return { sha256: written.sha256, sizeBytes };
       } catch (error) {
         void this.abandon(store, object);
         throw access.describe(error);
@@ -75,12 +83,13 @@ export class ValueUploads {
     throw access.unavailable(`a copy of this cluster has written ${object}, so the next upload goes to a new folder`);
   }
 
-  /** Writes the object, and resolves with its hash. */
-  private async write(store: ValueStore, object: string, upload: Upload, pace: Pace): Promise<string> {
-    const { monitor } = this.modules;
+  private async write(store: ValueStore, object: string, upload: Upload, pace: Pace): Promise<WrittenObject> {
+    const { view, monitor } = this.modules;
     const hash = createHash('sha256');
+    const received = receivedChunks(upload, hash, pace);
+    const encrypted = view.featureLevel >= ENCRYPTED_VALUES_LEVEL ? encrypt(received) : undefined;
     try {
-      await store.write(object, receivedChunks(upload, hash, pace), upload.sizeBytes);
+      await store.write(object, encrypted?.chunks ?? received, upload.sizeBytes);
     } catch (error) {
       if (error instanceof ValueStoreError) monitor.noteWrite(error.message);
       // No commit will name this object, so its deletion needn't wait for a log entry, for which there may be no room.
@@ -88,12 +97,13 @@ export class ValueUploads {
       throw error;
     }
     monitor.noteWrite(undefined);
-    return hash.digest('hex');
+    return { object, sha256: hash.digest('hex'), encryptionKey: encrypted?.encryptionKey };
   }
 
   private async commit(
     store: ValueStore,
-    { object, sha256, queue }: { readonly object: string; readonly sha256: string; readonly queue: string | undefined },
+    { object, sha256, encryptionKey }: WrittenObject,
+    { queue }: Upload,
     call: CallContext,
   ): Promise<void> {
     const { view, access, proposeFor } = this.modules;
@@ -107,6 +117,7 @@ export class ValueUploads {
       sha256,
       ...(queue !== undefined && { queue }),
       ...(isLost && { replaces: earlier.object }),
+      ...(encryptionKey !== undefined && { encryptionKey }),
     };
     expectReply(await proposeFor(command, IN_PROGRESS, call), 'valueCommitted');
   }

@@ -1,4 +1,4 @@
-import { parseObjectName } from '@synod/jobs';
+import { ENCRYPTED_VALUES_LEVEL, parseObjectName } from '@synod/jobs';
 import type { SetValueStore, StoreTraces } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, VALUES } from '../world.js';
@@ -34,12 +34,14 @@ export const VALUE_ACTIONS: ActionTypes = {
       if (end === 'taken') await cluster.propose({ type: 'abortValueUpload', object, isTaken: true });
       if (end !== 'commit') return;
       const replaces = isRepair ? cluster.machine.values.find(sha256)?.object : undefined;
+      const encryptionKey = String(parseObjectName(object)?.objectId).padStart(64, 'e');
       await cluster.propose({
         type: 'commitValue',
         object,
         sha256,
         ...(queue && { queue }),
         ...(replaces && { replaces }),
+        ...(cluster.machine.featureLevel >= ENCRYPTED_VALUES_LEVEL && { encryptionKey }),
       });
     },
   }),

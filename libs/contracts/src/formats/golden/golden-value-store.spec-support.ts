@@ -13,6 +13,7 @@ const BODIES: readonly Command[] = [
   { type: 'abortValueUpload', object: 'f2/7' },
   { type: 'commitValue', object: 'f2/7', sha256: 'b2' },
   { type: 'commitValue', object: 'f2/7', sha256: 'b2', queue: 'q', replaces: 'f1/3' },
+  { type: 'commitValue', object: 'f2/7', sha256: 'b2', encryptionKey: 'd4' },
   { type: 'setValueStore', marker: 'm1', ...SETTINGS, adopt: ['f1'], traces: TRACES },
   { type: 'reviseAdoption', traces: TRACES },
   { type: 'reviseAdoption' },

@@ -78,6 +78,20 @@ describe('uploads', () => {
     expect(usage()).toMatchObject({ count: 1, usedBytes: VALUE.sizeBytes, unusedBytes: VALUE.sizeBytes });
   });
 
+  it('a value has the encryption key of the object that is kept, and none if that object is not encrypted', () => {
+    const keyAfter = (fields: { encryptionKey?: string; replaces?: string }) => {
+      driver.command({ type: 'commitValue', object: driver.begin(), sha256, ...fields });
+      return driver.machine.values.find(sha256)?.encryptionKey;
+    };
+    const first = '0f'.repeat(32);
+    const second = 'f0'.repeat(32);
+    expect(keyAfter({ encryptionKey: first })).toBe(first);
+    expect(keyAfter({ encryptionKey: second })).toBe(first);
+    expect(keyAfter({ encryptionKey: second, replaces: 'a/1' })).toBe(second);
+    expect(keyAfter({ replaces: 'a/3' })).toBeUndefined();
+    expect(keyAfter({ encryptionKey: first })).toBeUndefined();
+  });
+
   it('an uploader has a minute to name its value, even if another job has used that value meanwhile', () => {
     driver.setStore({ keepForMs: 0 });
     const single = driver.upload(aValue(2));

@@ -62,16 +62,19 @@ export function commitValue(
   command: CommitValue,
   envelope: CommandEnvelope,
 ): StoredReply {
-  const { sha256, queue, replaces } = command;
+  const { sha256, queue, replaces, encryptionKey } = command;
   const upload = findUpload(state, command.object);
   const uploaded = parseObjectName(command.object);
   if (upload === undefined || uploaded === undefined || !isSha256(sha256)) return UPLOAD_LOST;
+  if (encryptionKey !== undefined && !isSha256(encryptionKey)) return UPLOAD_LOST;
   state.valueUploads.delete(upload);
   const earlier = state.values.find(sha256);
   // The cluster that owns an inherited folder may delete the earlier object at any time.
   const keepsEarlier =
     earlier !== undefined && objectName(earlier) !== replaces && state.valueStore.owns(earlier.folder);
-  const kept = keepsEarlier ? earlier : { ...uploaded, sizeBytes: upload.sizeBytes };
+  const kept = keepsEarlier
+    ? earlier
+    : { ...uploaded, sizeBytes: upload.sizeBytes, ...(encryptionKey && { encryptionKey }) };
   const dropped = keepsEarlier ? uploaded : earlier;
   if (dropped !== undefined) dropObject(state, entry, dropped);
   state.values.set(sha256, {

@@ -33,6 +33,8 @@ export interface StoredValue {
   /** The name of the value's object in the store. */
   readonly object: string;
   readonly sizeBytes: number;
+  /** The key with which the object is encrypted, if it is. It must never be shown or logged. */
+  readonly encryptionKey: string | undefined;
 }
 
 export interface ValueUsage {
@@ -81,7 +83,7 @@ export function valuesView(current: () => JobsState): ValuesView {
     },
     find(sha256) {
       const object = current().values.find(sha256);
-      return object && { object: objectName(object), sizeBytes: object.sizeBytes };
+      return object && { object: objectName(object), sizeBytes: object.sizeBytes, encryptionKey: object.encryptionKey };
     },
     isUploadedBy: (value, uploader) => isUploadedBy(current(), value, uploader),
     isGarbage: (object) => isGarbage(current(), object),

@@ -79,7 +79,7 @@ export type SignalOutcome = ValueOf<typeof signalOutcome>;
 const undeliverableCause = word('finished', 'noHandler', 'atMostOnce', 'otherHandler', 'secretPayload');
 /**
  * Why a job can't get a message. With `otherHandler`, a job of another handler holds the unique key. With
- * `secretPayload`, the message's data needs the value store, which keeps no secrets.
+ * `secretPayload`, the message's data needs the value store, which takes no messages for such a job.
  */
 export type UndeliverableCause = ValueOf<typeof undeliverableCause>;
 

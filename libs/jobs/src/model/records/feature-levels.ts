@@ -170,6 +170,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 16,
     starts: [
+      'new values are encrypted in the value store',
       'unique keys that stay taken after their job has ended',
       'a declared consumer always passes on the messages for its key',
     ],
@@ -346,6 +347,9 @@ export const WHOLE_REQUESTS_LEVEL = 15;
 
 /** The feature level from which neither a jump of the time nor an adoption shortens the retention of values. */
 export const VALUE_RETENTION_LEVEL = 15;
+
+/** The feature level from which new values are encrypted, because every coordinator can decrypt them. */
+export const ENCRYPTED_VALUES_LEVEL = 16;
 
 /** The feature level from which unread messages don't restart a job, and retried consumers share their unique key. */
 export const FINAL_RETURNS_LEVEL = 15;

@@ -14,6 +14,7 @@ it.each<[string, Command]>([
     'the data and the secret payload of a message',
     { type: 'sendMessage', jobId: '', job, topic: 'add', data: `"${SECRET}"`, idempotencyKey: '' },
   ],
+  ['the key of a stored value', { type: 'commitValue', object: 'a/1', sha256: 'b2', encryptionKey: SECRET }],
   ['the payload of a restart', { type: 'reportAttempts', ...worker, reports: [report] }],
   ['the fingerprints of a call', { type: 'writeJournal', ...worker, writes: [{ ...ref, entry: call }] }],
 ])('an inspected command hides %s', (_what, command) => {

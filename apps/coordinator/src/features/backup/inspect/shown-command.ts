@@ -42,6 +42,8 @@ export function commandWithoutSecrets(command: Command): Command {
     case 'setSecret':
     case 'rekeySecret':
       return command.encrypted ? { ...command, encrypted: { ...command.encrypted, ciphertext: SECRET_MASK } } : command;
+    case 'commitValue':
+      return command.encryptionKey === undefined ? command : { ...command, encryptionKey: SECRET_MASK };
     case 'createToken':
       return { ...command, token: { ...command.token, hash: SECRET_MASK } };
     case 'stageBundle':

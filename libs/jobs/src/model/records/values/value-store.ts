@@ -121,6 +121,8 @@ export const commitValueCommand = record({
   queue: optional(text),
   /** An earlier object with this hash, which the coordinator has found missing or damaged. */
   replaces: optional(text),
+  /** The key with which the object is encrypted, as 64 hexadecimal digits in lower case (ADR 0098). */
+  encryptionKey: added(since(16, text), 'encryptionKey'),
 });
 /**
  * Turns a complete upload into a value, and lets the uploader name it. If the cluster already has the value in one of

@@ -2,7 +2,7 @@ import { Column } from '../../../collections/column.js';
 import { HandleIndex } from '../../../collections/handle-index.js';
 import { Handles, NO_HANDLE } from '../../../collections/handles.js';
 import { SharedTexts } from '../../../collections/shared-texts.js';
-import { count, orUndefined, text, word } from '../../../record-declarations/cells.js';
+import { added, count, orUndefined, text, word } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { hashOfWords, isSha256, wordsOfHash, WORDS_PER_HASH } from './hash-words.js';
@@ -22,6 +22,8 @@ const valueObject = record({
    * upload, the first use ends that. After several, a use doesn't show that all uploaders are done.
    */
   grace: word(...GRACES),
+  /** The object's key, which has the form of a hash. An object from before feature level 16 is not encrypted. */
+  encryptionKey: added(text, 'encryptionKey'),
 });
 /** The object that holds a value in the store. */
 export type ValueObject = ValueOf<typeof valueObject>;
@@ -52,6 +54,8 @@ export class ValueColumns {
   private readonly uploaders = new Column(Int32Array);
   private readonly usedAtMs = new Column(Float64Array);
   private readonly grace = new Column(Int32Array);
+  private readonly isEncrypted = new Column(Int32Array);
+  private readonly keyWords = Array.from({ length: WORDS_PER_HASH }, () => new Column(Int32Array));
   private readonly byHash = new HandleIndex((handle) => bucketHash(this.wordsOf(handle)));
   private readonly byObjectId = new HandleIndex((handle) => this.objectId.get(handle) | 0);
 
@@ -110,6 +114,9 @@ export class ValueColumns {
       uploaders: this.uploaderLists.get(this.uploaders.get(handle)),
       usedAtMs: this.usedAtMs.get(handle),
       grace: GRACES[this.grace.get(handle)] as ValueObject['grace'],
+      ...(this.isEncrypted.get(handle) === 1 && {
+        encryptionKey: hashOfWords(this.keyWords.map((column) => column.get(handle))),
+      }),
     };
   }
 
@@ -128,6 +135,10 @@ export class ValueColumns {
     this.uploaders.set(handle, this.uploaderLists.acquire(object.uploaders));
     this.usedAtMs.set(handle, object.usedAtMs);
     this.grace.set(handle, GRACES.indexOf(object.grace));
+    this.isEncrypted.set(handle, Number(object.encryptionKey !== undefined));
+    if (object.encryptionKey === undefined) return;
+    const words = wordsOfHash(object.encryptionKey);
+    this.keyWords.forEach((column, index) => column.set(handle, words[index] as number));
   }
 
   usedAtMsOf(handle: number): number {
