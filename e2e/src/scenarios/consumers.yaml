@@ -172,3 +172,42 @@
     - until: $failed
       expect: { state: succeeded }
     - ran: { flush: 2 }
+
+- name: a declared consumer that has found nothing passes on a message that comes during its last step
+  actions:
+    - submit: &ledger
+        uniqueKey: ledger
+        consumer: true
+        script: [{ receive: next, timeoutMs: 0, each: book }, { step: close, tries: [{ pause: closing }] }]
+      as: first
+    - untilRan: [close, closing]
+    - { send: *ledger, topic: deposit, data: 1 }
+    - resume: closing
+    - { wait: $first, expect: { state: succeeded, journal: { unreadCount: 0, passedOnCount: 1 } } }
+    - untilRan: [close, closing, book 1, close]
+
+- name: a declared consumer passes on every topic, until a job has received nothing and has no new message
+  actions:
+    - send: &deposits
+        uniqueKey: ledger
+        consumer: true
+        script: [{ receive: next, topics: [deposit], timeoutMs: 0, each: book }, { step: close }, { pause: closing }]
+      topic: deposit
+      data: 1
+    - { send: *deposits, topic: unknown, data: 2 }
+    - { send: *deposits, topic: deposit, data: 3 }
+    - resume: closing
+    - untilRan: { book 1: 1, book 3: 1, close: 3 }
+    - { list: {}, as: [third, second, first] }
+    - { wait: $third, expect: { state: succeeded, journal: { unreadCount: 1, passedOnTo: null } } }
+    - { list: {}, expect: [$third, $second, $first] }
+
+- name: a new message makes a declared consumer pass the older ones on again, but not those that were sent by id
+  actions:
+    - { send: &deaf { uniqueKey: ledger, consumer: true, script: [{ signal: go }] }, data: 1, as: first }
+    - signal: $first.go
+    - wait: $first
+    - { send: *deaf, data: 2, as: second, expect: { created: false } }
+    - { send: $second, data: 3 }
+    - signal: $second.go
+    - { wait: $second, expect: { journal: { unreadCount: 1, passedOnCount: 2 } } }

@@ -33,6 +33,7 @@ export class ScenarioRun {
     if (method === 'invalid') {
       return this.perform({ submit: given, refused: { code: 'invalidArgument', field: { contains: field } } });
     }
+    if (method === 'elapse') return elapse(Number(given));
     if (method === 'ran') return this.checkNotes(given);
     if (method === 'untilRan') return this.runJobsUntil(() => this.checkNotes(given));
     if (method === 'until') {
@@ -96,6 +97,12 @@ export class ScenarioRun {
     if (value === undefined) throw new Error(`no earlier action has given a job the name ${name}`);
     return value;
   }
+}
+
+/** Waits until the wall clock, which all targets read, has advanced by more than this. */
+function elapse(durationMs: number): Promise<string[]> {
+  const endMs = Date.now() + durationMs;
+  return untilWithin('the time to pass', () => (Date.now() > endMs ? [] : undefined), WAIT_LIMIT_MS);
 }
 
 function checkOutcome({ answer, refusal }: Outcome, { expect, refused }: Fields): string[] {

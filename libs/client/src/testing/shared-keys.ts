@@ -6,10 +6,10 @@ import { hasStarted, type TestJob } from './test-job.js';
  * Refuses a retry while `others` have the job's unique key, unless the job is an unsuccessful consumer.
  * @throws SynodClientError `failedPrecondition`
  */
-export function checkKeyForRetry({ job, journal }: TestJob, others: readonly TestJob[]): void {
+export function checkKeyForRetry({ job, journal }: TestJob, others: readonly TestJob[], isOrder: boolean): void {
   const [holder] = others;
   const holdsMessages = journal.mailbox.length > 0 || journal.hasReceived;
-  if (holder === undefined || (holdsMessages && job.state !== 'JOB_STATE_SUCCEEDED')) return;
+  if (holder === undefined || (holdsMessages && job.state !== 'JOB_STATE_SUCCEEDED' && !isOrder)) return;
   const message = `job ${holder.job.jobId} has the same unique key and has not finished: wait for it, or cancel it`;
   throw clientError('failedPrecondition', message, { reason: 'UNIQUE_KEY_TAKEN' });
 }

@@ -44,6 +44,7 @@ import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
 import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
+import { ReservedKeys, reservesKey } from './reserved-keys.js';
 import { missesItsStart } from './test-expiry.js';
 import { matches } from './test-filters.js';
 import { awaitsTurn, checkKeyForRetry, isKeyBusy, nextAfterRound, shareKey, waitForKey } from './shared-keys.js';
@@ -82,8 +83,10 @@ export class TestJobs {
   readonly events = new AttemptEvents(testTime);
   readonly values = new TestValues();
   private readonly keys = new TestKeys();
+  private readonly reservedKeys = new ReservedKeys();
   readonly messages = new TestMessages({
     keys: this.keys,
+    reservedKeys: this.reservedKeys,
     find: (jobId) => this.find(jobId),
     withKeyOf: (spec) => this.withKeyOf(spec),
     add: (spec) => this.find(this.add(spec)),
@@ -141,7 +144,11 @@ export class TestJobs {
   submit(specs: readonly WireJobSpecInput[], key: string, content: unknown): readonly SubmitResult[] {
     const known = this.keys.answerTo<readonly SubmitResult[]>(key, content);
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
-    const results = specs.map(receivedSpec).map((spec) => this.addOrMerge(spec));
+    const results = specs.map(receivedSpec).map((spec) => {
+      const result = this.addOrMerge(spec);
+      this.reservedKeys.reserve(spec, this.find(result.jobId));
+      return result;
+    });
     this.keys.remember(key, content, results);
     for (const { jobId } of results) this.begin(jobId);
     return results;
@@ -238,7 +245,8 @@ export class TestJobs {
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
     }
     const others = this.withKeyOf(spec);
-    checkKeyForRetry(found, others);
+    this.reservedKeys.checkRetry(found);
+    checkKeyForRetry(found, others, this.reservedKeys.isOrder(found));
     const plan = planRetry(found, cut);
     const called = plan.retriedJobIds.map((childId) => this.find(childId));
     this.refuseUndoneJobs(called);
@@ -246,6 +254,7 @@ export class TestJobs {
     if (!dryRun) {
       const failure = job.cleanUp?.failure;
       plan.apply();
+      this.reservedKeys.renew(found);
       shareKey(found, others);
       Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
       Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
@@ -286,6 +295,7 @@ export class TestJobs {
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
     }
     for (const child of children) if (this.jobs.has(child.job.jobId)) this.delete(child.job.jobId);
+    this.reservedKeys.release(this.find(jobId));
     this.jobs.delete(job.jobId);
   }
 
@@ -362,9 +372,12 @@ export class TestJobs {
 
   /** Returns the job that the spec is a duplicate of. */
   private mergeTarget(spec: WireJobSpec): TestJob | undefined {
+    const holder = this.reservedKeys.holderOf(spec);
+    if (holder !== undefined) return holder;
     const unfinished = this.withKeyOf(spec);
     const pending = unfinished.find((other) => !hasStarted(other));
-    if (pending !== undefined || spec.onDuplicate !== 'DUPLICATE_POLICY_DROP') return pending;
+    const joinsStarted = spec.onDuplicate === 'DUPLICATE_POLICY_DROP' || reservesKey(spec);
+    if (pending !== undefined || !joinsStarted) return pending;
     return unfinished.findLast(({ job }) => !job.cancelRequested);
   }
 
@@ -372,14 +385,14 @@ export class TestJobs {
     for (const { job } of this.withKeyOf(spec).filter(missesItsStart)) this.finish(job.jobId, 'JOB_STATE_EXPIRED');
     const pending = this.mergeTarget(spec);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
-    const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE';
+    const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE' && !hasStarted(pending) && !hasFinished(pending);
     const handler = spec.handler?.handler ?? '';
     const pendingHandler = pending.spec.handler?.handler ?? '';
     if (handler !== pendingHandler) {
       warnOfHandlerConflict({ handlerConflict: { uniqueKey: spec.uniqueKey, handler, pendingHandler, replaced } });
     }
     if (replaced) {
-      pending.spec = { ...spec, queue: pending.spec.queue };
+      pending.spec = this.reservedKeys.applyReplacement({ ...spec, queue: pending.spec.queue });
       pending.job.spec = pending.spec;
     }
     return { jobId: pending.job.jobId, replayed: false, duplicate: true };

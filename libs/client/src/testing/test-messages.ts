@@ -9,12 +9,14 @@ import { clusterRules } from './cluster-rules.js';
 import { appendMessage, messagesToPassOn } from './journals/test-mailbox.js';
 import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
+import type { ReservedKeys } from './reserved-keys.js';
 import { hasFinished, hasStarted, type TestJob } from './test-job.js';
 import type { TestKeys } from './test-keys.js';
 
 /** What sending needs from the store of jobs. */
 export interface MessageJobs {
   readonly keys: TestKeys;
+  readonly reservedKeys: ReservedKeys;
   find(jobId: string): TestJob;
   /** Returns the unfinished jobs that have the spec's queue and unique key. */
   withKeyOf(spec: WireJobSpec): readonly TestJob[];
@@ -44,6 +46,7 @@ export class TestMessages {
       throw undeliverable(`job ${jobId} has no handler that can receive it`);
     if (found.spec.handler?.secretPayload) checkSecretData(data);
     appendMessage(found, message, 'spec' in to);
+    if ('spec' in to) this.jobs.reservedKeys.reserve(receivedSpec(to.spec), found);
     const result = { jobId, created, replayed: false };
     this.jobs.keys.remember(idempotencyKey, content, result);
     if (created) this.jobs.begin(jobId);
@@ -54,11 +57,12 @@ export class TestMessages {
   /** Moves the unread messages for a job's unique key to that key's next job, just before the job succeeds. */
   passOn(found: TestJob): void {
     const { spec, journal, job } = found;
-    const passed = messagesToPassOn(journal);
+    const passed = messagesToPassOn(found);
     if (passed.length === 0 || job.cancelRequested) return;
     const withKey = this.jobs.withKeyOf(spec);
     const others = withKey.filter((other) => other !== found && !other.job.cancelRequested);
     const existing = others.find(hasStarted) ?? others[0];
+    if (existing === undefined && this.jobs.reservedKeys.holderOf(spec) !== undefined) return;
     if (existing !== undefined && !canTakeOver(existing.spec, spec)) return;
     const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, ...options } = spec;
     const next = existing ?? this.jobs.add({ ...options, ...(journal.submitted && { handler: journal.submitted }) });
@@ -75,7 +79,7 @@ export class TestMessages {
     if ('jobId' in to) return { found: this.jobs.find(to.jobId), created: false };
     const spec = receivedSpec(to.spec);
     const holders = this.jobs.withKeyOf(spec).filter(({ job }) => !job.cancelRequested);
-    const found = holders.findLast(hasStarted) ?? holders[0];
+    const found = this.jobs.reservedKeys.holderOf(spec) ?? holders.findLast(hasStarted) ?? holders[0];
     if (found === undefined) return { found: this.jobs.add(spec), created: true };
     if (found.spec.handler?.handler === spec.handler?.handler) return { found, created: false };
     throw undeliverable(`job ${found.job.jobId} has the unique key, but another handler`);

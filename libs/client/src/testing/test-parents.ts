@@ -128,7 +128,7 @@ function stepSpec(workflow: WireJobSpec, step: WireStep): WireJobSpec {
 }
 
 function taskSpec(array: WireJobSpec): WireJobSpec {
-  return { ...array, array: null, onFailure: null, uniqueKey: '' };
+  return { ...array, array: null, onFailure: null, uniqueKey: '', uniqueForMs: '0' };
 }
 
 /** Cancelling takes precedence over skipping. Returns undefined if the step may run. */

@@ -16,7 +16,12 @@ export const CALL_RESERVE_BYTES = 512;
 /** What a received message takes of a journal besides its topic and its data. */
 const MESSAGE_OVERHEAD_BYTES = 32;
 
-export type TestMessage = WireMailboxMessage & { readonly byKey?: boolean; readonly isSecret?: boolean };
+export type TestMessage = WireMailboxMessage & {
+  readonly byKey?: boolean;
+  readonly isSecret?: boolean;
+  /** Whether a declared consumer has passed the message on. */
+  readonly wasPassedOn?: boolean;
+};
 
 /** The journal of one job of a test client. */
 export class TestJournal {

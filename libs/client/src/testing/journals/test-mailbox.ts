@@ -38,10 +38,16 @@ export function reopenLastReceive(journal: TestJournal): string | undefined {
 }
 
 /** Lists the unread messages that go on to the key's next job when this one succeeds. */
-export function messagesToPassOn(journal: TestJournal): TestMessage[] {
+export function messagesToPassOn({ spec, journal }: TestJob): TestMessage[] {
   const { firstReceive, hasReceived, mailbox } = journal;
+  const forKey = mailbox.filter(({ byKey }) => byKey);
+  if (spec.consumer) {
+    // Jobs would follow each other for ever if they kept passing on messages that none of them takes.
+    const isStuck = !hasReceived && forKey.every(({ wasPassedOn }) => wasPassedOn);
+    return isStuck ? [] : forKey.map((message) => ({ ...message, wasPassedOn: true }));
+  }
   const isWanted = hasReceived && firstReceive && messagesFor(journal, firstReceive).some(({ byKey }) => byKey);
-  return isWanted ? mailbox.filter(({ byKey }) => byKey) : [];
+  return isWanted ? forKey : [];
 }
 
 /** Begins or repeats a `receive`, and moves messages into its entry. Returns why it is refused, if it is. */

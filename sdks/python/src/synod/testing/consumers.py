@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from synod.context import Context
-from synod.models import Job
+from synod.models import Job, MailboxMessage
 from synod.testing.jobs import _handler_of
 from synod.testing.journal_record import JournalRecord
 from synod.testing.journals import is_handler_job
@@ -36,21 +36,23 @@ class InMemoryConsumers(InMemorySharedKeys):
 
     def _pass_messages_on(self, job: Job) -> None:
         record = self._records[job.job_id]
-        if not record.has_received or record.first_receive is None:
-            return
-        if not any(id(message) in record.sent_by_key for message in record.unread_for(record.first_receive)):
+        passed = _messages_to_pass_on(job, record)
+        if not passed:
             return
         others = [it for it in self._with_key_of(job.spec) if it.job_id != job.job_id and not it.cancel_requested]
+        if not others and self._reserved_keys.holder_of(job.spec) is not None:
+            return
         successor = next(filter(self._has_started, others), others[0]) if others else self._add_successor(job)
         if not _can_take_over(successor, job):
             return
-        passed = [message for message in record.mailbox if id(message) in record.sent_by_key]
         record.mailbox = [message for message in record.mailbox if id(message) not in record.sent_by_key]
         record.passed_on_to = successor.job_id
         record.passed_on_count = len(passed)
         target = self._records.setdefault(successor.job_id, JournalRecord())
         target.mailbox = passed + target.mailbox if self._is_older(job, successor) else target.mailbox + passed
         target.sent_by_key.update({id(message): message for message in passed})
+        passed_ids = set(map(id, passed))
+        target.passed_by_consumer |= passed_ids if job.spec.get("consumer") else passed_ids & record.passed_by_consumer
         self._publish(successor.job_id)
 
     def _add_successor(self, job: Job) -> Job:
@@ -60,6 +62,18 @@ class InMemoryConsumers(InMemorySharedKeys):
         if (payload := self._records[job.job_id].submitted_payload) is not None:
             spec["handler"] = {**spec["handler"], "payload": payload}
         return self._jobs[self._add(spec)]
+
+
+def _messages_to_pass_on(job: Job, record: JournalRecord) -> list[MailboxMessage]:
+    for_key = [message for message in record.mailbox if id(message) in record.sent_by_key]
+    if job.spec.get("consumer"):
+        # Jobs would follow each other for ever if they kept passing on messages that none of them takes.
+        is_stuck = not record.has_received and record.passed_by_consumer.issuperset(map(id, for_key))
+        return [] if is_stuck else for_key
+    if not record.has_received or record.first_receive is None:
+        return []
+    is_wanted = any(id(message) in record.sent_by_key for message in record.unread_for(record.first_receive))
+    return for_key if is_wanted else []
 
 
 def _can_take_over(successor: Job, job: Job) -> bool:

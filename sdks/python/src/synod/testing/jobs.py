@@ -36,6 +36,7 @@ from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
 from synod.testing.parameters import check_values
+from synod.testing.reserved_keys import ReservedKeys
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
@@ -78,6 +79,7 @@ class InMemoryJobs:
         self.values = InMemoryValues()
         self._handlers = dict(handlers)
         self._jobs: dict[str, Job] = {}
+        self._reserved_keys = ReservedKeys(self._jobs)
         self._numbers = itertools.count(1)
         self._submissions: dict[str, _Submission] = {}
         self._running: dict[str, Context] = {}
@@ -255,20 +257,35 @@ class InMemoryJobs:
     def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
         for job in self._with_key_of(spec):
             self._expire_if_late(job.job_id)
+        if (target := self._merge_target(spec)) is not None:
+            self._merge(spec, target)
+            return JobId(target.job_id, duplicate=True)
         others = self._with_key_of(spec)
-        for job in reversed(others):
-            is_pending = not self._has_started(job)
-            if is_pending or (spec.get("on_duplicate") == "drop" and not job.cancel_requested):
-                if spec.get("on_duplicate") == "replace":
-                    self._update(job.job_id, spec=spec)
-                warn_of_handler_conflict(_handler_conflict(spec, job.spec))
-                warn_if_own_job(job.job_id)
-                return JobId(job.job_id, duplicate=True)
         job_id = self._add(spec)
+        self._reserved_keys.reserve(spec, job_id)
         if others:
             self._update(job_id, state="waiting", wait_reason="uniqueKey")
         self._expire_if_late(job_id)
         return JobId(job_id)
+
+    def _merge_target(self, spec: JobSpec) -> Job | None:
+        """Returns the job that the spec is a duplicate of."""
+        if (holder := self._reserved_keys.holder_of(spec)) is not None:
+            return holder
+        joins_started = spec.get("on_duplicate") == "drop" or spec.get("unique_for")
+        for job in reversed(self._with_key_of(spec)):
+            if not self._has_started(job) or (joins_started and not job.cancel_requested):
+                return job
+        return None
+
+    def _merge(self, spec: JobSpec, target: Job) -> None:
+        is_pending = target.finished_at is None and not self._has_started(target)
+        replaces = is_pending and spec.get("on_duplicate") == "replace"
+        if replaces:
+            self._update(target.job_id, spec=self._reserved_keys.apply_replacement(spec))
+        self._reserved_keys.reserve(spec, target.job_id)
+        warn_of_handler_conflict(_handler_conflict(spec, target.spec, replaced=replaces))
+        warn_if_own_job(target.job_id)
 
     def _expire_if_late(self, job_id: str) -> bool:
         job = self._jobs[job_id]
@@ -323,7 +340,7 @@ def _decoded_spec(encoded: dict[str, Any]) -> JobSpec:
     return spec
 
 
-def _handler_conflict(duplicate: JobSpec, pending: JobSpec) -> dict[str, Any] | None:
+def _handler_conflict(duplicate: JobSpec, pending: JobSpec, *, replaced: bool) -> dict[str, Any] | None:
     """Returns what a cluster would report about merging these two jobs."""
     if _handler_of(duplicate) == _handler_of(pending):
         return None
@@ -331,7 +348,7 @@ def _handler_conflict(duplicate: JobSpec, pending: JobSpec) -> dict[str, Any] | 
         "uniqueKey": duplicate["unique_key"],
         "handler": _handler_of(duplicate),
         "pendingHandler": _handler_of(pending),
-        "replaced": duplicate.get("on_duplicate") == "replace",
+        "replaced": replaced,
     }
 
 

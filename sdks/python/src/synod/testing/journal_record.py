@@ -34,6 +34,8 @@ class JournalRecord:
     """Whether any `receive` has taken a message. Like `first_receive`, it outlasts a restart."""
     sent_by_key: dict[int, MailboxMessage] = field(default_factory=dict)
     """The messages that were sent to the job's unique key, by `id()`, because different messages can be equal."""
+    passed_by_consumer: set[int] = field(default_factory=set)
+    """The keys in `sent_by_key` of the messages that a declared consumer has passed on."""
     shares_key: bool = False
     """Whether a retry has made the job take turns with other jobs of its unique key."""
     passed_on_to: str | None = None

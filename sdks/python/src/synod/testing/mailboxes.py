@@ -42,17 +42,19 @@ class InMemoryMailboxes(InMemoryJournals):
                 self._append(self.get(job_id), message)
                 if not isinstance(target, str):
                     self._records[job_id].sent_by_key[id(message)] = message
+                    self._reserved_keys.reserve(target, str(job_id))
             if key:
                 self._submissions[key] = _Submission([], [job_id], content)
         return SendResult(job_id=str(job_id), created=not job_id.duplicate, replayed=earlier is not None)
 
     def _job_of_key(self, spec: JobSpec) -> JobId[object]:
-        """Returns the started or else the pending job of the spec's unique key as a duplicate, or creates the job."""
+        """Returns the job that gets the messages for the spec's unique key as a duplicate, or creates the job."""
         if not spec.get("unique_key") or "handler" not in spec or "array" in spec or spec.get("mode") == "atMostOnce":
             raise InvalidArgumentError(
                 "send needs a job's id, or a handler job with a unique_key that is not atMostOnce"
             )
-        candidates = [job for job in self._with_key_of(spec) if not job.cancel_requested]
+        holder = self._reserved_keys.holder_of(spec)
+        candidates = [holder] if holder else [job for job in self._with_key_of(spec) if not job.cancel_requested]
         if not candidates:
             return self.submit([spec], None)[0]
         job = next(filter(self._has_started, reversed(candidates)), candidates[0])

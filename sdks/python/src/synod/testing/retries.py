@@ -54,6 +54,7 @@ class InMemoryRetries(InMemoryWaits):
             return replace(result, revision=job.revision + 1)
 
     def _revive(self, job: Job, record: JournalRecord, plan: JournalRetry, options: RetryOptions) -> None:
+        self._reserved_keys.renew(job)
         self._update(
             job.job_id,
             state="ready",

@@ -10,9 +10,11 @@ from synod.testing.mailboxes import InMemoryMailboxes
 
 class InMemorySharedKeys(InMemoryMailboxes):
     def _check_key_for_retry(self, job: Job, record: JournalRecord) -> None:
+        self._reserved_keys.check_retry(job)
         others = self._with_key_of(job.spec)
         holds_messages = record.mailbox or record.has_received
-        if others and (job.state == "succeeded" or not holds_messages):
+        is_order = job.spec.get("unique_for") or self._reserved_keys.holder_of(job.spec)
+        if others and (job.state == "succeeded" or not holds_messages or is_order):
             message = f"job {others[0].job_id} has the same unique key and has not finished: wait for it, or cancel it"
             raise ConflictError(message, reason="UNIQUE_KEY_TAKEN")
 

@@ -33,7 +33,16 @@ from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster, stor
 _MAX_RESULT_CHARACTERS = 2 * 2**20
 """How much a workflow keeps of the results that `for_each` reads. A cluster can store the others."""
 _MAX_REASON_CHARACTERS = 200
-_OPTIONS_OF_WHOLE_ARRAY = {"array", "on_failure", "delay", "run_at", "unique_key", "on_duplicate", "max_delay"}
+_OPTIONS_OF_WHOLE_ARRAY = {
+    "array",
+    "on_failure",
+    "delay",
+    "run_at",
+    "unique_key",
+    "unique_for",
+    "on_duplicate",
+    "max_delay",
+}
 
 
 @dataclass
