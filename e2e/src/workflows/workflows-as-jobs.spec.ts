@@ -75,3 +75,20 @@ it('a bulk action takes child jobs by name, and skips those that it cannot chang
   expect(await client.bulk.cancel({ jobIds })).toMatchObject({ jobIds, skipped: [] });
   expect((await client.get(jobId)).parts).toMatchObject({ cancelled: 2, ready: 1 });
 });
+
+it('a workflow with more items than it can keep results for is accepted, with a warning before any work', async () => {
+  const large = workflow({ delayMs: 3_600_000 })
+    .step('a', { ...sh('true'), array: { size: 8_000 } })
+    .step('b', sh('true'), { forEach: 'a' })
+    .step('c', sh('true'), { needs: ['b'] });
+  const warning: unknown = expect.stringContaining('16000 items');
+  const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const { jobId } = await client.submit(large.job());
+  expect(emitWarning).toHaveBeenCalledWith(warning, { type: 'SynodWarning', code: 'SYNOD_TOO_MANY_ITEMS' });
+  emitWarning.mockRestore();
+  expect(await client.get(jobId)).toMatchObject({ state: 'waiting', parts: { warning } });
+  await client.cancel(jobId);
+
+  const { delayMs: _delayMs, ...job } = large.job();
+  expect(await client.schedules.set('large', { job })).toMatchObject({ warnings: [warning] });
+});

@@ -86,7 +86,7 @@ import { sendSpecs } from './stored-values/send-specs.js';
 import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
 import { downloadValue, uploadPayloads, uploadValue, type ValueOwner } from './stored-values/transfers.js';
 import { Workdays } from './schedules/workdays.js';
-import { warnOfHandlerConflict } from './submit/handler-conflict.js';
+import { warnOfSubmission } from './submit/submission-warnings.js';
 import { warnOfOwnDuplicate } from './submit/own-duplicates.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { STREAMED_END } from './submit/streamed-end.js';
@@ -314,7 +314,7 @@ export class SynodClient {
         submitUnderKey(this.calls, request.idempotencyKey, withSubmitTimeout([spec], options), ({ jobs }, once) =>
           callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
         ),
-      ).then(warnOfHandlerConflict);
+      ).then(warnOfSubmission);
       return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
     }
     // Nothing else in a single job is large enough to take the room of its payload.
@@ -361,7 +361,7 @@ export class SynodClient {
         callUnary(jobs, 'submitJobs', request, once),
       ),
     )
-      .then(warnOfHandlerConflict)
+      .then(warnOfSubmission)
       .then(submitResultsOf);
   }
 
@@ -406,7 +406,7 @@ export class SynodClient {
     return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'resubmitJob', request, once),
     )
-      .then(warnOfHandlerConflict)
+      .then(warnOfSubmission)
       .then((response) => ({ ...submitResultOf(response), ...warningsField(response.warnings) }));
   }
 

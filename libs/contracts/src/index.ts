@@ -216,3 +216,4 @@ export { journalWriteBytesBound, journalWritesFromWire } from './durable-steps/j
 export type { ReadJournalWrite } from './durable-steps/journal-writes.js';
 export { journalAnswerToWire, journalEntryToWire } from './durable-steps/journals.js';
 export { wholeDayNotice } from './schedules/awaited-runs.js';
+export { roomWarningOf } from './workflows/room-warning.js';

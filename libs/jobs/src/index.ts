@@ -360,6 +360,7 @@ export { resultWarning } from './features/workflows/altered-results.js';
 export { comparisonsOf, parseResultPath } from './model/records/workflows/conditions.js';
 export { sendsInputsAsBody } from './features/workflows/inline-readers.js';
 export { MAX_INLINE_RESULT_BYTES } from './features/workflows/result-shares.js';
+export { resultRoomWarning } from './features/workflows/result-room-warning.js';
 export { conditionWarnings } from './features/workflows/condition-warnings.js';
 export { comparisonHolds, truthOf } from './features/workflows/evaluate-condition.js';
 export { nearMiss } from './features/workflows/near-misses.js';

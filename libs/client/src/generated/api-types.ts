@@ -1318,7 +1318,10 @@ export interface Parts {
    * for runs, and `wanted` once it could go on and waits for its turn.
    */
   readonly turn?: string | undefined;
-  /** Set if some stored results or outputs of the child jobs may expire while the workflow or array still runs. */
+  /**
+   * Set if some stored results or outputs of the child jobs may expire while the workflow or array still runs, or
+   * if the workflow has more items than it can keep results for.
+   */
   readonly warning?: string | undefined;
 }
 

@@ -7,7 +7,7 @@ import { submitUnderKey } from './own-keys.js';
 import { SHORT_WAIT_MS } from '../waiting/wait.js';
 import { decodeSubmission, encodeSubmission } from './encoded-submission.js';
 import type { EncodedSubmission, SingleJobRequest } from './encoded-submission.js';
-import { warnOfHandlerConflict } from './handler-conflict.js';
+import { warnOfSubmission } from './submission-warnings.js';
 import { SharedStream } from './shared-stream.js';
 import { STREAMED_END, type WithStreamedEnd } from './streamed-end.js';
 import { submitResultOf, type SubmitResult } from './submit-results.js';
@@ -47,7 +47,7 @@ export class SingleJobs {
       if (submission === undefined) return callUnary(coordinator.jobs, 'submitJob', request, once);
       return this.firstTry(coordinator, submission, once.deadlineMs, options);
     });
-    return submitResultOf(warnOfHandlerConflict(response));
+    return submitResultOf(warnOfSubmission(response));
   }
 
   close(): void {

@@ -18,7 +18,7 @@ import { detachLargePayloads } from '../stored-values/large-payloads.js';
 import { sendSpecs } from '../stored-values/send-specs.js';
 import { isSizeRefusal, movableBytes } from '../stored-values/surplus-payloads.js';
 import { uploadPayloads } from '../stored-values/transfers.js';
-import { warnOfHandlerConflict } from './handler-conflict.js';
+import { warnOfSubmission } from './submission-warnings.js';
 import { warnOfOwnDuplicate } from './own-duplicates.js';
 import type { JobSpec } from '../types.js';
 
@@ -293,7 +293,7 @@ export class Submitter {
     try {
       // A batch of several submissions that is too large is split instead, which needs no value store.
       const response = await (batch.units.length === 1 ? sendSpecs(this.calls, request.specs ?? [], {}, send) : send());
-      this.accepted(batch, warnOfHandlerConflict(response).jobIds);
+      this.accepted(batch, warnOfSubmission(response).jobIds);
     } catch (error) {
       this.rejected(batch, toClientError(error));
     }

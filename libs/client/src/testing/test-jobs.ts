@@ -17,7 +17,7 @@ import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk, RetryResult, SignalResult } from '../generated/api-types.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
 import type { SignalRequest } from '../jobs/signals.js';
-import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
+import { warnOfSubmission } from '../submit/submission-warnings.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../waiting/wait.js';
@@ -389,7 +389,7 @@ export class TestJobs {
     const handler = spec.handler?.handler ?? '';
     const pendingHandler = pending.spec.handler?.handler ?? '';
     if (handler !== pendingHandler) {
-      warnOfHandlerConflict({ handlerConflict: { uniqueKey: spec.uniqueKey, handler, pendingHandler, replaced } });
+      warnOfSubmission({ handlerConflict: { uniqueKey: spec.uniqueKey, handler, pendingHandler, replaced } });
     }
     if (replaced) {
       pending.spec = this.reservedKeys.applyReplacement({ ...spec, queue: pending.spec.queue });

@@ -4,6 +4,7 @@ import {
   ChildStates,
   isMarkedSucceeded,
   MAX_ITEMS,
+  resultRoomWarning,
   resultWarning,
   stagesOf,
 } from '@synod/jobs';
@@ -29,13 +30,16 @@ export function childrenToWire(
     steps === undefined
       ? { failedIndexes: failedIndexes(states) }
       : { steps: stepsToWire(parts, states, steps, inputs) };
+  const hasSucceeded = states.counts.succeeded + states.counts.skipped === size;
+  const ofRoom = steps === undefined || hasSucceeded ? undefined : resultRoomWarning(steps, inputs, parts);
+  const warning = [ofRoom, parts.hasUnkeptValues && UNKEPT_VALUES].filter(Boolean).join('; ');
   return {
     size,
     ...states.counts,
     failure,
     ...turn,
     ...details,
-    ...(parts.hasUnkeptValues && { warning: UNKEPT_VALUES }),
+    ...(warning !== '' && { warning }),
   };
 }
 

@@ -44,3 +44,14 @@ describe('a mistake in a job file', () => {
     expect(await check(text)).toEqual([{ file: 'a:9', line, message: expect.any(String) as unknown }]);
   });
 });
+
+const LOOPS = 'jobs: {a: {exec: a, array: 8000}, b: {exec: b, forEach: a}, c: {exec: c, needs: [b]}}';
+
+it.each([LOOPS, `schedules: {s: {every: 1h, ${LOOPS}}}`])(
+  'a workflow with too many items gets a warning that fails no check: %s',
+  async (text) => {
+    const packer = { pack: refuse, load: refuse, readPayload: refuse };
+    const checked = await checkJobFiles({ nameOf: () => 'f', read: () => Promise.resolve(text), packer }, ['f']);
+    expect(checked).toMatchObject({ problems: [], notices: [], reminders: [expect.stringContaining('16000 items')] });
+  },
+);

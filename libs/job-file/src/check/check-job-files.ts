@@ -12,6 +12,7 @@ import { Notices } from '../read/notices.js';
 import { withValues, type ParameterFlags } from '../read/parameters.js';
 import { Recovery } from '../read/recovery.js';
 import { placeInSchedule, placesOf } from '../read/request-places.js';
+import { roomWarnings } from './room-warnings.js';
 import {
   notificationViolations,
   queueViolations,
@@ -33,7 +34,7 @@ export interface CheckedJobFiles {
   readonly duplicates: readonly Problem[];
   /** Warnings about settings that are valid, but probably don't do what the file's author expects. */
   readonly notices: readonly string[];
-  /** Lines that depend on today's date. They are kept apart, so that an unchanged file never starts to fail a check. */
+  /** Lines that depend on today's date or on what jobs return. They are kept apart, because they never fail a check. */
   readonly reminders: readonly string[];
 }
 
@@ -87,14 +88,15 @@ export async function checkJobFiles(
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
   const parsedFiles = files.map(({ file }) => file);
   if (problems.length === 0) problems.push(...waitProblems(parsedFiles));
+  const isValid = problems.length + ofJobs.length === 0;
   // The rules for notices rely on valid definitions, and on seeing all of them.
-  if (problems.length + ofJobs.length === 0) noticeFiles(parsedFiles, Date.now());
+  if (isValid) noticeFiles(parsedFiles, Date.now());
   return {
     files: parsedFiles,
     problems: inOrder([...problems, ...ofJobs], paths.map(nameOf)),
     duplicates: duplicatesIn(files),
     notices: notices.lines(),
-    reminders: endedSchedules(parsedFiles, Date.now()),
+    reminders: [...endedSchedules(parsedFiles, Date.now()), ...(isValid ? parsedFiles.flatMap(roomWarnings) : [])],
   };
 }
 

@@ -125,12 +125,12 @@ interface RequestCodec<Sent, Received> {
 }
 
 /** Returns a request as a coordinator receives it, with the defaults of all unset fields. */
-function received<Sent, Received>(method: RequestCodec<Sent, Received>, request: NoInfer<Sent>): Received {
+export function received<Sent, Received>(method: RequestCodec<Sent, Received>, request: NoInfer<Sent>): Received {
   return method.requestDeserialize(method.requestSerialize(request));
 }
 
 /** Runs a validation of the client or the coordinator, and returns the violations that it throws. */
-function violationsOf(validate: () => unknown): readonly FieldViolation[] {
+export function violationsOf(validate: () => unknown): readonly FieldViolation[] {
   try {
     validate();
     return [];

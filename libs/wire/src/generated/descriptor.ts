@@ -6454,6 +6454,11 @@ const schema: unknown = {
                   "oneof": [
                     "duplicate"
                   ]
+                },
+                "_warning": {
+                  "oneof": [
+                    "warning"
+                  ]
                 }
               },
               "fields": {
@@ -6475,6 +6480,13 @@ const schema: unknown = {
                 "handlerConflict": {
                   "type": "HandlerConflict",
                   "id": 130
+                },
+                "warning": {
+                  "type": "string",
+                  "id": 250,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6524,6 +6536,13 @@ const schema: unknown = {
               }
             },
             "SubmitJobsResponse": {
+              "oneofs": {
+                "_warning": {
+                  "oneof": [
+                    "warning"
+                  ]
+                }
+              },
               "fields": {
                 "jobIds": {
                   "rule": "repeated",
@@ -6542,6 +6561,13 @@ const schema: unknown = {
                 "handlerConflict": {
                   "type": "HandlerConflict",
                   "id": 130
+                },
+                "warning": {
+                  "type": "string",
+                  "id": 250,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6634,6 +6660,13 @@ const schema: unknown = {
               }
             },
             "SubmissionAnswer": {
+              "oneofs": {
+                "_warning": {
+                  "oneof": [
+                    "warning"
+                  ]
+                }
+              },
               "fields": {
                 "requestId": {
                   "type": "uint64",
@@ -6660,6 +6693,13 @@ const schema: unknown = {
                 "handlerConflict": {
                   "type": "HandlerConflict",
                   "id": 130
+                },
+                "warning": {
+                  "type": "string",
+                  "id": 250,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

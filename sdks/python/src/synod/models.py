@@ -1739,7 +1739,7 @@ class Parts:
     wait for runs, and `wanted` once it could go on and waits for its turn."""
     warning: str | None = None
     """Set if some stored results or outputs of the child jobs may expire while the workflow or array still
-    runs."""
+    runs, or if the workflow has more items than it can keep results for."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -70,3 +70,15 @@ def test_an_exiting_child_flushes_inherited_files_and_destroys_nothing_that_it_s
     seen["rows"] = (harness.directory / "rows").read_text().split()
     assert seen == {"answer": "ping", "has_certificate": True, "rows": ["header", "row", "row"]}
     assert not Path(certificate).exists()
+
+
+def test_a_worker_warns_once_of_the_threads_that_its_children_lack(
+    harness: Harness, capfd: pytest.CaptureFixture[str]
+) -> None:
+    shutil.copy(Path(__file__).with_name("with_threads.py"), harness.directory)
+    worker = harness.start("with_threads", "--preload", "--max-jobs-per-process=1")
+    assert harness.run(describe.job()) != harness.run(describe.job())
+    worker.terminate()
+    assert exit_status(worker) == 0
+    [warning] = [line for line in capfd.readouterr().err.splitlines() if "SynodWarning" in line]
+    assert "run jobs: mail-sender. " in warning

@@ -8,6 +8,7 @@ import {
   PAGE_MAX_BYTES,
   RequestRefusedError,
   resubmitJobFromWire,
+  roomWarningOf,
   submitJobFromWire,
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
@@ -167,10 +168,10 @@ export function jobRpcs(modules: JobRpcModules) {
           throw new CommandRefusedError({ code: 'uniqueKeyReserved', jobId: job.jobId, queue: job.spec.queue });
         }
         const copy = copyOf(job, modules.view.featureLevel);
-        const submitted = await submit(modules, { ...submission, ...copy }, call);
+        const { warning, ...submitted } = await submit(modules, { ...submission, ...copy }, call);
         return {
           ...singleAnswer(submitted),
-          warnings: [...copyWarnings(modules.view, job), ...copyPayloadWarnings(job)],
+          warnings: [...copyWarnings(modules.view, job), ...copyPayloadWarnings(job), ...(warning ? [warning] : [])],
         };
       }),
     },
@@ -356,6 +357,7 @@ interface SubmitAnswer {
   readonly replayed: boolean;
   readonly duplicates?: number[];
   readonly handlerConflict?: NonNullable<Submitted['handlerConflict']>;
+  readonly warning?: string;
 }
 
 async function submit(
@@ -370,15 +372,22 @@ async function submit(
   }
   const submitted = await modules.submissions.submit(readableBy(modules.view, submission), call, remainingMs());
   const { jobIds, replayed, duplicates, handlerConflict } = submitted;
-  if (duplicates === undefined) return { jobIds: [...jobIds], replayed };
-  return { jobIds: [...jobIds], replayed, duplicates: [...duplicates], ...(handlerConflict && { handlerConflict }) };
+  const warning = submission.source?.file ? undefined : roomWarningOf(submission.specs);
+  return {
+    jobIds: [...jobIds],
+    replayed,
+    ...(duplicates && { duplicates: [...duplicates] }),
+    ...(handlerConflict && { handlerConflict }),
+    ...(warning && { warning }),
+  };
 }
 
-function singleAnswer({ jobIds, replayed, duplicates, handlerConflict }: SubmitAnswer) {
+function singleAnswer({ jobIds, replayed, duplicates, handlerConflict, warning }: SubmitAnswer) {
   return {
     jobId: jobIds[0] ?? '',
     replayed,
     ...(duplicates && { duplicate: true }),
     ...(handlerConflict && { handlerConflict }),
+    ...(warning && { warning }),
   };
 }

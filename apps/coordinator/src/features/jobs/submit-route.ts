@@ -12,6 +12,10 @@ const HANDLER_CONFLICT: JsonSchema = {
   description: 'Present if a uniqueKey merged the jobs of two different handlers. It describes the first such merge.',
   properties: { uniqueKey: TEXT, handler: TEXT, pendingHandler: TEXT, replaced: { type: 'boolean' } },
 };
+const WARNING: JsonSchema = {
+  type: 'string',
+  description: 'Present if a workflow has more items than it can keep results for.',
+};
 const SUBMITTED_ONE: JsonSchema = {
   type: 'object',
   properties: {
@@ -19,6 +23,7 @@ const SUBMITTED_ONE: JsonSchema = {
     replayed: { type: 'boolean' },
     duplicate: { type: 'boolean', description: 'Present if the job was merged into one with the same uniqueKey.' },
     handlerConflict: HANDLER_CONFLICT,
+    warning: WARNING,
   },
   required: ['jobId', 'replayed'],
 };
@@ -33,6 +38,7 @@ const SUBMITTED_MANY: JsonSchema = {
       description: 'The positions, from 0, of the jobs that were merged into one with the same uniqueKey, if any.',
     },
     handlerConflict: HANDLER_CONFLICT,
+    warning: WARNING,
   },
   required: ['jobIds', 'replayed'],
 };

@@ -7,6 +7,7 @@ import {
   listSchedulesFromWire,
   pauseScheduleFromWire,
   previewScheduleFromWire,
+  roomWarningOf,
   scheduleIdFromWire,
   scheduleToWire,
   triggerScheduleFromWire,
@@ -106,8 +107,11 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
         // A job file gets these warnings as notices, which name their lines and can be turned off.
-        if (!request.file && what !== 'unchanged')
+        if (!request.file && what !== 'unchanged') {
           warnings.push(...(await runInSlices(wholeDayWarnings(view, command, call))));
+          const ofRoom = roomWarningOf([command.spec.job]);
+          if (ofRoom !== undefined) warnings.push(ofRoom);
+        }
         return { revision, change: what, webhookKey, warnings };
       }),
     },

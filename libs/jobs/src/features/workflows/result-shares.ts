@@ -23,7 +23,7 @@ const STORED_RESULT_UNITS = REFERENCE_UNITS + 'null,'.length;
 /** What one entry of a step's outcomes takes without its item. */
 const OUTCOME_UNITS = 48;
 /** Reserves assume the worst case. The steps share this much even then, so that small results need no store. */
-const MIN_SPARE_UNITS = MAX_RESULT_UNITS / 8;
+export const MIN_SPARE_UNITS = MAX_RESULT_UNITS / 8;
 /** This many items can fill the whole room, so more items give a step no greater claim to it. */
 const MAX_WEIGHT = MAX_RESULT_UNITS / MAX_INLINE_RESULT_BYTES;
 /** A command's result may be plain text, which grows by up to this factor as a JSON string in its step's list. */
@@ -97,11 +97,14 @@ function weightOf(step: Step): number {
 }
 
 /** Returns what the workflow keeps of one job of the step, if that job's result is stored. */
-function reserveOfJob(step: Step): number {
-  const { task } = step.job;
+export function reserveOfJob(step: Step): number {
+  return STORED_RESULT_UNITS + unitsOfOutputs(step) + (step.allowFailure && hasItems(step) ? OUTCOME_UNITS : 0);
+}
+
+/** Returns what the workflow keeps of the outputs of one job of the step. */
+export function unitsOfOutputs({ job: { task } }: Step): number {
   const outputs = (task.kind === 'exec' && task.outputs) || [];
-  const outputUnits = outputs.reduce((sum, path) => sum + REFERENCE_UNITS + path.length, 0);
-  return STORED_RESULT_UNITS + outputUnits + (step.allowFailure && hasItems(step) ? OUTCOME_UNITS : 0);
+  return outputs.reduce((sum, path) => sum + REFERENCE_UNITS + path.length, 0);
 }
 
 /** Estimates the most that a step's items take in its outcomes, which repeat them as JSON strings. */

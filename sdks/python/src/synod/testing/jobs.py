@@ -14,10 +14,10 @@ from synod._invocation.options import snapshot
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
 from synod.client._encode import encode
-from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
 from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import warn_if_own_job
+from synod.client._submission_warnings import warn_of_handler_conflict
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, NotFoundError
 from synod.handlers import Handler, handler_retry_rules

@@ -11,6 +11,8 @@ export interface SubmissionAnswer {
   'error'?: (_google_rpc_Status | null) | undefined;
   'duplicates'?: readonly (number)[] | undefined;
   'handlerConflict'?: (_synod_v1_HandlerConflict | null) | undefined;
+  'warning'?: (string) | undefined;
+  '_warning'?: "warning" | undefined;
 }
 
 export interface SubmissionAnswer__Output {
@@ -20,4 +22,6 @@ export interface SubmissionAnswer__Output {
   'error': (_google_rpc_Status__Output | null);
   'duplicates': (number)[];
   'handlerConflict': (_synod_v1_HandlerConflict__Output | null);
+  'warning'?: (string);
+  '_warning'?: "warning";
 }

@@ -7,7 +7,9 @@ export interface SubmitJobResponse {
   'replayed'?: (boolean) | undefined;
   'duplicate'?: (boolean) | undefined;
   'handlerConflict'?: (_synod_v1_HandlerConflict | null) | undefined;
+  'warning'?: (string) | undefined;
   '_duplicate'?: "duplicate" | undefined;
+  '_warning'?: "warning" | undefined;
 }
 
 export interface SubmitJobResponse__Output {
@@ -15,5 +17,7 @@ export interface SubmitJobResponse__Output {
   'replayed': (boolean);
   'duplicate'?: (boolean);
   'handlerConflict': (_synod_v1_HandlerConflict__Output | null);
+  'warning'?: (string);
   '_duplicate'?: "duplicate";
+  '_warning'?: "warning";
 }

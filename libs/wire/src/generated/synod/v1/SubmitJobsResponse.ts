@@ -7,6 +7,8 @@ export interface SubmitJobsResponse {
   'replayed'?: (boolean) | undefined;
   'duplicates'?: readonly (number)[] | undefined;
   'handlerConflict'?: (_synod_v1_HandlerConflict | null) | undefined;
+  'warning'?: (string) | undefined;
+  '_warning'?: "warning" | undefined;
 }
 
 export interface SubmitJobsResponse__Output {
@@ -14,4 +16,6 @@ export interface SubmitJobsResponse__Output {
   'replayed': (boolean);
   'duplicates': (number)[];
   'handlerConflict': (_synod_v1_HandlerConflict__Output | null);
+  'warning'?: (string);
+  '_warning'?: "warning";
 }

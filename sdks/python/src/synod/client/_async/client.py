@@ -26,7 +26,6 @@ from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
-from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
 from synod.client._own_duplicate import warn_if_own_job
 from synod.client._progress import Progress, ProgressReader
@@ -41,6 +40,7 @@ from synod.client._request import (
     value_download,
 )
 from synod.client._settings import header_value, resolve_settings
+from synod.client._submission_warnings import warn_of_submission
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
 from synod.hooks.submissions import with_submit_middleware
@@ -136,7 +136,7 @@ class AsyncClient:
         """
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = await self._calls.send(request)
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         if answer.get("duplicate"):
             warn_if_own_job(answer["jobId"])
         return JobId(
@@ -164,7 +164,7 @@ class AsyncClient:
             return []
         body = {"jobs": specs}
         answer = await self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         duplicates = set(answer.get("duplicates", ()))
         for job_id in {answer["jobIds"][position] for position in duplicates}:
             warn_if_own_job(job_id)
@@ -291,7 +291,7 @@ class AsyncClient:
         body = {"idempotencyKey": key, "submitter": self._submitter}
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = await self._calls.send(request)
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         if answer.get("duplicate"):
             warn_if_own_job(answer["jobId"])
         return JobId(

@@ -29,7 +29,6 @@ from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
-from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
 from synod.client._own_duplicate import warn_if_own_job
 from synod.client._progress import Progress, ProgressReader
@@ -44,6 +43,7 @@ from synod.client._request import (
     value_download,
 )
 from synod.client._settings import header_value, resolve_settings
+from synod.client._submission_warnings import warn_of_submission
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
 from synod.hooks.submissions import with_submit_middleware
@@ -139,7 +139,7 @@ class Client:
         """
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         if answer.get("duplicate"):
             warn_if_own_job(answer["jobId"])
         return JobId(
@@ -167,7 +167,7 @@ class Client:
             return []
         body = {"jobs": specs}
         answer = self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         duplicates = set(answer.get("duplicates", ()))
         for job_id in {answer["jobIds"][position] for position in duplicates}:
             warn_if_own_job(job_id)
@@ -294,7 +294,7 @@ class Client:
         body = {"idempotencyKey": key, "submitter": self._submitter}
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = self._calls.send(request)
-        warn_of_handler_conflict(answer.get("handlerConflict"))
+        warn_of_submission(answer)
         if answer.get("duplicate"):
             warn_if_own_job(answer["jobId"])
         return JobId(

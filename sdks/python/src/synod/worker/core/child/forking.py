@@ -9,7 +9,9 @@ import os
 import signal
 import socket
 import sys
+import threading
 import weakref
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
@@ -44,8 +46,10 @@ def serve_forks(process: Process, stops: Link) -> None:
     gc.freeze()
     # A fork restores the default handlers, because that is what a handler's own forks need.
     handlers = {number: signal.getsignal(number) for number in process_tree.STOP_SIGNALS}
+    unreported_threads = _thread_names()
     with process_tree.stop_signals_blocked():
-        shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd = _fork_on_request(process, stops)
+        fds = _fork_on_request(process, stops, after_fork=unreported_threads.clear)
+        shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd = fds
         os.setsid()
         process.shared.attach(shared_fd)
         process.shared.watchdog_pid = os.getpid()
@@ -57,15 +61,32 @@ def serve_forks(process: Process, stops: Link) -> None:
         host.die_with_parent()
         process.link.reconnect(work_fd)
         stops.reconnect(stop_fd)
-        for fd in (shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd):
+        for fd in fds:
             os.close(fd)
         for number, handler in handlers.items():
             signal.signal(number, handler)
     _release_inherited_state(process.loop)
+    # Only the first child warns. Libraries such as OpenTelemetry have restarted their threads by now, in fork hooks.
+    if lost_threads := unreported_threads - _thread_names():
+        _warn_of_threads(lost_threads)
 
 
-def _fork_on_request(process: Process, stops: Link) -> list[int]:
-    """Returns the request's descriptors in the fork."""
+def _thread_names() -> set[str]:
+    return {thread.name for thread in threading.enumerate()}
+
+
+def _warn_of_threads(names: set[str]) -> None:
+    """Bypasses `logging`, which may need one of those threads, and `warnings`, whose filters may raise an error."""
+    message = (
+        "SynodWarning: With --preload, the threads that your imports have started don't exist in the processes that "
+        f"run jobs: {', '.join(sorted(names))}. Work that a job hands to them may never be done. Unless their library "
+        "restarts them, start them in a hook of on_process_start, or use --no-preload.\n"
+    )
+    os.write(2, message.encode(errors="backslashreplace"))
+
+
+def _fork_on_request(process: Process, stops: Link, after_fork: Callable[[], None]) -> list[int]:
+    """Returns the request's descriptors in the fork. Only the server calls `after_fork`."""
     with socket.socket(fileno=os.dup(stops.fileno())) as requests:
         # The application may have set a default timeout.
         requests.setblocking(True)
@@ -78,6 +99,7 @@ def _fork_on_request(process: Process, stops: Link) -> list[int]:
             try:
                 if os.fork() == 0:
                     return fds
+                after_fork()
             except OSError as error:
                 process.link.send(messages.LoadFailed(f"Can't start a process: {error}. Try fewer --processes."))
             for fd in fds:

@@ -1,9 +1,15 @@
-"""The warning about a unique key that merges the jobs of two handlers."""
+"""The warnings in the response to a submission."""
 
 from collections.abc import Mapping
 from typing import Any
 
 from synod._warnings import warn_once
+
+
+def warn_of_submission(answer: Mapping[str, Any]) -> None:
+    warn_of_handler_conflict(answer.get("handlerConflict"))
+    if warning := answer.get("warning"):
+        warn_once(warning, warning)
 
 
 def warn_of_handler_conflict(conflict: Mapping[str, Any] | None) -> None:

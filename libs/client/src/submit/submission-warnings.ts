@@ -1,12 +1,19 @@
 import type { WireHandlerConflict } from '@synod/wire';
 import { warnOnce } from '../warnings.js';
 
-/** Warns if the response to a submission says that a unique key merged the jobs of two handlers. Returns the response. */
-export function warnOfHandlerConflict<Response extends { readonly handlerConflict?: WireHandlerConflict | null }>(
-  response: Response,
-): Response {
-  if (!response.handlerConflict) return response;
-  const { uniqueKey, handler, pendingHandler, replaced } = response.handlerConflict;
+interface Warnings {
+  readonly handlerConflict?: WireHandlerConflict | null;
+  readonly warning?: string | undefined;
+}
+
+/** Emits the warnings in the response to a submission. Returns the response. */
+export function warnOfSubmission<Response extends Warnings>(response: Response): Response {
+  if (response.handlerConflict) warnOfHandlerConflict(response.handlerConflict);
+  if (response.warning) warnOnce('SYNOD_TOO_MANY_ITEMS', response.warning, response.warning);
+  return response;
+}
+
+function warnOfHandlerConflict({ uniqueKey, handler, pendingHandler, replaced }: WireHandlerConflict): void {
   const [kept, lost] = replaced ? [handler, pendingHandler] : [pendingHandler, handler];
   warnOnce(
     'SYNOD_HANDLERS_MERGED',
@@ -14,7 +21,6 @@ export function warnOfHandlerConflict<Response extends { readonly handlerConflic
     `${describe(lost)} will not run, because uniqueKey ${JSON.stringify(uniqueKey)} merged it with ${describe(kept)}. ` +
       "A unique key applies to its whole queue: put the handler's name into the key.",
   );
-  return response;
 }
 
 function describe(handler: string): string {
