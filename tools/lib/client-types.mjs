@@ -58,7 +58,7 @@ const RESULTS = {
   Ballot: {},
   BulkResult: { optional: ['nextCursor'] },
   Caller: { from: 'GetCallerResponse' },
-  CleanUp: { optional: ['failure', 'awaitsCalledJobs'] },
+  CleanUp: { optional: ['failure', 'awaitsCalledJobs', 'heldSinceMs', 'overtook'] },
   ClusterMember: {
     from: 'Member',
     optional: [
@@ -147,6 +147,7 @@ const RESULTS = {
   SignalResult: { from: 'SignalJobResponse' },
   SnapshotProgress: {},
   StatsPoint: {},
+  StoppedHandler: {},
   RetryResult: { from: 'RetryJobResponse', optional: ['correction', 'plan', 'journal', 'abandonedBy'] },
   JournalRetry: { optional: ['returnedMessages', 'resumesCleanUp', 'payloadNotice'] },
   RetryPlan: {},

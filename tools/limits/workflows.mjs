@@ -113,6 +113,22 @@ export const WORKFLOWS = [
         '; more fail the job',
       ],
       [
+        "A clean-up's wait for a stopped handler",
+        'the grace period, plus `cleanUpTimeoutMs` or ',
+        duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_STOPPED_HANDLER_WAIT_MS'),
+        ', whichever is less; then it runs, and counts as `overlapped`',
+      ],
+      [
+        "How far waiting for attempts puts off a clean-up's deadline",
+        duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_CLEAN_UP_DELAY_MS'),
+      ],
+      [
+        'Stopped handlers that the cluster knows of',
+        'the latest ',
+        count(WIRE, 'STOPPED_HANDLERS_MAX'),
+        ' of each worker',
+      ],
+      [
         'The journal and the called jobs of a job that cleans up',
         count(WIRE, 'CLEAN_UP_ROOM_FACTOR'),
         ' times their usual limits',

@@ -161,7 +161,7 @@ export function durableStepTests({ parents, rounds, jobsPerFault }: Sizes): void
     expect([...ran]).toEqual(crashing.output.match(/^refund \w+$/gm));
   });
 
-  it('a clean-up that no worker takes ends at its deadline, or when the cancellation is forced', async () => {
+  it('a clean-up that no worker takes waits for one, unless the cancellation is forced', async () => {
     const { client } = cluster;
     const worker = await startWorker({ handlers: [bookingHandler(() => null)] });
     const { jobId: hurried } = await client.submit(booking.job(null, { cleanUpTimeoutMs: 100 }));
@@ -171,8 +171,9 @@ export function durableStepTests({ parents, rounds, jobsPerFault }: Sizes): void
 
     for (const jobId of [hurried, forced]) await client.cancel(jobId);
     expect(await cluster.cli(['job', 'cancel', forced, '--force'])).toMatchObject({ status: 0 });
-    expect(await finished(hurried)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'timedOut' } });
     expect(await finished(forced)).toMatchObject({ state: 'cancelled', cleanUp: { state: 'aborted' } });
+    expect(await client.get(hurried)).toMatchObject({ state: 'ready', cleanUp: { state: 'running' } });
+    await client.cancel(hurried, { force: true });
   });
 
   it('no stored step runs again while workers and leaders are killed and frozen', async () => {

@@ -142,3 +142,84 @@
     - wait: $consumer
       expect: { state: succeeded, journal: { unreadCount: 0 } }
     - ran: [book, undo, book]
+
+- name: a clean-up waits for a step that ignores its signal
+  except: &killed { python: its worker kills a handler before it reports the attempt }
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        killGraceMs: 1
+        script:
+          - cancellable: &hanging [{ step: book, tries: [{ pause: booking, ignoresStop: true }] }]
+            cleanUp: [{ step: undo }]
+      as: trip
+    - untilRan: [book, booking]
+    - cancel: $trip
+    - until: $trip
+      expect: { state: ready, cleanUp: { state: running, heldSinceMs: { not: 0 } } }
+    - ran: [book, booking]
+    - resume: booking
+    - wait: $trip
+      expect: { state: cancelled, cleanUp: { state: finished, overtook: null } }
+    - ran: [book, booking, undo]
+
+- name: a clean-up waits for the step of a called job that ignores its signal
+  except: *killed
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script:
+          - cancellable: [{ call: hotel, job: { killGraceMs: 1, script: *hanging } }]
+            cleanUp: [{ step: undo }]
+      as: trip
+    - untilRan: [book, booking]
+    - cancel: $trip
+    - until: $trip
+      expect: { state: ready, cleanUp: { state: running } }
+    - ran: [book, booking]
+    - resume: booking
+    - wait: $trip
+      expect: { state: cancelled, cleanUp: { state: finished } }
+
+- name: a clean-up that has waited too long for a step runs beside it, and names it
+  except: *killed
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 8000
+        killGraceMs: 1
+        script: [{ cancellable: *hanging, cleanUp: [{ step: undo }] }]
+      as: trip
+    - untilRan: [book, booking]
+    - cancel: $trip
+    - wait: $trip
+      expect: { state: cancelled, cleanUp: { state: overlapped, overtook: { attempt: 1, steps: [book] } } }
+    - resume: booking
+    - retry: $trip
+      refused: { code: failedPrecondition }
+    - retry: $trip
+      with: { fromEntry: undo }
+    - wait: $trip
+      expect: { cleanUp: { state: finished } }
+    - ran: [book, booking, undo, undo]
+
+- name: a job that has repeated a name undoes its work, even if its undos repeat a name too
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script:
+          - cancellable: [{ step: book }, { step: book }]
+            cleanUp: [{ step: undo }, { step: undo }, { sleep: replay, ms: 1 }, { step: notify }]
+      as: trip
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: finished, failure: { type: DurableStepError } } }
+    - ran: [book, undo, undo, notify]
+
+- name: a job that has used an invalid name undoes its work
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script: [{ cancellable: [{ step: book }, { signal: not a name }], cleanUp: [{ step: undo }] }]
+      as: trip
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: finished } }
+    - ran: [book, undo]

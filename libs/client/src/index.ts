@@ -29,6 +29,7 @@ export type {
   DayOffPolicy,
   CleanUp,
   CleanUpState,
+  StoppedHandler,
   ClusterMember,
   ClusterRelease,
   TimeReset,

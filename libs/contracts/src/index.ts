@@ -158,6 +158,7 @@ export { showPlacementFromWire, simulatePlacementFromWire } from './workers/plac
 export type { ShowPlacementQuery, SimulatePlacementQuery } from './workers/placement-requests.js';
 export {
   heldFromHello,
+  stoppedHandlersFromHello,
   nodeFromWire,
   nodeToWire,
   registerNodeFromWire,

@@ -53,6 +53,7 @@ export {
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
   FULL_CLEAN_UPS_LEVEL,
+  STOPPED_HANDLERS_LEVEL,
   JOURNALS_V2_LEVEL,
   ENTRY_BUDGET_LEVEL,
   FINAL_RETURNS_LEVEL,
@@ -426,3 +427,5 @@ export {
   withInputs,
 } from './features/parameters/run-inputs.js';
 export { hasUniqueKey } from './model/tables/jobs/unique-keys.js';
+export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle/clean-up-clock.js';
+export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';

@@ -26,7 +26,7 @@ export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 > &
-  Partial<Pick<JobsView, 'sharing' | 'workerHolds' | 'values'>>;
+  Partial<Pick<JobsView, 'sharing' | 'workerHolds' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'>>;
 
 export interface PlannerOptions {
   /**
@@ -137,11 +137,13 @@ export class Planner {
     const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
     const prefetching = new PrefetchRound(round, this.options.prefetch, holds);
     const unplaced: UnplacedJob[] = [];
+    const { hasStoppedHandlers } = view;
     let failedJobs = 0;
     while (plan.length < limit) {
       const { readyClass, job } = merge;
       if (readyClass === undefined || job === undefined) break;
-      if (this.reservations.has(job.jobId)) {
+      const inTheWay = hasStoppedHandlers ? view.handlersInTheWay?.(job.jobId) : undefined;
+      if (this.reservations.has(job.jobId) || inTheWay?.awaited) {
         merge.advance();
         continue;
       }
@@ -152,15 +154,22 @@ export class Planner {
       }
       let proposed: ProposedAssignment | undefined;
       try {
-        const closed = holds.closedTo(readyClass, job.jobId);
+        let closed = holds.closedTo(readyClass, job.jobId);
+        if (inTheWay) closed = [...closed, ...inTheWay.own.map(({ workerId }) => workerId)];
         const workerIndex =
-          this.chooseWorker(round, readyClass, job, closed) ?? prefetching.choose(readyClass, job.jobId);
+          this.chooseWorker(round, readyClass, job, closed) ??
+          (inTheWay ? undefined : prefetching.choose(readyClass, job.jobId));
         if (workerIndex !== undefined) proposed = this.reserve(round, readyClass, job, workerIndex, closed);
       } catch (error) {
         this.options.failed(error, job.jobId);
         failedJobs += 1;
         if (failedJobs < MAX_FAILED_JOBS) merge.advance();
         else merge.dropClass();
+        continue;
+      }
+      if (proposed === undefined && inTheWay) {
+        // The workers that are closed to this job may have room for the next one.
+        merge.advance();
         continue;
       }
       if (proposed === undefined) {
@@ -310,7 +319,7 @@ export class Planner {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
 
-  /** `closed` lists the workers that are held against the job. */
+  /** `closed` lists the workers that are held against the job, or that still run its earlier handler. */
   private chooseWorker(
     round: PlanRound,
     readyClass: ReadyClass,

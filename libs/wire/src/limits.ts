@@ -357,3 +357,10 @@ export const JOURNAL_WRITES_MAX = 1_000;
 export const CALLED_JOBS_MAX = 1_000;
 /** How many levels of called jobs there may be below a submitted job. */
 export const CALL_DEPTH_MAX = 8;
+
+/** The most stopped handlers that a worker lists in its Hello, and the most steps that it names for each. */
+export const STOPPED_HANDLERS_MAX = 500;
+export const STOPPED_STEPS_MAX = 3;
+
+/** The longest that a clean-up waits for stopped handlers. The state machine has the same constant. */
+export const STOPPED_HANDLER_WAIT_MAX_MS = 300_000;

@@ -15,8 +15,8 @@ export const CLEAN_UP_MUTANTS = [
     edits: [
       edit(
         jobs('model/storage/job-entry.ts'),
-        'Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity)',
-        'this.waitsUntilMs || cleanUp.deadlineMs',
+        'Math.min(dueMs, this.waitsUntilMs || Infinity)',
+        'this.waitsUntilMs || dueMs',
       ),
     ],
     dies: [DURABLE_STEPS],

@@ -5,6 +5,7 @@ const CAUSES = {
   failed: 'it failed',
   timedOut: 'its time ran out',
   aborted: 'the cancellation was forced',
+  overlapped: 'some work may not have been undone',
 };
 
 /** Says how far the handler of a cancelled or failed job has come with cleaning up. */
@@ -14,6 +15,9 @@ export function CleanUpNote({ job: { cleanUp, waitReason } }: { job: Job }) {
   const cause = cleanUp.failure ? 'The job has failed' : 'The job was cancelled';
   if (cleanUp.awaitsCalledJobs) return <p class="note warn">{cause}, and cleans up when its called jobs have ended.</p>;
   if (waitReason === 'uniqueKey') return <p class="note warn">{cause}, and cleans up when its unique key is free.</p>;
+  if (cleanUp.heldSinceMs !== undefined) {
+    return <p class="note warn">{cause}, and its clean-up waits to run. Its time stands still meanwhile.</p>;
+  }
   if (cleanUp.state === 'running') {
     return (
       <p class="note warn">
@@ -21,5 +25,13 @@ export function CleanUpNote({ job: { cleanUp, waitReason } }: { job: Job }) {
       </p>
     );
   }
-  return <p class="note bad">The handler has not finished cleaning up: {CAUSES[cleanUp.state]}.</p>;
+  const { overtook } = cleanUp;
+  const steps = (overtook?.steps ?? []).map((name) => ` “${name}”`).join(',');
+  return (
+    <p class="note bad">
+      The handler has not finished cleaning up: {CAUSES[cleanUp.state]}.
+      {overtook &&
+        ` The clean-up began while attempt ${overtook.attempt} of ${overtook.jobId} was still running${steps}.`}
+    </p>
+  );
 }

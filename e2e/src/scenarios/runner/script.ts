@@ -33,7 +33,7 @@ type Operation =
   | { fail: string }
   | { retryAfterMs: number }
   | { snoozeMs: number }
-  | { pause: string }
+  | { pause: string; ignoresStop?: boolean }
   | { value: unknown }
   | { read: keyof Context };
 
@@ -93,7 +93,7 @@ async function perform(context: Context, operation: Operation, signal: AbortSign
   if ('fail' in operation) throw new ScriptError(operation.fail);
   if ('retryAfterMs' in operation) return context.retry(operation.retryAfterMs);
   if ('snoozeMs' in operation) return context.snooze(operation.snoozeMs);
-  if ('pause' in operation) return pause(context, operation.pause, signal);
+  if ('pause' in operation) return pause(context, operation.pause, operation.ignoresStop ? undefined : signal);
   if ('value' in operation) return operation.value;
   if ('read' in operation) return context[operation.read];
   throw new Error(`unknown operation: ${JSON.stringify(operation)}`);
@@ -139,11 +139,11 @@ async function performCancellable(context: Context, { cancellable, cleanUp, swal
   }
 }
 
-async function pause(context: Context, name: string, signal: AbortSignal): Promise<void> {
+async function pause(context: Context, name: string, signal: AbortSignal | undefined): Promise<void> {
   const { notes, resumed } = traceOf(context.payload.own);
   notes.push(name);
   while (!resumed.has(name)) {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     await setTimeout(POLL_INTERVAL_MS, undefined, { ref: false });
   }
 }

@@ -348,6 +348,13 @@ export interface CleanUp {
     | undefined;
   /** True while the clean-up and its time have not begun, because called jobs are still being cancelled. */
   readonly awaitsCalledJobs?: boolean | undefined;
+  /**
+   * Since when the clean-up has waited for an attempt, in Unix milliseconds. That wait will be added to
+   * `deadlineMs`.
+   */
+  readonly heldSinceMs?: number | undefined;
+  /** Set if the clean-up has run while this handler was still running. Its work may not have been undone. */
+  readonly overtook?: StoppedHandler | undefined;
 }
 
 /** The status of one coordinator. */
@@ -1574,6 +1581,14 @@ export interface StatsPoint {
   readonly wait: Durations | undefined;
   /** The duration of each job's last attempt, and of each workflow or array as a whole. */
   readonly duration: Durations | undefined;
+}
+
+/** A handler that is still running, although its attempt was told to stop. */
+export interface StoppedHandler {
+  readonly jobId: string;
+  readonly attempt: number;
+  /** The first three durable steps that it is running. */
+  readonly steps: readonly string[];
 }
 
 export interface RetryResult {

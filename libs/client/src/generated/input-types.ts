@@ -54,8 +54,10 @@ export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
  * - `failed`: The handler has failed with another error, and had no try left.
  * - `timedOut`: The job's `cleanUpTimeoutMs` has passed.
  * - `aborted`: The job was cancelled with `force`.
+ * - `overlapped`: The handler has come to its end, but the work that it undoes was still running: see
+ * CleanUp.overtook.
  */
-export type CleanUpState = 'running' | 'finished' | 'failed' | 'timedOut' | 'aborted';
+export type CleanUpState = 'running' | 'finished' | 'failed' | 'timedOut' | 'aborted' | 'overlapped';
 
 /**
  * The network that a container is connected to.

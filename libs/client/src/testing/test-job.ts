@@ -21,6 +21,8 @@ export interface TestJob {
   snoozes: number;
   /** When the job's clean-up times out, in Unix milliseconds. Each wait that is skipped brings this time forward. */
   cleanUpDueMs?: number | undefined;
+  /** Until when the job's clean-up waits for stopped handlers, in Unix milliseconds. Set until its first attempt. */
+  awaitsHandlersUntilMs?: number | undefined;
   /** Whether the latest attempt was started for cleaning up. */
   attemptCleansUp?: boolean;
   /** Whether the job was cancelled with `force`, which its child jobs and called jobs then are too. */

@@ -36,9 +36,11 @@ import {
   endCleanUp,
   failureToCleanUp,
   isCleanUpOverdue,
+  isWorkOf,
   settleCleanUp,
   specOfAttempt,
   suspendOnStoppingCall,
+  tryStartCleanUp,
 } from './journals/test-clean-up.js';
 import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
@@ -65,6 +67,7 @@ import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
 import { testTime } from './test-time.js';
 import { TestValues } from './test-values.js';
+import { StoppedHandlers } from '../worker/core/stopped-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
@@ -117,6 +120,9 @@ export class TestJobs {
   });
   private nextToken = 1;
   private nextJobNumber = 1;
+  private readonly stoppedHandlers = new StoppedHandlers();
+  /** The jobs whose clean-ups wait for stopped handlers. */
+  private readonly heldCleanUps = new Set<TestJob>();
   private stopSweep: (() => void) | undefined;
 
   constructor(
@@ -129,6 +135,7 @@ export class TestJobs {
       clock: testTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
+      stoppedHandlers: this.stoppedHandlers,
       onDoubt: () => undefined,
       values: this.values.transfers,
       journal: {
@@ -218,6 +225,11 @@ export class TestJobs {
 
   private sweep(): void {
     this.runner.sweep();
+    for (const found of Array.from(this.heldCleanUps)) {
+      this.heldCleanUps.delete(found);
+      if (found.job.state === 'JOB_STATE_READY') this.start(found.job.jobId);
+    }
+    if (this.runner.isEmpty) this.attemptEnded();
     for (const found of this.jobs.values()) if (isCleanUpOverdue(found)) this.timeOutCleanUp(found);
   }
 
@@ -252,13 +264,14 @@ export class TestJobs {
     this.refuseUndoneJobs(called);
     const abandonedBy = abandoningCall(found);
     if (!dryRun) {
-      const failure = job.cleanUp?.failure;
+      const { failure, overtook } = job.cleanUp ?? {};
       plan.apply();
       this.reservedKeys.renew(found);
       shareKey(found, others);
       Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
       Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
       if (plan.summary?.resumesCleanUp) beginCleanUp(found, failure);
+      if (job.cleanUp && cut.fromEntry === undefined) job.cleanUp = { ...job.cleanUp, overtook };
       job.revision = Number(job.revision) + 1;
       for (const child of called) this.resumeCalledJob(child);
       this.start(job.jobId);
@@ -450,13 +463,17 @@ export class TestJobs {
     journal.waitsFor = undefined;
     if (found.sharesKey && isKeyBusy(found, this.withKeyOf(spec))) return waitForKey(found);
     delete job.waitReason;
+    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.sweep());
+    if (found.awaitsHandlersUntilMs !== undefined) {
+      const running = this.stoppedHandlers.current().find((handler) => isWorkOf(found, this.jobs.get(handler.jobId)));
+      if (!tryStartCleanUp(found, running)) return void this.heldCleanUps.add(found);
+    }
     found.attemptCleansUp = isCleaningUp(found);
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;
     const state = 'ATTEMPT_STATE_RUNNING';
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: testTime.wallMs() });
-    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.sweep());
     this.runner.assign({
       jobId,
       attempt,
@@ -523,7 +540,7 @@ export class TestJobs {
   private attemptEnded(): void {
     this.timeouts.checkSoon();
     // The timer would keep the process alive while a job is suspended.
-    if (!this.runner.isEmpty) return;
+    if (!this.runner.isEmpty || this.heldCleanUps.size > 0) return;
     this.stopSweep?.();
     this.stopSweep = undefined;
   }

@@ -388,7 +388,8 @@ describe('worker', () => {
     await bench.until(() => bench.events.length > 0);
     expect(bench.sessions.map(({ hello }) => hello.capacity)).toEqual([10, 9]);
     release.resolve();
-    expect((await bench.session(3)).hello.capacity).toBe(10);
+    expect(bench.sessions[1]?.hello.stoppedHandlers).toEqual([{ jobId: 'j1', attempt: 1, steps: [] }]);
+    expect((await bench.session(3)).hello).toMatchObject({ capacity: 10, stoppedHandlers: [] });
   });
 });
 

@@ -52,8 +52,15 @@ export function journalToWire({
   };
 }
 
-export function cleanUpToWire({ state, deadlineMs, failure, awaitsCalledJobs }: CleanUp): WireCleanUpInput {
-  return { state: ENUM_NAMES.CleanUpState[state], deadlineMs, failure, awaitsCalledJobs };
+export function cleanUpToWire({
+  state,
+  deadlineMs,
+  failure,
+  awaitsCalledJobs,
+  heldSinceMs,
+  overtook,
+}: CleanUp): WireCleanUpInput {
+  return { state: ENUM_NAMES.CleanUpState[state], deadlineMs, failure, awaitsCalledJobs, heldSinceMs, overtook };
 }
 
 /** Reduces a journal to what a table shows: its counts, its clean-up, and the awaited entry without its children. */

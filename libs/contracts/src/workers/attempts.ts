@@ -265,6 +265,7 @@ export function assignmentToWire(
     if (assigned.journal !== undefined) wire.assignedAtMs = journals.nowMs;
     if (assigned.cleansUp) wire.cleansUp = true;
     else if (spec.cleanUpTimeoutMs !== undefined && journals.cleansUpAfterTimeout) wire.cleansUpAfterTimeout = true;
+    if (assigned.cleansUp && assigned.journal?.cleanUp?.overtook) wire.overtakes = true;
   }
   if (spec.retry !== undefined) {
     wire.hasRetryPolicy = true;

@@ -1,6 +1,19 @@
-import type { AttemptRef, NodeRecord, SetWorkerScheduling, WorkerDescription, WorkerRecord } from '@synod/jobs';
+import type {
+  AttemptRef,
+  NodeRecord,
+  SetWorkerScheduling,
+  StoppedHandler,
+  WorkerDescription,
+  WorkerRecord,
+} from '@synod/jobs';
 import { featureLabels, offeredResources, offerLabels, CHILD_JOBS_LABEL, visibleLabels } from '@synod/jobs';
-import { writeNode, writeWorker } from '@synod/wire';
+import {
+  JOURNAL_NAME_MAX_CHARACTERS,
+  STOPPED_HANDLERS_MAX,
+  STOPPED_STEPS_MAX,
+  writeNode,
+  writeWorker,
+} from '@synod/wire';
 import type {
   WireHello,
   WireNode,
@@ -31,6 +44,7 @@ import {
   readLabels,
   REASON_RULE,
   VERSION_RULE,
+  JOB_ID_RULE,
 } from '../validation/rules.js';
 import { Violations } from '../validation/violations.js';
 
@@ -74,6 +88,18 @@ export function heldFromHello(hello: WireHello): AttemptRef[] {
     violations.add('hello', 'held', `has ${hello.held.length} attempts; at most ${HELD_MAX}`);
   violations.throwIfAny();
   return hello.held.map((ref, index) => attemptRefFromWire(ref, `hello.held[${index}]`));
+}
+
+/** Reads the stopped handlers of a Hello. Longer lists are cut, because a refusal would lock the worker out. */
+export function stoppedHandlersFromHello(hello: WireHello): StoppedHandler[] {
+  const violations = new Violations();
+  const handlers = hello.stoppedHandlers.slice(0, STOPPED_HANDLERS_MAX).map(({ jobId, attempt, steps }, index) => ({
+    jobId: violations.text(`hello.stopped_handlers[${index}]`, 'job_id', jobId, JOB_ID_RULE),
+    attempt,
+    steps: steps.slice(0, STOPPED_STEPS_MAX).map((name) => name.slice(0, JOURNAL_NAME_MAX_CHARACTERS)),
+  }));
+  violations.throwIfAny();
+  return handlers;
 }
 
 function compareCodeUnits(a: string, b: string): number {

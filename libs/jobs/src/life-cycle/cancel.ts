@@ -13,8 +13,10 @@ import {
   suspendOnStoppingCall,
 } from './clean-up-journal.js';
 import { wakeJob } from './journal-waits.js';
-import { endWait, finishJob } from './transitions.js';
+import { endWait, finishJob, loseAttempt, lostEnd } from './transitions.js';
 import { isStoppingCall } from '../model/records/journals/journal.js';
+import { replaceJournal } from './replace-journal.js';
+import { isActiveAttemptHung } from './stopped-handlers.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
@@ -40,6 +42,17 @@ export function cancelUnfinished(
 export function timeOutCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
   closeCleanUp(state, job, 'timedOut');
   stopJob(state, entry, job, job.cancelReason, true);
+}
+
+/** Handles the timer of a clean-up that has waited long enough for stopped handlers. */
+export function stopAwaitingHandlers(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const { journal } = job;
+  if (journal?.cleanUp === undefined) return;
+  const { awaitsHandlersUntilMs: _, ...cleanUp } = journal.cleanUp;
+  replaceJournal(state, job, { ...journal, cleanUp });
+  // After a drain or a lapse of its lease, a worker doesn't report an attempt until its handler has returned.
+  if (isActiveAttemptHung(state, job))
+    loseAttempt(state, entry, job, lostEnd('its handler has not stopped'), undefined);
 }
 
 /** Starts a clean-up that awaits its called jobs, and its time, if those jobs have all ended. */

@@ -3,6 +3,7 @@ import { aSleep } from '../features/durable-steps/journals.spec-support.js';
 import { causeOf, RetryDriver, step } from '../features/durable-steps/retry/journal-retry.spec-support.js';
 import { MAX_JOURNAL_BYTES } from '../model/records/journals/journal-sizes.js';
 import { anEnd } from '../testing/machine.spec-support.js';
+import { MAX_CLEAN_UP_DELAY_MS } from './clean-up-clock.js';
 
 const BOOKING = aHandlerJob({ cleanUpTimeoutMs: 1_000, maxLostAttempts: 1 });
 const WITH_ON_FAILURE = { ...BOOKING, onFailure: aHandlerJob() };
@@ -55,7 +56,7 @@ describe('cleaning up after a failure', () => {
   it.each<[string, (jobId: string) => unknown]>([
     ['finished', (jobId) => driver.attempt(jobId, 'succeeded')],
     ['failed', (jobId) => driver.attempt(jobId, 'failed', ...UNDO)],
-    ['timedOut', () => driver.advance(1_000)],
+    ['timedOut', () => driver.advance(MAX_CLEAN_UP_DELAY_MS + 1_000)],
     ['aborted', (jobId) => driver.command({ type: 'cancelJob', jobId, reason: 'enough', force: true })],
   ])('a job fails with its onFailure when its clean-up ends as %s, despite a cancellation', (outcome, end) => {
     const jobId = interrupt(driver.submitOne(WITH_ON_FAILURE));
@@ -82,7 +83,7 @@ describe('cleaning up after a failure', () => {
 
   it('a retry resumes the work of a job whose clean-up has undone nothing', () => {
     const jobId = interrupt();
-    driver.advance(1_000);
+    driver.advance(MAX_CLEAN_UP_DELAY_MS + 1_000);
     driver.retry(jobId);
     expect(statusOf(jobId)).toBe('ready, clean-up none');
     expect(driver.namesOf(jobId)).toEqual(['flight']);
@@ -112,8 +113,8 @@ describe('the called jobs of a job that cleans up', () => {
     driver.advance(30_000);
     expect(statusOf(caller)).toBe('waiting, clean-up running');
     driver.restarted().checkInvariants();
-    driver.advance(30_000);
-    driver.advance(500);
+    driver.advance(MAX_CLEAN_UP_DELAY_MS + 30_000);
+    driver.advance(MAX_CLEAN_UP_DELAY_MS + 500);
     expect(statusOf(caller)).toBe('ready, clean-up running');
     driver.advance(500);
     expect(statusOf(caller)).toBe('cancelled, clean-up timedOut');
@@ -179,7 +180,7 @@ it('the time of a clean-up begins when its job gets the unique key that it share
   expect(statusOf(jobId)).toBe('waiting, clean-up running');
   driver.restarted().checkInvariants();
   driver.finish('w', successor);
-  driver.advance(500);
+  driver.advance(MAX_CLEAN_UP_DELAY_MS + 500);
   expect(statusOf(jobId)).toBe('ready, clean-up running');
   driver.advance(500);
   expect(statusOf(jobId)).toBe('cancelled, clean-up timedOut');

@@ -9,7 +9,8 @@ import { EMPTY_JOURNAL, hasEntries, isOpenCall, isStoppingCall } from '../model/
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal, resetTries } from './replace-journal.js';
 import { emitJobEvent } from '../model/entry-context.js';
-import { FULL_CLEAN_UPS_LEVEL } from '../model/records/feature-levels.js';
+import { FULL_CLEAN_UPS_LEVEL, STOPPED_HANDLERS_LEVEL } from '../model/records/feature-levels.js';
+import { newCleanUpClock } from './clean-up-clock.js';
 
 const MAX_FAILURE_CHARACTERS = 1_000;
 
@@ -56,6 +57,8 @@ export function openCleanUp(state: JobsState, entry: EntryContext, job: JobEntry
     ...(failure && { failure }),
     ...(isFull && cancelsCalls && { awaitsCalledJobs: true }),
     ...(isFull && { hasExtraRoom: true }),
+    ...(state.featureLevel >= STOPPED_HANDLERS_LEVEL && newCleanUpClock(entry, job)),
+    ...(journal.cleanUp?.overtook && { overtook: journal.cleanUp.overtook }),
   };
   resetTries(job);
   replaceJournal(state, job, { ...journal, cleanUp });
@@ -79,7 +82,12 @@ export function suspendOnStoppingCall(state: JobsState, entry: EntryContext, job
 export function closeCleanUp(state: JobsState, job: JobEntry, outcome: Exclude<CleanUpState, 'running'>): void {
   const { journal } = job;
   if (journal?.cleanUp?.state !== 'running') return;
-  const { awaitsCalledJobs: _, ...cleanUp } = journal.cleanUp;
+  const {
+    awaitsCalledJobs: _calls,
+    heldSinceMs: _held,
+    awaitsHandlersUntilMs: _handlers,
+    ...cleanUp
+  } = journal.cleanUp;
   replaceJournal(state, job, { ...journal, cleanUp: { ...cleanUp, state: outcome } });
 }
 
@@ -104,7 +112,8 @@ export function settleCleanUp(state: JobsState, job: JobEntry, wanted: JobState)
     replaceJournal(state, job, journal);
     return wanted;
   }
-  closeCleanUp(state, job, wanted === 'succeeded' ? 'finished' : 'failed');
+  if (wanted !== 'succeeded') closeCleanUp(state, job, 'failed');
+  else closeCleanUp(state, job, job.journal?.cleanUp?.overtook ? 'overlapped' : 'finished');
   if (failure === undefined) return 'cancelled';
   job.cancelRequested = false;
   job.cancelReason = failure.message;

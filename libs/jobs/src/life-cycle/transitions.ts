@@ -65,6 +65,8 @@ import {
 import type { WaitTask } from '../model/records/workflows/signal.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
+import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
+import { noteOvertaking } from './stopped-handlers.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -174,6 +176,7 @@ export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): v
   if (job.cancelRequested && suspendOnStoppingCall(state, entry, job)) return;
   if (job.awaitsKeyToCleanUp) openCleanUp(state, entry, job, job.journal?.cleanUp?.failure);
   makeReady(state, entry, job);
+  if (job.cancelRequested) stopCleanUpClock(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 
@@ -227,6 +230,10 @@ export function assignJob(
   choice?: WorkerChoice,
 ): void {
   assert(job.state === 'ready' && job.activeAttempt === undefined, 'J2 one active attempt at a time', () => job.jobId);
+  if (job.cancelRequested) {
+    startCleanUpClock(state, entry, job);
+    noteOvertaking(state, job);
+  }
   const fencingToken = state.mintFencingToken();
   const attempt = job.lastAttemptNumber + 1;
   const { workerId, incarnation } = worker;
@@ -344,6 +351,7 @@ function runAgain(state: JobsState, entry: EntryContext, job: JobEntry, waitMs: 
   state.parents.childMoved(job, 'ready');
   if (waitMs === 0) state.jobs.move(job, 'ready');
   else state.jobs.wait(job, 'backOff', entry.timeMs + waitMs);
+  if (waitMs === 0) stopCleanUpClock(state, entry, job);
   emitRetried(entry, job);
   if (waitMs > 0) {
     emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });

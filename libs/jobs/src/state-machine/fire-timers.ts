@@ -1,6 +1,6 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { Timed } from '../collections/timer-index.js';
-import { timeOutCleanUp } from '../life-cycle/cancel.js';
+import { stopAwaitingHandlers, timeOutCleanUp } from '../life-cycle/cancel.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { fireWaitTimer } from '../life-cycle/journal-waits.js';
 import { fireJobTimer } from '../life-cycle/transitions.js';
@@ -13,6 +13,7 @@ import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import type { DueQueue } from '../model/tables/jobs/job-timers.js';
+import { cleanUpEndMs } from '../model/records/journals/journal.js';
 
 // Changing any of these figures needs a new feature level.
 
@@ -132,8 +133,15 @@ function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: W
 }
 
 function timerHandlerOf({ journal }: JobEntry, timeMs: number): typeof fireJobTimer {
-  if (journal?.cleanUp?.state === 'running' && journal.cleanUp.deadlineMs <= timeMs) return timeOutCleanUp;
+  if (journal?.cleanUp?.state === 'running' && cleanUpEndMs(journal.cleanUp) <= timeMs) return timeOutCleanUp;
+  if ((journal?.cleanUp?.awaitsHandlersUntilMs ?? Infinity) <= timeMs) return fireHandlerWaitTimer;
   return journal?.waitsFor === undefined ? fireJobTimer : fireWaitTimer;
+}
+
+function fireHandlerWaitTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  stopAwaitingHandlers(state, entry, job);
+  // The job's own wait may be over too.
+  if ((job.dueMs ?? Infinity) <= entry.timeMs) timerHandlerOf(job, entry.timeMs)(state, entry, job);
 }
 
 function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {

@@ -41,6 +41,7 @@ import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../featu
 import type { OpenWaits } from '../features/run-waits/open-waits.js';
 import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
 import type { ValuesView } from '../features/values/values-view.js';
+import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -135,6 +136,10 @@ export interface JobsView {
   readonly onlineWorkers: number;
   /** The workers that are held for large jobs. */
   readonly workerHolds: WorkerHoldsView;
+  /** Whether any worker lists a handler that is still running after it was told to stop. */
+  readonly hasStoppedHandlers: boolean;
+  /** The stopped handlers that restrict the job's next attempt, or undefined if none does. */
+  handlersInTheWay(jobId: JobId): HandlersInTheWay | undefined;
   readonly refills: RefillsView;
   /**
    * A counter for invalidating caches of data about workers. It increases when a worker joins, leaves, changes its

@@ -77,6 +77,8 @@ import { heldBackBy } from '../features/outdated-runs/held-back-by.js';
 import { OutdatedReads } from '../features/outdated-runs/outdated-reads.js';
 import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../features/outdated-runs/outdated.js';
 import { valuesView } from '../features/values/values-view.js';
+import { handlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -434,6 +436,14 @@ class StateMachine implements CheckedJobsStateMachine {
       jobIds.push(jobId);
     }
     return jobIds;
+  }
+
+  get hasStoppedHandlers(): boolean {
+    return this.state.workers.stoppedHandlers.size > 0;
+  }
+
+  handlersInTheWay(jobId: JobId): HandlersInTheWay | undefined {
+    return handlersInTheWay(this.state, jobId);
   }
 
   activeInQueue(queue: string): ReadonlyMap<string, number> {

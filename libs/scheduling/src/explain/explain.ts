@@ -8,6 +8,7 @@ import { cleanUpText, postponedReasons, progressText, sampleChildren } from './c
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { snoozeReason } from './snooze-reason.js';
+import { stoppedHandlerNote, stoppedHandlerReasons } from './stopped-handler-reasons.js';
 import { suspensionReasons } from './suspension-reasons.js';
 import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
@@ -49,7 +50,8 @@ export function explainJob(
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
   const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
-  const summary = summaryOf(job, hindrances) + journalNotes(job) + valueStoreNote(view, job);
+  const summary =
+    summaryOf(job, hindrances) + stoppedHandlerNote(view, job) + journalNotes(job) + valueStoreNote(view, job);
   return { state: job.state, jobsBefore, summary, hindrances };
 }
 
@@ -115,7 +117,11 @@ function pendingReasonsOf(
     return [...suspensionReasons(view, job, awaited, reasonsOf), ...workers, ...pauseReasons(view, job)];
   }
   const hasOwnWait = job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey;
-  const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
+  const wait = [
+    ...(hasOwnWait ? [waiting(view, job)] : []),
+    ...uniqueKeyReasons(view, job),
+    ...stoppedHandlerReasons(view, placed, isReachable, nowMs),
+  ];
   if (job.parts !== undefined) return wait;
   // A job's place in its queue is unknown until the queue is indexed.
   const reindex = reindexReasons(view, job);
@@ -172,6 +178,7 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'call',
   'message',
   'stepBackOff',
+  'handlerRunning',
   'valueStore',
   'scheduleRun',
   'uniqueKey',

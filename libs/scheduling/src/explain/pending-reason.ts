@@ -11,6 +11,7 @@ export interface PendingReason {
     | 'call'
     | 'message'
     | 'stepBackOff'
+    | 'handlerRunning'
     | 'valueStore'
     | 'valueStoreUnavailable'
     | 'scheduleRun'

@@ -164,6 +164,8 @@ import type {
   WireStepInput,
   WireStepStatus,
   WireStepStatusInput,
+  WireStoppedHandler,
+  WireStoppedHandlerInput,
   WireStoreStatus,
   WireTiming,
   WireTimingInput,
@@ -1531,6 +1533,8 @@ export interface ReadCleanUp {
   readonly deadlineMs: number;
   readonly failure: ReadJournalError | undefined;
   readonly awaitsCalledJobs: boolean | undefined;
+  readonly heldSinceMs: number | undefined;
+  readonly overtook: ReadStoppedHandler | undefined;
 }
 
 export function readCleanUp(wire: WireCleanUp): ReadCleanUp {
@@ -1539,6 +1543,22 @@ export function readCleanUp(wire: WireCleanUp): ReadCleanUp {
     deadlineMs: Number(wire.deadlineMs),
     failure: wire.failure ? readJournalError(wire.failure) : undefined,
     awaitsCalledJobs: wire.awaitsCalledJobs,
+    heldSinceMs: wire.heldSinceMs === undefined ? undefined : Number(wire.heldSinceMs),
+    overtook: wire.overtook ? readStoppedHandler(wire.overtook) : undefined,
+  };
+}
+
+export interface ReadStoppedHandler {
+  readonly jobId: string;
+  readonly attempt: number;
+  readonly steps: readonly (string)[];
+}
+
+export function readStoppedHandler(wire: WireStoppedHandler): ReadStoppedHandler {
+  return {
+    jobId: wire.jobId,
+    attempt: wire.attempt,
+    steps: wire.steps,
   };
 }
 
@@ -4261,6 +4281,8 @@ export interface GivenCleanUp {
   readonly deadlineMs?: number | string | undefined;
   readonly failure?: GivenJournalError | null | undefined;
   readonly awaitsCalledJobs?: boolean | undefined;
+  readonly heldSinceMs?: number | string | undefined;
+  readonly overtook?: GivenStoppedHandler | null | undefined;
 }
 
 export function writeCleanUp(given: GivenCleanUp): WireCleanUpInput {
@@ -4269,6 +4291,23 @@ export function writeCleanUp(given: GivenCleanUp): WireCleanUpInput {
     deadlineMs: given.deadlineMs,
     failure: given.failure && writeJournalError(given.failure),
     awaitsCalledJobs: given.awaitsCalledJobs,
+    heldSinceMs: given.heldSinceMs,
+    overtook: given.overtook && writeStoppedHandler(given.overtook),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenStoppedHandler {
+  readonly jobId?: string | undefined;
+  readonly attempt?: number | undefined;
+  readonly steps?: readonly (string)[] | undefined;
+}
+
+export function writeStoppedHandler(given: GivenStoppedHandler): WireStoppedHandlerInput {
+  return {
+    jobId: given.jobId,
+    attempt: given.attempt,
+    steps: given.steps,
   };
 }
 

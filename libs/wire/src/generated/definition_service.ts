@@ -132,6 +132,7 @@ import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _syno
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
 import type { StepHistory as _synod_v1_StepHistory, StepHistory__Output as _synod_v1_StepHistory__Output } from './synod/v1/StepHistory.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
+import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from './synod/v1/StoppedHandler.js';
 import type { TestNotificationRequest as _synod_v1_TestNotificationRequest, TestNotificationRequest__Output as _synod_v1_TestNotificationRequest__Output } from './synod/v1/TestNotificationRequest.js';
 import type { TestNotificationResponse as _synod_v1_TestNotificationResponse, TestNotificationResponse__Output as _synod_v1_TestNotificationResponse__Output } from './synod/v1/TestNotificationResponse.js';
 import type { TestedReceiver as _synod_v1_TestedReceiver, TestedReceiver__Output as _synod_v1_TestedReceiver__Output } from './synod/v1/TestedReceiver.js';
@@ -307,6 +308,7 @@ export interface ProtoGrpcType {
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepHistory: MessageTypeDefinition<_synod_v1_StepHistory, _synod_v1_StepHistory__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
+      StoppedHandler: MessageTypeDefinition<_synod_v1_StoppedHandler, _synod_v1_StoppedHandler__Output>
       TestNotificationRequest: MessageTypeDefinition<_synod_v1_TestNotificationRequest, _synod_v1_TestNotificationRequest__Output>
       TestNotificationResponse: MessageTypeDefinition<_synod_v1_TestNotificationResponse, _synod_v1_TestNotificationResponse__Output>
       TestedReceiver: MessageTypeDefinition<_synod_v1_TestedReceiver, _synod_v1_TestedReceiver__Output>

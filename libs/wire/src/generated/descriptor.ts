@@ -2810,7 +2810,8 @@ const schema: unknown = {
                 "CLEAN_UP_STATE_FINISHED": 2,
                 "CLEAN_UP_STATE_FAILED": 3,
                 "CLEAN_UP_STATE_TIMED_OUT": 4,
-                "CLEAN_UP_STATE_ABORTED": 5
+                "CLEAN_UP_STATE_ABORTED": 5,
+                "CLEAN_UP_STATE_OVERLAPPED": 240
               }
             },
             "CleanUp": {
@@ -2818,6 +2819,11 @@ const schema: unknown = {
                 "_awaitsCalledJobs": {
                   "oneof": [
                     "awaitsCalledJobs"
+                  ]
+                },
+                "_heldSinceMs": {
+                  "oneof": [
+                    "heldSinceMs"
                   ]
                 }
               },
@@ -2840,6 +2846,34 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "heldSinceMs": {
+                  "type": "int64",
+                  "id": 240,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "overtook": {
+                  "type": "StoppedHandler",
+                  "id": 241
+                }
+              }
+            },
+            "StoppedHandler": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "steps": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
                 }
               }
             },
@@ -5350,6 +5384,11 @@ const schema: unknown = {
                 "welcomeTimeoutMs": {
                   "type": "uint32",
                   "id": 18
+                },
+                "stoppedHandlers": {
+                  "rule": "repeated",
+                  "type": "StoppedHandler",
+                  "id": 240
                 }
               }
             },
@@ -5881,6 +5920,11 @@ const schema: unknown = {
                   "oneof": [
                     "cleansUpAfterTimeout"
                   ]
+                },
+                "_overtakes": {
+                  "oneof": [
+                    "overtakes"
+                  ]
                 }
               },
               "fields": {
@@ -5965,6 +6009,13 @@ const schema: unknown = {
                 "cleansUpAfterTimeout": {
                   "type": "bool",
                   "id": 205,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "overtakes": {
+                  "type": "bool",
+                  "id": 240,
                   "options": {
                     "proto3_optional": true
                   }

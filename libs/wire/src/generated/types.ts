@@ -86,6 +86,7 @@ export type { Journal as WireJournalInput, Journal__Output as WireJournal } from
 export type { MailboxMessage as WireMailboxMessageInput, MailboxMessage__Output as WireMailboxMessage } from './synod/v1/MailboxMessage.js';
 export type { CleanUpState as WireCleanUpStateInput, CleanUpState__Output as WireCleanUpState } from './synod/v1/CleanUpState.js';
 export type { CleanUp as WireCleanUpInput, CleanUp__Output as WireCleanUp } from './synod/v1/CleanUp.js';
+export type { StoppedHandler as WireStoppedHandlerInput, StoppedHandler__Output as WireStoppedHandler } from './synod/v1/StoppedHandler.js';
 export type { JournalEntryKind as WireJournalEntryKindInput, JournalEntryKind__Output as WireJournalEntryKind } from './synod/v1/JournalEntryKind.js';
 export type { JournalEntryState as WireJournalEntryStateInput, JournalEntryState__Output as WireJournalEntryState } from './synod/v1/JournalEntryState.js';
 export type { JournalEntry as WireJournalEntryInput, JournalEntry__Output as WireJournalEntry } from './synod/v1/JournalEntry.js';

@@ -116,6 +116,7 @@ export const ENUM_NAMES = {
     failed: 'CLEAN_UP_STATE_FAILED',
     timedOut: 'CLEAN_UP_STATE_TIMED_OUT',
     aborted: 'CLEAN_UP_STATE_ABORTED',
+    overlapped: 'CLEAN_UP_STATE_OVERLAPPED',
   },
   JournalEntryKind: {
     step: 'JOURNAL_ENTRY_KIND_STEP',

@@ -226,13 +226,15 @@ again.
 - `kept`: The signal came early, and is kept until the handler waits for it."""
 
 
-CleanUpState: TypeAlias = Literal["running", "finished", "failed", "timedOut", "aborted"]
+CleanUpState: TypeAlias = Literal["running", "finished", "failed", "timedOut", "aborted", "overlapped"]
 """How far the handler of a cancelled job has come with cleaning up.
 - `running`: The job has not finished, and its handler may still run steps.
 - `finished`: The handler has returned, or has thrown `JobCancelled` again.
 - `failed`: The handler has failed with another error, and had no try left.
 - `timedOut`: The job's clean_up_timeout_ms has passed.
-- `aborted`: The job was cancelled with `force`."""
+- `aborted`: The job was cancelled with `force`.
+- `overlapped`: The handler has come to its end, but the work that it undoes was still running: see
+CleanUp.overtook."""
 
 
 SignalOutcome: TypeAlias = Literal["delivered", "kept", "repeated"]
@@ -1965,6 +1967,20 @@ class CleanUp:
     """Set if a failure has started the clean-up, such as the job's timeout. The job then ends as failed."""
     awaits_called_jobs: bool | None = None
     """True while the clean-up and its time have not begun, because called jobs are still being cancelled."""
+    held_since: dt.datetime | None = None
+    """Since when the clean-up has waited for an attempt. That wait will be added to `deadline`."""
+    overtook: StoppedHandler | None = None
+    """Set if the clean-up has run while this handler was still running. Its work may not have been undone."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class StoppedHandler:
+    """A handler that is still running, although its attempt was told to stop."""
+
+    job_id: str = ""
+    attempt: int = 0
+    steps: Sequence[str] = dataclasses.field(default_factory=list)
+    """The first three durable steps that it is running."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

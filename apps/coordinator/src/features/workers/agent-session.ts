@@ -6,12 +6,14 @@ import {
   compareFencingTokens,
   fencingTokenFromString,
   heldFromHello,
+  stoppedHandlersFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
 import {
   DURABLE_STEPS_LEVEL,
   FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
+  STOPPED_HANDLERS_LEVEL,
   supportsFeature,
   UNDELIVERED_ATTEMPTS_LEVEL,
 } from '@synod/jobs';
@@ -279,6 +281,8 @@ export class AgentSession {
     }
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
+    const stoppedHandlers =
+      this.modules.view.featureLevel >= STOPPED_HANDLERS_LEVEL ? stoppedHandlersFromHello(hello) : [];
     this.description = worker;
     this.readsValues = supportsFeature(worker.labels, 'values');
     this.copiesResults = supportsFeature(worker.labels, 'resultCopies');
@@ -292,7 +296,10 @@ export class AgentSession {
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
     const waitMs = Math.min(Math.max(hello.welcomeTimeoutMs, WELCOME_TIMEOUT_MIN_MS), WELCOME_TIMEOUT_MAX_MS);
-    const reply = await this.modules.propose({ type: 'openAgentSession', worker, held }, waitMs - OPEN_MARGIN_MS);
+    const reply = await this.modules.propose(
+      { type: 'openAgentSession', worker, held, ...(stoppedHandlers.length > 0 && { stoppedHandlers }) },
+      waitMs - OPEN_MARGIN_MS,
+    );
     // Don't await below this line. A log entry applied between sending the Welcome message and subscribing to changes
     // would never reach the worker.
     if (this.stateNow() === 'ended') return;

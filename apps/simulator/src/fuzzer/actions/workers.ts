@@ -40,18 +40,23 @@ export const WORKER_ACTIONS: ActionTypes = {
         host: 'host',
       };
       const held: AttemptName[] = dice.subset(view.activeAttempts(workerId)).map(({ jobId }) => ({ jobId }));
-      return { hello, held, tokenId: dice.chance(0.1) ? dice.pick(TOKENS) : undefined };
+      const stopped = dice.chance(0.3) ? dice.subset(held) : undefined;
+      return { hello, held, stopped, tokenId: dice.chance(0.1) ? dice.pick(TOKENS) : undefined };
     },
-    run(cluster, { hello, held, tokenId }) {
+    run(cluster, { hello, held, stopped = [], tokenId }) {
       const token = cluster.machine.access.tokens().find((candidate) => candidate.tokenId === tokenId);
       const worker = {
         ...workerDescriptionFromHello(received('Hello', hello)),
         ...(token && { token: { tokenId: token.tokenId, queues: token.queues } }),
       };
+      const stoppedHandlers = stopped
+        .flatMap((name) => refOf(cluster, name) ?? [])
+        .map(({ jobId, attempt }) => ({ jobId, attempt, steps: ['book'] }));
       return cluster.propose({
         type: 'openAgentSession',
         worker,
         held: held.flatMap((name) => refOf(cluster, name) ?? []),
+        ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
       });
     },
   }),

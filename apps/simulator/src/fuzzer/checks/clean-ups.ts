@@ -10,17 +10,32 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
   const detail = () => `${after.jobId} is ${after.state} with ${JSON.stringify(cleanUp)} at ${view.timeMs}`;
   const earlier = wasRetried ? undefined : before?.journal?.cleanUp;
   const latestMs =
-    earlier === undefined || earlier.awaitsCalledJobs || awaitsKey(before) ? Infinity : earlier.deadlineMs;
-  assert(cleanUp.deadlineMs <= latestMs, 'the deadline of a clean-up is never put off', detail);
+    earlier === undefined || earlier.awaitsCalledJobs || awaitsKey(before)
+      ? Infinity
+      : (earlier.latestDeadlineMs ?? earlier.deadlineMs);
+  const { deadlineMs, latestDeadlineMs = deadlineMs, heldSinceMs, overtook } = cleanUp;
+  assert(
+    deadlineMs <= latestDeadlineMs && latestDeadlineMs <= latestMs,
+    'the latest deadline of a clean-up is never put off',
+    detail,
+  );
+  assert(
+    cleanUp.state !== 'finished' || overtook === undefined,
+    'a clean-up that overtook its work is not finished',
+    detail,
+  );
 
   if (cleanUp.awaitsCalledJobs) {
     const lastAttempt = after.attempts.at(-1)?.attempt ?? 0;
     assert(lastAttempt <= cleanUp.afterAttempt, 'a clean-up starts after its called jobs have ended', detail);
   } else if (cleanUp.state === 'running') {
     assert(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
+    if (after.state === 'ready' && cleanUp.latestDeadlineMs !== undefined && deadlineMs > view.timeMs) {
+      assert(heldSinceMs !== undefined, 'waiting for an attempt costs a clean-up no time', detail);
+    }
+    const endMs = heldSinceMs === undefined ? deadlineMs : latestDeadlineMs;
     // No timer fires while a restored cluster is held.
-    const isWatched =
-      view.hold !== undefined || (view.nextDueMs ?? Infinity) <= Math.max(cleanUp.deadlineMs, view.timeMs);
+    const isWatched = view.hold !== undefined || (view.nextDueMs ?? Infinity) <= Math.max(endMs, view.timeMs);
     assert(isWatched || awaitsKey(after), 'a clean-up ends by its deadline', detail);
   } else {
     assert(after.state !== 'waiting' && after.state !== 'ready', 'no attempt follows the end of a clean-up', detail);

@@ -34,7 +34,9 @@ export function planRetry({ job, spec, journal }: TestJob, { fromEntry, fresh = 
   if (cutAt < 0) throw invalid('fromEntry', `names no entry in the journal of job ${job.jobId}`);
   const uncut = isCut ? entries.slice(0, cutAt) : entries;
   const resumesCleanUp = uncut.some(({ cancelled, caught }) => cancelled && (caught || isCut));
-  const isCleanedUp = resumesCleanUp && !isCut && job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED';
+  const hasRunAllUndos =
+    job.cleanUp?.state === 'CLEAN_UP_STATE_FINISHED' || job.cleanUp?.state === 'CLEAN_UP_STATE_OVERLAPPED';
+  const isCleanedUp = resumesCleanUp && !isCut && hasRunAllUndos;
   const removesUndos = !resumesCleanUp && entries.some(({ cancelled, caught }) => cancelled && caught);
   const keepsWork = uncut.some(({ kind, children }) => kind === 'JOURNAL_ENTRY_KIND_STEP' || children.length > 0);
   if (isCleanedUp || (removesUndos && keepsWork)) {

@@ -1,6 +1,12 @@
-import { CLEAN_UP_ROOM_FACTOR } from '@synod/wire';
+import { CLEAN_UP_ROOM_FACTOR, KILL_GRACE_DEFAULT_MS, STOPPED_HANDLER_WAIT_MAX_MS } from '@synod/wire';
 import { CRASHED } from '../../worker/core/outcome.js';
-import type { WireCleanUpState, WireJobSpec, WireJournalEntry, WireJournalErrorInput } from '@synod/wire';
+import type {
+  WireCleanUpState,
+  WireJobSpec,
+  WireJournalEntry,
+  WireJournalErrorInput,
+  WireStoppedHandler,
+} from '@synod/wire';
 import { isCleaningUp, triesLeftOf, type FinalState, type TestJob } from '../test-job.js';
 import { testTime } from '../test-time.js';
 import { isPending } from './test-calls.js';
@@ -10,10 +16,35 @@ import { journalError } from './test-journal.js';
 export function beginCleanUp(found: TestJob, failure?: WireJournalErrorInput | null): void {
   found.journal.roomFactor = CLEAN_UP_ROOM_FACTOR;
   if (failure) found.job.cancelReason = failure.message;
-  found.cleanUpDueMs = testTime.wallMs() + Number(found.spec.cleanUpTimeoutMs);
+  const nowMs = testTime.wallMs();
+  const timeoutMs = Number(found.spec.cleanUpTimeoutMs);
+  const graceMs = found.spec.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+  found.awaitsHandlersUntilMs = nowMs + graceMs + Math.min(timeoutMs, STOPPED_HANDLER_WAIT_MAX_MS);
   found.failedAttempts = 0;
   found.job.cancelRequested = true;
-  found.job.cleanUp = { state: 'CLEAN_UP_STATE_RUNNING', deadlineMs: found.cleanUpDueMs, failure };
+  found.job.cleanUp = { state: 'CLEAN_UP_STATE_RUNNING', deadlineMs: nowMs + timeoutMs, heldSinceMs: nowMs, failure };
+}
+
+/**
+ * Starts the time of a clean-up that is about to get its first attempt. Returns false instead if the clean-up has to wait
+ * for `running`, a stopped handler whose work it undoes.
+ */
+export function tryStartCleanUp(found: TestJob, running: WireStoppedHandler | undefined): boolean {
+  const { job, spec, awaitsHandlersUntilMs = 0 } = found;
+  if (running !== undefined && testTime.wallMs() < awaitsHandlersUntilMs) {
+    job.state = 'JOB_STATE_READY';
+    return false;
+  }
+  found.awaitsHandlersUntilMs = undefined;
+  found.cleanUpDueMs = testTime.wallMs() + Number(spec.cleanUpTimeoutMs);
+  const overtook = job.cleanUp?.overtook ?? running;
+  job.cleanUp = { ...job.cleanUp, deadlineMs: found.cleanUpDueMs, heldSinceMs: undefined, overtook };
+  return true;
+}
+
+/** Whether a job is the outer job, or one of its called jobs at any depth. */
+export function isWorkOf(outer: TestJob, found: TestJob | undefined): boolean {
+  return found !== undefined && (found === outer || isWorkOf(outer, found.caller));
 }
 
 /** Returns the failure of a job's last attempt if the job must now clean up, because its handler couldn't catch that. */
@@ -48,7 +79,9 @@ export function specOfAttempt(found: TestJob): WireJobSpec {
 
 /** Does nothing unless the job is cleaning up. */
 export function endCleanUp(found: TestJob, state: WireCleanUpState): void {
-  if (isCleaningUp(found)) found.job.cleanUp = { ...found.job.cleanUp, state, awaitsCalledJobs: undefined };
+  if (isCleaningUp(found))
+    found.job.cleanUp = { ...found.job.cleanUp, state, awaitsCalledJobs: undefined, heldSinceMs: undefined };
+  found.awaitsHandlersUntilMs = undefined;
   found.cleanUpDueMs = undefined;
 }
 
@@ -65,7 +98,8 @@ export function chargeSkippedWait(found: TestJob, { untilMs }: WireJournalEntry)
 /** Ends the clean-up of a job that would finish in `state`, and returns the state in which it does finish. */
 export function settleCleanUp(found: TestJob, state: FinalState): FinalState {
   if (!found.job.cleanUp) return state;
-  endCleanUp(found, state === 'JOB_STATE_FAILED' ? 'CLEAN_UP_STATE_FAILED' : 'CLEAN_UP_STATE_FINISHED');
+  if (state === 'JOB_STATE_FAILED') endCleanUp(found, 'CLEAN_UP_STATE_FAILED');
+  else endCleanUp(found, found.job.cleanUp.overtook ? 'CLEAN_UP_STATE_OVERLAPPED' : 'CLEAN_UP_STATE_FINISHED');
   if (found.job.cleanUp.failure) {
     found.job.cancelRequested = false;
     return 'JOB_STATE_FAILED';

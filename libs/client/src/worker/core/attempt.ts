@@ -72,6 +72,11 @@ export interface AttemptModules {
   failWithUncaught(attempt: HeldAttempt, error: unknown): boolean;
 }
 
+/** The exclusion key of a clean-up that may run beside its job's earlier handler. */
+export function overtakingKey(jobId: string): string {
+  return `${jobId} clean-up`;
+}
+
 const NO_PAYLOAD = new Uint8Array(0);
 
 /**
@@ -85,6 +90,10 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly handlerName: string;
   /** Whether the attempt was assigned beyond the worker's capacity (ADR 0026). */
   readonly isPrefetched: boolean;
+  /** Two attempts with the same key never run at once. It is the job's id, except for a clean-up that overtakes. */
+  readonly exclusionKey: string;
+  /** Whether a clean-up may follow this attempt. */
+  readonly hasCleanUp: boolean;
   /** Empty until {@link loadInputs} has run, if the payload is in the value store. */
   payload: Uint8Array;
   /**
@@ -155,6 +164,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.fencingToken = fencingToken;
     this.handlerName = spec?.handler?.handler ?? '';
     this.isPrefetched = assignment.prefetched;
+    this.exclusionKey = assignment.overtakes ? overtakingKey(jobId) : jobId;
+    this.hasCleanUp = assignment.cleansUpAfterTimeout === true;
     this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
     const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
     this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);

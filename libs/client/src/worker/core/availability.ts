@@ -1,10 +1,14 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '@synod/base';
 import type { WorkerSession } from '@synod/rpc';
+import type { WireStoppedHandler } from '@synod/wire';
 import type { StartQueue } from './start-queue.js';
+import type { StoppedHandlers } from './stopped-handlers.js';
 
 export interface AvailabilityModules {
   readonly clock: Clock;
   readonly queue: Pick<StartQueue, 'hasBacklog' | 'usableCapacity'>;
+  readonly stoppedHandlers: Pick<StoppedHandlers, 'current'>;
   readonly session: Pick<WorkerSession, 'isOpen' | 'renew' | 'reportUnhealthy'>;
 }
 
@@ -22,6 +26,7 @@ const REPEAT_AFTER_MS = 10_000;
  */
 export class Availability {
   private advertisedCapacity = 0;
+  private advertisedHandlers: WireStoppedHandler[] = [];
   private reportedReason: string | undefined;
   /** Why the worker takes no jobs after a block of its event loop. Undefined if no block has had that effect. */
   private blockedReason: string | undefined;
@@ -36,6 +41,12 @@ export class Availability {
   advertiseCapacity(): number {
     this.advertisedCapacity = this.capacity;
     return this.advertisedCapacity;
+  }
+
+  /** Returns the stopped handlers for a Hello message, and remembers them. */
+  advertiseStoppedHandlers(): WireStoppedHandler[] {
+    this.advertisedHandlers = this.modules.stoppedHandlers.current();
+    return this.advertisedHandlers;
   }
 
   /** Keeps the worker closed after a block of its event loop, until the attempts that were held up have started. */
@@ -67,7 +78,12 @@ export class Availability {
     if (mustRepeat) this.repeatAtMs = Infinity;
     if (reason !== this.reportedReason || mustRepeat) session.reportUnhealthy(reason);
     this.reportedReason = reason;
-    if (session.isOpen && this.capacity !== this.advertisedCapacity) session.renew();
+    if (session.isOpen && this.isHelloOutdated) session.renew();
+  }
+
+  private get isHelloOutdated(): boolean {
+    if (this.capacity !== this.advertisedCapacity) return true;
+    return !isDeepStrictEqual(this.modules.stoppedHandlers.current(), this.advertisedHandlers);
   }
 
   /** The capacity to advertise. The protocol needs at least 1, so a worker without a usable slot drains instead. */

@@ -28,6 +28,7 @@ import {
 import { RecentLogs } from './recent-logs.js';
 import type { Safeguard } from './safeguard.js';
 import type { StartQueue } from './start-queue.js';
+import type { StoppedHandlers } from './stopped-handlers.js';
 
 export interface RunnerModules {
   readonly clock: Clock;
@@ -44,6 +45,7 @@ export interface RunnerModules {
   onDoubt(): void;
   /** Without a queue, as in a test client, each handler starts as soon as it is assigned. */
   readonly queue?: Pick<StartQueue, 'takeFreeSlot' | 'turnOf' | 'markOverdue' | 'release'>;
+  readonly stoppedHandlers?: Pick<StoppedHandlers, 'add'>;
   readonly safeguards?: readonly Safeguard[];
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit'>;
@@ -196,8 +198,11 @@ export class AttemptRunner {
     // The handler has returned, so the job's timeout doesn't apply to this upload.
     const stored = storeEnd(end, inlineResultMaxBytes || RESULT_MAX_BYTES, attempt);
     if (stored !== undefined) end = await stored.catch((problem: StoreProblem) => endOfStoreProblem(attempt, problem));
-    if (attempt.durableRun === undefined) this.end(attempt, end);
-    else this.endWithOpenTries(attempt, end);
+    if (attempt.durableRun === undefined) return this.end(attempt, end);
+    // After a misuse or an uncaught error, steps may have been abandoned while they were doing work to be undone.
+    const cleansUpNext = attempt.hasCleanUp && (attempt.misuse !== undefined || attempt.isFollowedByCleanUp);
+    if (cleansUpNext) this.modules.stoppedHandlers?.add(attempt);
+    this.endWithOpenTries(attempt, end);
   }
 
   /** Marks the attempt as started. Returns false if it has ended, or if a safeguard has had it given back. */
@@ -439,9 +444,13 @@ export class AttemptRunner {
       return;
     }
     if (attempt.endCause === 'uncaughtError') return;
+    // The cluster doesn't wait for the report of an attempt that it has declared lost, so it must know at once.
+    const mayBeLost = attempt.endCause === 'leaseLapsed' || attempt.endCause === 'outdated';
+    if (mayBeLost && attempt.hasCleanUp) this.modules.stoppedHandlers?.add(attempt);
     if (!attempt.isForced && nowMs - (attempt.endAskedAtMs ?? nowMs) < attempt.killGraceMs) return;
     attempt.handlerState = 'overdue';
     this.modules.queue?.markOverdue(attempt);
+    this.modules.stoppedHandlers?.add(attempt);
     if (!attempt.isForced) this.modules.warnings?.overdue(attempt);
     // A cancelled or timed-out attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.

@@ -36,6 +36,7 @@ import type { LogOutput } from './log-output.js';
 import { AttemptRunner, NOT_STARTED } from './runner.js';
 import type { Safeguard } from './safeguard.js';
 import { StartQueue } from './start-queue.js';
+import { StoppedHandlers } from './stopped-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
@@ -159,12 +160,19 @@ export class Session {
       mayStart: (attempt) => this.mayStart(attempt),
       giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
     });
-    this.availability = new Availability({ clock: systemTime, queue: this.queue, session: this.stream });
+    const stoppedHandlers = new StoppedHandlers(() => this.availability.update());
+    this.availability = new Availability({
+      clock: systemTime,
+      queue: this.queue,
+      stoppedHandlers,
+      session: this.stream,
+    });
     this.safeguards = modules.createSafeguards(this);
     this.runner = new AttemptRunner(options.handlers, {
       clock: systemTime,
       lease: this.lease,
       queue: this.queue,
+      stoppedHandlers,
       safeguards: this.safeguards,
       warnings: this.warnings,
       events: modules.events,
@@ -312,6 +320,7 @@ export class Session {
       version: VERSION,
       host: hostname(),
       held: this.runner.refs(),
+      stoppedHandlers: this.availability.advertiseStoppedHandlers(),
     };
   }
 

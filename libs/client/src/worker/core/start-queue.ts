@@ -1,6 +1,6 @@
 import type { Clock, Timers } from '@synod/base';
 import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
-import type { HeldAttempt } from './attempt.js';
+import { overtakingKey, type HeldAttempt } from './attempt.js';
 
 export interface StartQueueModules {
   readonly time: Pick<Clock & Timers, 'monotonicMs' | 'after'>;
@@ -34,7 +34,7 @@ const MAX_WAIT_MS = 30_000;
 const STAYED_FULL = 'the worker stayed busy with other jobs';
 
 /**
- * Decides when assigned attempts start. No more handlers run than the capacity allows, and never two for one job, even
+ * Decides when assigned attempts start. No more handlers run than the capacity allows, and never two with one key, even
  * if the cluster has given up on the earlier one. Handlers start in order, with pauses for reports and heartbeats.
  */
 export class StartQueue {
@@ -43,9 +43,9 @@ export class StartQueue {
   private readonly waiting: Turn[] = [];
   /** The attempts whose turn has come, but whose slot or job is still in use, with the time to give each back. */
   private readonly parked = new Map<Turn, number>();
-  /** The fencing tokens of the attempts whose handlers are running, by job id. */
+  /** The fencing tokens of the attempts whose handlers are running, by their exclusion keys. */
   private readonly running = new Map<string, string>();
-  /** The ids of the jobs whose handlers run past their grace period, with how often each job was given back since. */
+  /** The exclusion keys of the handlers that run past their grace period, with how often each job was given back since. */
   private readonly overdue = new Map<string, number>();
   /** The names of the handlers whose latest start did not block the event loop. */
   private readonly quickHandlers = new Set<string>();
@@ -71,7 +71,8 @@ export class StartQueue {
    */
   get usableCapacity(): number {
     let usable = this.capacity - this.overdue.size;
-    for (const { attempt } of this.parked.keys()) if (!attempt.ended && this.overdue.has(attempt.jobId)) usable += 1;
+    for (const { attempt } of this.parked.keys())
+      if (!attempt.ended && this.overdue.has(attempt.exclusionKey)) usable += 1;
     return Math.min(usable, this.capacity);
   }
 
@@ -81,7 +82,7 @@ export class StartQueue {
 
   /** Whether the attempt's handler has been called and has not returned. */
   isRunning({ jobId, fencingToken }: Pick<HeldAttempt, 'jobId' | 'fencingToken'>): boolean {
-    return this.running.get(jobId) === fencingToken;
+    return this.running.get(jobId) === fencingToken || this.running.get(overtakingKey(jobId)) === fencingToken;
   }
 
   /**
@@ -112,14 +113,14 @@ export class StartQueue {
   }
 
   /** Notes that the attempt's handler has ignored its signal for the whole grace period. */
-  markOverdue({ jobId }: HeldAttempt): void {
-    this.overdue.set(jobId, 0);
+  markOverdue({ exclusionKey }: HeldAttempt): void {
+    this.overdue.set(exclusionKey, 0);
   }
 
   /** Frees the slot of an attempt whose handler has returned. */
-  release({ jobId }: HeldAttempt): void {
-    this.running.delete(jobId);
-    this.overdue.delete(jobId);
+  release({ exclusionKey }: HeldAttempt): void {
+    this.running.delete(exclusionKey);
+    this.overdue.delete(exclusionKey);
     if (this.parked.size > 0) this.wake();
   }
 
@@ -192,7 +193,7 @@ export class StartQueue {
   private occupySlot(attempt: HeldAttempt, nowMs: number): void {
     this.sliceStartMs ??= nowMs;
     this.justStarted = attempt;
-    this.running.set(attempt.jobId, attempt.fencingToken);
+    this.running.set(attempt.exclusionKey, attempt.fencingToken);
   }
 
   /** Returns the oldest attempt that has room, and parks the attempts before it. */
@@ -202,26 +203,27 @@ export class StartQueue {
       const { attempt } = turn;
       if (!attempt.ended && this.hasRoomFor(attempt)) return turn;
       this.waiting.shift();
-      const waitMs = Math.min(FIRST_WAIT_MS * 2 ** (this.overdue.get(attempt.jobId) ?? 0), MAX_WAIT_MS);
+      const waitMs = Math.min(FIRST_WAIT_MS * 2 ** (this.overdue.get(attempt.exclusionKey) ?? 0), MAX_WAIT_MS);
       if (!attempt.ended) this.parked.set(turn, nowMs + waitMs);
     }
     return undefined;
   }
 
-  private hasRoomFor({ jobId }: HeldAttempt): boolean {
-    return this.running.size < this.capacity && !this.running.has(jobId);
+  private hasRoomFor({ exclusionKey }: HeldAttempt): boolean {
+    return this.running.size < this.capacity && !this.running.has(exclusionKey);
   }
 
   private giveBack(turn: Turn): void {
     const { attempt } = turn;
     this.parked.delete(turn);
-    const givenBack = this.overdue.get(attempt.jobId);
-    if (givenBack !== undefined) this.overdue.set(attempt.jobId, givenBack + 1);
+    const givenBack = this.overdue.get(attempt.exclusionKey);
+    if (givenBack !== undefined) this.overdue.set(attempt.exclusionKey, givenBack + 1);
     this.modules.giveBack(attempt, this.whyNoRoomFor(attempt));
   }
 
-  private whyNoRoomFor({ jobId }: HeldAttempt): string {
-    if (this.running.has(jobId)) return "the handler of the job's previous attempt is still running on this worker";
+  private whyNoRoomFor({ exclusionKey }: HeldAttempt): string {
+    if (this.running.has(exclusionKey))
+      return "the handler of the job's previous attempt is still running on this worker";
     return this.overdue.size > 0 ? 'handlers that ignore their signals have filled this worker' : STAYED_FULL;
   }
 

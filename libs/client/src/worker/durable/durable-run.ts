@@ -59,7 +59,8 @@ export class DurableRun implements DurableProgress {
   }
 
   /** `extra` holds any further arguments, which only JavaScript without types can pass. */
-  step(name: string, work: StepFunction, options?: DurableStepOptions, ...extra: unknown[]): Promise<unknown> {
+  step(given: string, work: StepFunction, options?: DurableStepOptions, ...extra: unknown[]): Promise<unknown> {
+    const name = this.entryName('step', given);
     const { state } = this;
     this.cancellation.warnIfRefused(name);
     return this.perform('step', name, (stored) => {
@@ -72,7 +73,8 @@ export class DurableRun implements DurableProgress {
     });
   }
 
-  sleep(name: string, durationMs: number): Promise<void> {
+  sleep(given: string, durationMs: number): Promise<void> {
+    const name = this.entryName('sleep', given);
     const start = () => {
       const sleepMs = this.state.checked(() => checkedDurationMs(`the sleep "${name}"`, durationMs));
       return this.state.send({ name, sleepMs });
@@ -82,14 +84,16 @@ export class DurableRun implements DurableProgress {
     });
   }
 
-  waitForSignal(name: string, options: SignalWaitOptions | undefined): Promise<unknown> {
+  waitForSignal(given: string, options: SignalWaitOptions | undefined): Promise<unknown> {
+    const name = this.entryName('waitForSignal', given);
     return this.perform('waitForSignal', name, async (stored) => {
       const signal = this.state.checked(() => signalWaitOf(name, options));
       return signalOutcome(await this.waits.perform({ name, stored, start: () => this.state.send({ name, signal }) }));
     });
   }
 
-  receive(name: string, options: ReceiveOptions | undefined): Promise<Message[]> {
+  receive(given: string, options: ReceiveOptions | undefined): Promise<Message[]> {
+    const name = this.entryName('receive', given);
     return this.perform('receive', name, async (stored) => {
       this.state.requireVersion2('receive');
       const receive = this.state.checked(() => receiveOf(name, options));
@@ -98,14 +102,16 @@ export class DurableRun implements DurableProgress {
     });
   }
 
-  call(name: string, job: HandlerJob): Promise<unknown> {
+  call(given: string, job: HandlerJob): Promise<unknown> {
+    const name = this.entryName('call', given);
     return this.perform('call', name, async (stored) => {
       const [result] = await callJobs(this.state, this.waits, { name, stored, jobs: [job], isList: false });
       return result;
     });
   }
 
-  callAll(name: string, jobs: readonly HandlerJob[]): Promise<unknown[]> {
+  callAll(given: string, jobs: readonly HandlerJob[]): Promise<unknown[]> {
+    const name = this.entryName('callAll', given);
     // An empty list leaves no entry, so a replay can't tell whether the handler had passed it before a cancellation.
     const isCancellable = !Array.isArray(jobs) || jobs.length > 0;
     const work: Work<unknown[]> = (stored) => callJobs(this.state, this.waits, { name, stored, jobs, isList: true });
@@ -135,6 +141,10 @@ export class DurableRun implements DurableProgress {
   finish(hasSucceeded: boolean): void {
     if (hasSucceeded) this.warnOfUnusedEntries();
     this.gate.flush(hasSucceeded);
+  }
+
+  private entryName(method: Method, given: string): string {
+    return this.host.cleansUp ? this.names.nameInCleanUp(method, given, this.cancellation.isPending) : given;
   }
 
   /** Runs a durable call. The promise never settles if the handler must not go on. */
@@ -176,6 +186,7 @@ export class DurableRun implements DurableProgress {
     if (outer !== undefined && state.steps.has(outer)) {
       // The outer step would wait for ever for this call.
       outer.abandon();
+      state.stepsInFunction.delete(outer);
       state.fail(`${call} is called inside the step "${outer.name}", which a replay skips: move it out of the step`);
     }
     state.haltUnlessActive();

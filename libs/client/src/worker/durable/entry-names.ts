@@ -5,6 +5,8 @@ import type { DurableMethods } from './methods.js';
 import { detailsOf } from './step-errors.js';
 
 const MAX_LISTED_NAMES = 5;
+/** How much of a repeated name is kept, in code points, so that its number fits too. */
+const NUMBERED_NAME_CHARACTERS = 56;
 
 /** The durable methods that record an entry. */
 export type Method = keyof DurableMethods | 'receive';
@@ -46,11 +48,29 @@ export class EntryNames {
   }
 
   /**
+   * Returns the name under which a clean-up records a call. A misused name may be what has failed the job, and must not
+   * fail its clean-up too. So a repeated name gets a number, and so does an invalid one of a call that is cancelled.
+   */
+  nameInCleanUp(method: Method, name: string, isCancelled: boolean): string {
+    if (nameProblem(method, name) !== undefined) return isCancelled ? this.numbered('invalid-name', 1) : name;
+    // Nobody would send a signal to another name.
+    if (!this.used.has(name) || (method === 'waitForSignal' && !isCancelled)) return name;
+    return this.numbered(Array.from(name).slice(0, NUMBERED_NAME_CHARACTERS).join(''), 2);
+  }
+
+  private numbered(name: string, first: number): string {
+    let number = first;
+    while (this.used.has(`${name}--${number}`)) number += 1;
+    return `${name}--${number}`;
+  }
+
+  /**
    * Marks a name as used, and returns its entry if the journal has one.
    * @throws DurableStepError
    */
   claim(method: Method, name: string): StoredEntry | undefined {
-    checkName(method, name);
+    const problem = nameProblem(method, name);
+    if (problem !== undefined) throw new DurableStepError(problem);
     if (this.used.has(name)) {
       throw new DurableStepError(
         `the name "${name}" is used twice: give each step and wait its own name, in a loop for example with the item's id`,
@@ -98,17 +118,16 @@ export function isSignalName(name: string): boolean {
   return /^[\w-]{1,64}$/.test(name);
 }
 
-function checkName(method: Method, name: unknown): void {
-  if (typeof name !== 'string') throw new DurableStepError(`the first argument of ${method} must be a name`);
+function nameProblem(method: Method, name: unknown): string | undefined {
+  if (typeof name !== 'string') return `the first argument of ${method} must be a name`;
   const shown = JSON.stringify(name.slice(0, JOURNAL_NAME_MAX_CHARACTERS));
   if (method === 'waitForSignal' && !isSignalName(name)) {
-    throw new DurableStepError(`the name of a signal must have 1 to 64 letters, digits, "_" and "-", unlike ${shown}`);
+    return `the name of a signal must have 1 to 64 letters, digits, "_" and "-", unlike ${shown}`;
   }
   if (name === '' || name.length > JOURNAL_NAME_MAX_CHARACTERS || /[\p{Cc}\p{Surrogate}]/u.test(name)) {
-    throw new DurableStepError(
-      `the name of a ${method} must have 1 to ${JOURNAL_NAME_MAX_CHARACTERS} printable characters, unlike ${shown}`,
-    );
+    return `the name of a ${method} must have 1 to ${JOURNAL_NAME_MAX_CHARACTERS} printable characters, unlike ${shown}`;
   }
+  return undefined;
 }
 
 function checkKind(method: Method, { name, kind }: WireJournalEntry): void {

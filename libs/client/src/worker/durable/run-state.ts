@@ -25,6 +25,8 @@ export class Halt extends Error {}
 export class RunState {
   /** The steps whose functions run, or whose outcomes are being stored. */
   readonly steps = new Set<RunningStep>();
+  /** The steps whose functions have not ended, including those that were abandoned. */
+  readonly stepsInFunction = new Set<RunningStep>();
   /** How many steps the handler has called that can't start yet. */
   deferredSteps = 0;
   /** When the next try of each step that waits for one is due, by the step's name, on the monotonic clock. */

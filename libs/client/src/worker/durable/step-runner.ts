@@ -186,13 +186,20 @@ export class StepRunner {
   }
 
   private call(step: RunningStep, work: StepFunction): Promise<Ending> {
-    const { host } = this.run;
+    const { host, stepsInFunction } = this.run;
+    stepsInFunction.add(step);
     const key = this.keyOf(step.name);
     return new Promise((resolve, reject) => {
       step.abandon = () => reject(new Halt());
       runInStep(step, async () => work({ key, signal: host.signal() })).then(
-        (result) => resolve({ result }),
-        (thrown: unknown) => resolve({ thrown }),
+        (result) => {
+          stepsInFunction.delete(step);
+          resolve({ result });
+        },
+        (thrown: unknown) => {
+          stepsInFunction.delete(step);
+          resolve({ thrown });
+        },
       );
     });
   }

@@ -11,6 +11,7 @@ import { assignJob, failJob } from '../../life-cycle/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { refusalOfTask, unavailableSecretText } from '../secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
+import { handlersInTheWay } from '../../life-cycle/stopped-handlers.js';
 
 /** Applies each proposed assignment that is still valid, and refuses the others individually. */
 export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
@@ -43,6 +44,8 @@ export function assign(
   }
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
   if (!workerFits(worker.description, specToPlace(job))) return 'workerUnfit';
+  const inTheWay = state.workers.stoppedHandlers.size > 0 ? handlersInTheWay(state, job.jobId) : undefined;
+  if (inTheWay?.awaited || inTheWay?.own.some(({ workerId }) => workerId === worker.workerId)) return 'jobChanged';
   const { capacity } = worker.description;
   const isFull = worker.activeJobs.size >= capacity;
   if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';

@@ -8,6 +8,7 @@ import { ACTIVE_SCHEDULING } from '../../model/tables/workers/worker-entry.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { loseAbandonedAttempts, pendingLossOf } from './abandoned-attempts.js';
+import { listStoppedHandlers } from './list-stopped-handlers.js';
 
 /**
  * Brings a new or reconnecting worker online. If the worker has restarted, it keeps only the attempts that it says it
@@ -39,6 +40,7 @@ export function openAgentSession(
   }
   const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
   state.workers.goOnline(worker, described, origin.nodeId, registeredAtMs);
+  listStoppedHandlers(state, worker, command.stoppedHandlers ?? []);
   const { workerId, incarnation } = worker;
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {

@@ -45,6 +45,7 @@ import {
   setValueStoreCommand,
 } from '../records/values/value-store.js';
 import { valueRef } from '../records/values/value-ref.js';
+import { stoppedHandler } from '../records/workers/stopped-handler.js';
 
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.
@@ -272,6 +273,8 @@ const openAgentSession = record({
    * not marked as lost, because its assignment may still be on its way to the worker.
    */
   held: list(attemptRef),
+  /** Replaces the list of the worker's previous session. Absent if there are none. */
+  stoppedHandlers: added(since(16, list(stoppedHandler)), 'stoppedHandlers'),
 });
 /**
  * Records that a worker has connected to the cluster: for the first time, after a lost connection, or after a restart.

@@ -173,6 +173,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'new values are encrypted in the value store',
       'unique keys that stay taken after their job has ended',
       'a declared consumer always passes on the messages for its key',
+      'retries and clean-ups wait for handlers that are still running',
+      "a clean-up's time stands still while it waits for an attempt",
     ],
   },
 ];
@@ -335,6 +337,9 @@ export const SKIPPED_ITEMS_LEVEL = 15;
  * waits for the called jobs and has extra room, and no retry keeps the steps that it may have undone.
  */
 export const FULL_CLEAN_UPS_LEVEL = 15;
+
+/** The feature level from which workers list their stopped handlers, and waiting costs a clean-up none of its time. */
+export const STOPPED_HANDLERS_LEVEL = 16;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;

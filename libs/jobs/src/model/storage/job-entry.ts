@@ -6,7 +6,7 @@ import { mintJobId } from '../records/jobs/job-id.js';
 import { expiryMs } from '../records/jobs/job-times.js';
 import { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from '../records/workflows/workflow.js';
-import { hasEntries } from '../records/journals/journal.js';
+import { cleanUpEndMs, hasEntries } from '../records/journals/journal.js';
 import type { CalledBy, Journal } from '../records/journals/journal.js';
 import type { PollProgress } from '../records/jobs/poll.js';
 import type { Signal } from '../records/workflows/signal.js';
@@ -331,7 +331,10 @@ export class JobEntry implements Summed {
   get nextDueMs(): number | undefined {
     const cleanUp = this.journal?.cleanUp;
     if (cleanUp?.awaitsCalledJobs || this.awaitsKeyToCleanUp) return undefined;
-    if (cleanUp?.state === 'running') return Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity);
+    if (cleanUp?.state === 'running') {
+      const dueMs = Math.min(cleanUpEndMs(cleanUp), cleanUp.awaitsHandlersUntilMs ?? Infinity);
+      return Math.min(dueMs, this.waitsUntilMs || Infinity);
+    }
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const { endTime, canExpire } = waitProperties(this.waitReason);
     const expiry = canExpire ? this.expiryMs : undefined;

@@ -25,7 +25,7 @@ from synod.serialization import parse_result
 
 async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: Runtime) -> Any:
     kind: Kind = "callAll" if is_list else "call"
-    entry = journal.claim(name, kind)
+    name, entry = journal.claim(name, kind)
     if is_list and (not isinstance(given, Iterable) or isinstance(given, str | Mapping)):
         raise journal.fail(f"{name!r} needs a list of jobs, not {type(given).__name__}: for one job, use call")
     jobs = list(given) if is_list else [given]

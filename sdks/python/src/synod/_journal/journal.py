@@ -142,10 +142,12 @@ class Journal:
         if self.store.version < 2:
             raise self.fail(f"{subject} needs feature level 14: upgrade all coordinators")
 
-    def claim(self, name: str, kind: Kind) -> Entry | None:
-        """Checks a durable call, and returns its entry if an earlier attempt has recorded one."""
+    def claim(self, name: str, kind: Kind) -> tuple[str, Entry | None]:
+        """Checks a durable call. Returns the name of its entry, and the entry if an earlier attempt has recorded it."""
         with self._lock:
             self.check_call(repr(name))
+            if self.store.cleans_up:
+                name = self.clean_up.entry_name(name, kind, self._names)
             if problem := limits.name_problem(name, kind):
                 raise self.fail(problem)
             if name in self._names:
@@ -164,7 +166,7 @@ class Journal:
             else:
                 self._coverage.use(entry)
                 self._count_replay()
-            return entry
+            return name, entry
 
     async def outcome_of(self, name: str, kind: Kind, entry: Entry | None, runtime: Runtime) -> Entry | None:
         """Returns the entry of a claimed call that is over or cancelled, or None if the call has to run."""

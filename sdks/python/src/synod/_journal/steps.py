@@ -61,11 +61,11 @@ async def _step(
     journal: Journal,
     runtime: Runtime,
 ) -> Any:
-    name = running.name
     if inspect.iscoroutine(given):
         # The misuse is reported below, and Python's own warning would only distract from it.
         given.close()
-    entry = journal.claim(name, "step")
+    name, entry = journal.claim(running.name, "step")
+    running.name = name
     try:
         function = StepFunction(given)
         policy = None if retry is None and timeout is None else StepPolicy.parse(retry, timeout)

@@ -26,7 +26,7 @@ from synod.serialization import parse_result
 
 
 async def sleep(name: str, duration: timedelta, journal: Journal, runtime: Runtime) -> Thrown | None:
-    entry = journal.claim(name, "sleep")
+    name, entry = journal.claim(name, "sleep")
     if problem := limits.duration_problem(duration, f"the duration of the sleep {name!r}"):
         raise journal.fail(problem)
     write = SleepWrite(name, max(0, limits.milliseconds(duration)))
@@ -36,7 +36,7 @@ async def sleep(name: str, duration: timedelta, journal: Journal, runtime: Runti
 
 
 async def wait_for_signal(name: str, timeout: timedelta | None, prompt: str, journal: Journal, runtime: Runtime) -> Any:
-    stored = journal.claim(name, "signal")
+    name, stored = journal.claim(name, "signal")
     if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
         raise journal.fail(problem)
     if not isinstance(prompt, str) or limits.characters_in(prompt) > limits.MAX_PROMPT_CHARACTERS:
@@ -57,7 +57,7 @@ async def wait_for_signal(name: str, timeout: timedelta | None, prompt: str, jou
 async def receive(
     name: str, topics: object, max_count: int, timeout: timedelta | None, journal: Journal, runtime: Runtime
 ) -> list[Message] | Thrown:
-    entry = journal.claim(name, "receive")
+    name, entry = journal.claim(name, "receive")
     journal.require_version_2("receive()")
     if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
         raise journal.fail(problem)

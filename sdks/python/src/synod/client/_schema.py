@@ -29,7 +29,7 @@ ENUMS: dict[str, list[str]] = {
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
     "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll", "receive"],
     "JournalEntryState": ["waiting", "succeeded", "failed", "interrupted", "kept"],
-    "CleanUpState": ["running", "finished", "failed", "timedOut", "aborted"],
+    "CleanUpState": ["running", "finished", "failed", "timedOut", "aborted", "overlapped"],
     "SignalOutcome": ["delivered", "kept", "repeated"],
     "FiringOrigin": ["timer", "trigger", "backfill", "webhook"],
     "FiringOutcome": ["fired", "caughtUp", "skipped", "missed", "notTaken"],
@@ -699,6 +699,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "deadline": Field("deadlineMs", "time"),
         "failure": Field("failure", "JournalError", has_presence=True),
         "awaits_called_jobs": Field("awaitsCalledJobs", "bool", has_presence=True),
+        "held_since": Field("heldSinceMs", "time", has_presence=True),
+        "overtook": Field("overtook", "StoppedHandler", has_presence=True),
+    },
+    "StoppedHandler": {
+        "job_id": Field("jobId", "string"),
+        "attempt": Field("attempt", "int32"),
+        "steps": Field("steps", "string", is_list=True),
     },
     "Outdated": {
         "schedule": Field("schedule", "string"),

@@ -14,6 +14,8 @@ interface UnfinishedJob {
   hasActiveAttempt: boolean;
   /** The latest time at which the clean-up must end. Undefined until the job is cancelled. */
   deadlineMs?: number;
+  /** Since when the job has waited for an attempt to clean up, at the earliest. That wait puts off its deadline. */
+  heldSinceMs?: number | undefined;
   /** Whether the deadline's timer or a forced cancellation has stopped the clean-up. */
   isTerminated?: boolean;
 }
@@ -36,8 +38,9 @@ export class CleanUpChecker {
   learn(entry: LearnedEntry): void {
     for (const event of entry.events) if ('jobId' in event) this.follow(event, entry);
     this.learnForcedCancellations(entry);
-    for (const [jobId, { hasActiveAttempt, deadlineMs = Infinity }] of this.unfinished) {
-      if (!hasActiveAttempt && entry.timeMs >= deadlineMs) this.ends.add(jobId, entry.slot);
+    for (const [jobId, { hasActiveAttempt, heldSinceMs, deadlineMs = Infinity }] of this.unfinished) {
+      if (!hasActiveAttempt && heldSinceMs === undefined && entry.timeMs >= deadlineMs)
+        this.ends.add(jobId, entry.slot);
     }
     this.ends.check(entry.slot);
   }
@@ -55,13 +58,20 @@ export class CleanUpChecker {
     if (job === undefined) return;
     switch (event.type) {
       case 'cancelRequested':
+        if (job.deadlineMs === undefined) job.heldSinceMs = earliestMs;
         job.deadlineMs ??= timeMs + cleanUpTimeoutMs;
         if (event.terminate) {
           job.isTerminated = true;
           this.ends.remove(jobId);
         }
         return;
+      case 'jobReady':
+      case 'jobRetried':
+        if (earliestMs < (job.deadlineMs ?? 0)) job.heldSinceMs ??= earliestMs;
+        return;
       case 'attemptAssigned':
+        if (job.deadlineMs !== undefined) job.deadlineMs += timeMs - (job.heldSinceMs ?? timeMs);
+        job.heldSinceMs = undefined;
         expectThat(featuresOf(event.workerId).includes('journalsV2'), RULES.oldWorker, `${jobId} at ${event.workerId}`);
         expectThat(!job.isTerminated, RULES.deadline, `${jobId} got another attempt`);
         // An assignment may overtake the command that fires the deadline's timer, which must then stop it soon.
@@ -76,6 +86,7 @@ export class CleanUpChecker {
         return;
       }
       case 'jobWaits':
+        if (event.reason === 'backOff') job.heldSinceMs = undefined;
         if (event.reason === 'stepBackOff') this.count('suspended stepBackOff');
         return;
       case 'jobFinished':
@@ -91,7 +102,9 @@ export class CleanUpChecker {
     for (const [index, { body }] of envelopes.entries()) {
       if (!isNew[index] || replies[index]?.type === 'refused' || body.type !== 'cancelJob' || !body.force) continue;
       const job = this.unfinished.get(body.jobId);
-      if (job?.deadlineMs !== undefined) job.deadlineMs = Math.min(job.deadlineMs, timeMs);
+      if (job?.deadlineMs === undefined) continue;
+      job.deadlineMs = Math.min(job.deadlineMs, timeMs);
+      job.heldSinceMs = undefined;
     }
   }
 }

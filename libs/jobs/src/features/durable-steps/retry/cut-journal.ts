@@ -1,6 +1,6 @@
 import type { RetryJob } from '../../../model/commands/commands.js';
 import { EMPTY_JOURNAL, isOpenCall } from '../../../model/records/journals/journal.js';
-import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
+import type { CleanUp, Journal, JournalEntry } from '../../../model/records/journals/journal.js';
 import { withMailbox } from '../../../model/records/journals/mailbox.js';
 import { FULL_CLEAN_UPS_LEVEL } from '../../../model/records/feature-levels.js';
 
@@ -18,7 +18,8 @@ export function keepsScope(hadSucceeded: boolean, cut: JournalCut): boolean {
 
 /** Whether the retry that gives the journal `after` would only repeat the end of a clean-up that has undone the work. */
 export function isCleanedUp(after: Journal, cut: JournalCut): boolean {
-  return after.cleanUp?.state === 'finished' && !cutsJournal(cut);
+  const state = after.cleanUp?.state;
+  return (state === 'finished' || state === 'overlapped') && !cutsJournal(cut);
 }
 
 /** Whether a cut removes a clean-up's undos, but keeps steps or calls from before it. Those may have been undone. */
@@ -63,8 +64,13 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
     ...withMessagesOf(empty, entries.slice(uncut.length)),
     entries: kept.filter((entry) => !startsOver(entry)).map(withNewTries),
     keptSignals,
-    ...(hasBegunUndoing && { cleanUp }),
+    ...(hasBegunUndoing && { cleanUp: end < 0 ? cleanUp : withoutOvertaking(cleanUp) }),
   };
+}
+
+/** Running its undos again is the remedy for a clean-up that came too early. */
+function withoutOvertaking({ overtook: _, ...cleanUp }: CleanUp): CleanUp {
+  return cleanUp;
 }
 
 /** Without its entry, a signal or a message is awaited again with a new timeout. */

@@ -5,6 +5,7 @@ import { since, sinceWords } from '../../../record-declarations/since.js';
 import { signalRecord } from '../workflows/signal.js';
 import { valueRef } from '../values/value-ref.js';
 import type { WaitReason } from '../jobs/wait-reasons.js';
+import { stoppedHandler } from '../workers/stopped-handler.js';
 
 // Journals are available since feature level 13, and their `added` fields since level 14.
 
@@ -130,7 +131,7 @@ const usedSignal = record({
 export type UsedSignal = ValueOf<typeof usedSignal>;
 
 const cleanUp = record({
-  state: word('running', 'finished', 'failed', 'timedOut', 'aborted'),
+  state: sinceWords({ overlapped: 16 }, word('running', 'finished', 'failed', 'timedOut', 'aborted', 'overlapped')),
   deadlineMs: count,
   /** The number of the job's last attempt before the cancellation. Only later attempts clean up. */
   afterAttempt: count,
@@ -140,10 +141,23 @@ const cleanUp = record({
   awaitsCalledJobs: added(since(15, only(true)), 'awaitsCalledJobs'),
   /** Set if the clean-up has started at feature level 15 or later. See `journalLimits`. */
   hasExtraRoom: added(since(15, only(true)), 'hasExtraRoom'),
+  /** Set while the clean-up waits for an attempt. `deadlineMs` doesn't apply meanwhile, and is then put off by the wait. */
+  heldSinceMs: added(since(16, count), 'heldSinceMs'),
+  /** How far waits may put off `deadlineMs`. Absent if the clean-up has started below feature level 16. */
+  latestDeadlineMs: added(since(16, count), 'latestDeadlineMs'),
+  /** Until when stopped handlers keep the clean-up from starting. It is removed at that time, or at the start. */
+  awaitsHandlersUntilMs: added(since(16, count), 'awaitsHandlersUntilMs'),
+  /** A handler whose work the clean-up undoes, and that was still running when the clean-up ran. */
+  overtook: added(since(16, stoppedHandler), 'overtook'),
 });
 /** How far the handler of a cancelled or failed job has come with cleaning up. */
 export type CleanUp = ValueOf<typeof cleanUp>;
 export type CleanUpState = CleanUp['state'];
+
+/** When a running clean-up times out, unless it gets an attempt or has to wait for one before that. */
+export function cleanUpEndMs({ deadlineMs, heldSinceMs, latestDeadlineMs = deadlineMs }: CleanUp): number {
+  return heldSinceMs === undefined ? deadlineMs : latestDeadlineMs;
+}
 
 const handlerPayload = record({
   /** The payload in base64. Empty if `payloadRef` is set. */

@@ -1,5 +1,5 @@
 import { added, count, orUndefined, text } from '../../../record-declarations/cells.js';
-import { record } from '../../../record-declarations/records.js';
+import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { withResources } from '../../records/workers/resources.js';
 import type { Resources } from '../../records/workers/resources.js';
@@ -11,6 +11,8 @@ import type { ActiveAttempt, AttemptEntry } from '../../storage/attempt-entry.js
 import type { JobEntry } from '../../storage/job-entry.js';
 import { Row } from '../../rows/rows.js';
 import type { RowKind } from '../../rows/rows.js';
+import { listedHandler } from '../../records/workers/stopped-handler.js';
+import type { ListedHandler } from '../../records/workers/stopped-handler.js';
 
 const schedulingEntry = record({
   scheduling: workerScheduling,
@@ -35,6 +37,7 @@ const workerRow = record({
   scheduled: schedulingEntry,
   loss: added(workerLoss),
   hold: added(workerHold),
+  stoppedHandlers: added(list(listedHandler), 'stoppedHandlers'),
 });
 /** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
 export type WorkerRow = ValueOf<typeof workerRow>;
@@ -66,6 +69,8 @@ export class WorkerEntry extends Row {
   loss: WorkerLoss | undefined = undefined;
   /** Set while the leader holds this worker for a large job. */
   hold: WorkerHold | undefined = undefined;
+  /** Change this with `WorkerTable.setStoppedHandlers`. */
+  stoppedHandlers: readonly ListedHandler[] = [];
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
@@ -198,9 +203,15 @@ export class WorkerEntry extends Row {
   }
 
   toRow(): WorkerRow {
-    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss, hold } = this;
+    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss, hold, stoppedHandlers } =
+      this;
     const row = { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled };
-    return { ...row, ...(loss && { loss }), ...(hold && { hold }) };
+    return {
+      ...row,
+      ...(loss && { loss }),
+      ...(hold && { hold }),
+      ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
+    };
   }
 
   /** The inverse of `toRow`. The caller restores the active attempts afterwards. */
@@ -212,6 +223,7 @@ export class WorkerEntry extends Row {
     worker.offlineOrder = row.offlineOrder;
     worker.loss = row.loss;
     worker.hold = row.hold;
+    worker.stoppedHandlers = row.stoppedHandlers ?? [];
     worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
     return worker;
   }

@@ -7,9 +7,12 @@ import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
+import type { ListedHandler } from '../../records/workers/stopped-handler.js';
 
 /** All known workers. Only a limited number of offline workers is kept. */
 export class WorkerTable {
+  /** An index of the online workers' stopped handlers, by the ids of their jobs and of those jobs' callers. */
+  readonly stoppedHandlers = new Map<string, Set<ListedHandler>>();
   private readonly byId = new Map<string, WorkerEntry>();
   /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
   private sorted: WorkerEntry[] | undefined = undefined;
@@ -100,6 +103,19 @@ export class WorkerTable {
     this.rows.change(worker);
   }
 
+  setStoppedHandlers(worker: WorkerEntry, handlers: readonly ListedHandler[]): void {
+    for (const handler of worker.stoppedHandlers) {
+      for (const jobId of [handler.jobId, ...handler.callers]) {
+        const ofJob = this.stoppedHandlers.get(jobId);
+        ofJob?.delete(handler);
+        if (ofJob?.size === 0) this.stoppedHandlers.delete(jobId);
+      }
+    }
+    worker.stoppedHandlers = handlers;
+    this.indexStoppedHandlers(worker);
+    this.rows.change(worker);
+  }
+
   schedule(worker: WorkerEntry, scheduled: SchedulingEntry): void {
     worker.scheduled = scheduled;
     // A cordon moves an offline worker to another group.
@@ -122,6 +138,7 @@ export class WorkerTable {
   goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number, isFair: boolean): void {
     this.removeOffline(worker);
     this.setHold(worker.workerId, undefined);
+    this.setStoppedHandlers(worker, []);
     worker.state = state;
     worker.offlineOrder = order;
     this.addOffline(worker);
@@ -156,6 +173,7 @@ export class WorkerTable {
     if (this.byId.has(worker.workerId)) return undefined;
     this.byId.set(worker.workerId, worker);
     if (worker.hold !== undefined) this.holdsById.set(worker.workerId, worker.hold);
+    this.indexStoppedHandlers(worker);
     this.sorted = undefined;
     this.changes += 1;
     return worker;
@@ -181,6 +199,14 @@ export class WorkerTable {
   records(): readonly WorkerRecord[] {
     this.sorted ??= [...this.byId.values()].sort((left, right) => compareText(left.workerId, right.workerId));
     return this.sorted.map((worker) => worker.toRecord());
+  }
+
+  private indexStoppedHandlers(worker: WorkerEntry): void {
+    for (const handler of worker.stoppedHandlers) {
+      for (const jobId of [handler.jobId, ...handler.callers]) {
+        this.stoppedHandlers.set(jobId, (this.stoppedHandlers.get(jobId) ?? new Set<ListedHandler>()).add(handler));
+      }
+    }
   }
 
   private addOffline(worker: WorkerEntry): void {

@@ -28,8 +28,10 @@ export interface Assignment {
   'values'?: (boolean) | undefined;
   'inlineResultMaxBytes'?: (number) | undefined;
   'cleansUpAfterTimeout'?: (boolean) | undefined;
+  'overtakes'?: (boolean) | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout" | undefined;
+  '_overtakes'?: "overtakes" | undefined;
 }
 
 export interface Assignment__Output {
@@ -54,6 +56,8 @@ export interface Assignment__Output {
   'values': (boolean);
   'inlineResultMaxBytes': (number);
   'cleansUpAfterTimeout'?: (boolean);
+  'overtakes'?: (boolean);
   '_assignedAtMs'?: "assignedAtMs";
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout";
+  '_overtakes'?: "overtakes";
 }

@@ -2,6 +2,7 @@
 
 import type { CleanUpState as _synod_v1_CleanUpState, CleanUpState__Output as _synod_v1_CleanUpState__Output } from '../../synod/v1/CleanUpState.js';
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from '../../synod/v1/JournalError.js';
+import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from '../../synod/v1/StoppedHandler.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface CleanUp {
@@ -9,7 +10,10 @@ export interface CleanUp {
   'deadlineMs'?: (number | string | Long) | undefined;
   'failure'?: (_synod_v1_JournalError | null) | undefined;
   'awaitsCalledJobs'?: (boolean) | undefined;
+  'heldSinceMs'?: (number | string | Long) | undefined;
+  'overtook'?: (_synod_v1_StoppedHandler | null) | undefined;
   '_awaitsCalledJobs'?: "awaitsCalledJobs" | undefined;
+  '_heldSinceMs'?: "heldSinceMs" | undefined;
 }
 
 export interface CleanUp__Output {
@@ -17,5 +21,8 @@ export interface CleanUp__Output {
   'deadlineMs': (string);
   'failure': (_synod_v1_JournalError__Output | null);
   'awaitsCalledJobs'?: (boolean);
+  'heldSinceMs'?: (string);
+  'overtook': (_synod_v1_StoppedHandler__Output | null);
   '_awaitsCalledJobs'?: "awaitsCalledJobs";
+  '_heldSinceMs'?: "heldSinceMs";
 }

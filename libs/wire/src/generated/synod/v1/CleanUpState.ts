@@ -7,6 +7,7 @@ export const CleanUpState = {
   CLEAN_UP_STATE_FAILED: 'CLEAN_UP_STATE_FAILED',
   CLEAN_UP_STATE_TIMED_OUT: 'CLEAN_UP_STATE_TIMED_OUT',
   CLEAN_UP_STATE_ABORTED: 'CLEAN_UP_STATE_ABORTED',
+  CLEAN_UP_STATE_OVERLAPPED: 'CLEAN_UP_STATE_OVERLAPPED',
 } as const;
 
 export type CleanUpState =
@@ -22,5 +23,7 @@ export type CleanUpState =
   | 4
   | 'CLEAN_UP_STATE_ABORTED'
   | 5
+  | 'CLEAN_UP_STATE_OVERLAPPED'
+  | 240
 
 export type CleanUpState__Output = typeof CleanUpState[keyof typeof CleanUpState]

@@ -1,6 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from '../../synod/v1/AttemptRef.js';
+import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from '../../synod/v1/StoppedHandler.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -22,6 +23,7 @@ export interface Hello {
   'features'?: readonly (string)[] | undefined;
   'assistsCopies'?: (boolean) | undefined;
   'welcomeTimeoutMs'?: (number) | undefined;
+  'stoppedHandlers'?: readonly (_synod_v1_StoppedHandler)[] | undefined;
 }
 
 export interface Hello__Output {
@@ -43,4 +45,5 @@ export interface Hello__Output {
   'features': (string)[];
   'assistsCopies': (boolean);
   'welcomeTimeoutMs': (number);
+  'stoppedHandlers': (_synod_v1_StoppedHandler__Output)[];
 }

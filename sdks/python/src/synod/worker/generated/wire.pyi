@@ -36,9 +36,10 @@ class Assignment(Message):
     assigned_at_ms: int
     cleans_up: bool
     cleans_up_after_timeout: bool
+    overtakes: bool
     values: bool
     inline_result_max_bytes: int
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -219,7 +220,8 @@ class Hello(Message):
     features: Sequence[str]
     assists_copies: bool
     welcome_timeout_ms: int
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ...) -> None: ...
+    stopped_handlers: Sequence[StoppedHandler]
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
@@ -542,6 +544,12 @@ class StepOutputs(Message):
     index: int
     outputs: Sequence[Output]
     def __init__(self, *, step: str | None = ..., index: int | None = ..., outputs: Sequence[Output] | None = ...) -> None: ...
+
+class StoppedHandler(Message):
+    job_id: str
+    attempt: int
+    steps: Sequence[str]
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., steps: Sequence[str] | None = ...) -> None: ...
 
 class StoredResult(Message):
     step: str

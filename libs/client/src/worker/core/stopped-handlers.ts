@@ -1,0 +1,40 @@
+import { STOPPED_HANDLERS_MAX, STOPPED_STEPS_MAX } from '@synod/wire';
+import type { WireStoppedHandler } from '@synod/wire';
+import type { HeldAttempt } from './attempt.js';
+
+/** The handlers that are still running after they were told to stop. Retries and clean-ups wait for them (ADR 0097). */
+export class StoppedHandlers {
+  private readonly attempts = new Set<HeldAttempt>();
+
+  constructor(private readonly onAdded?: () => void) {}
+
+  /** Lists the attempt until its handler and the functions of its steps have ended. Call this before its report. */
+  add(attempt: HeldAttempt): void {
+    if (this.attempts.has(attempt) || !isRunning(attempt)) return;
+    this.attempts.add(attempt);
+    // Steps that were abandoned take no slots, so the worker's capacity doesn't bound their number.
+    const [oldest = attempt] = this.attempts;
+    if (this.attempts.size > STOPPED_HANDLERS_MAX) this.attempts.delete(oldest);
+    this.onAdded?.();
+  }
+
+  /** Returns the handlers that are running now, and forgets the others. */
+  current(): WireStoppedHandler[] {
+    for (const attempt of this.attempts) if (!isRunning(attempt)) this.attempts.delete(attempt);
+    return Array.from(this.attempts, (it) => ({
+      jobId: it.jobId,
+      attempt: it.attempt,
+      steps: workingSteps(it).slice(0, STOPPED_STEPS_MAX),
+    }));
+  }
+}
+
+function isRunning(attempt: HeldAttempt): boolean {
+  return attempt.handlerState !== 'returned' || workingSteps(attempt).length > 0;
+}
+
+/** A step whose callback has thrown an uncaught error has crashed, although its promise may never settle. */
+function workingSteps({ durableRun }: HeldAttempt): string[] {
+  const steps = [...(durableRun?.state.stepsInFunction ?? [])];
+  return steps.filter(({ hasUncaughtError }) => !hasUncaughtError).map(({ name }) => name);
+}
