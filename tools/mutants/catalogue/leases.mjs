@@ -86,7 +86,7 @@ export const LEASE_MUTANTS = [
       edit(
         HEARTBEATS,
         'this.modules.onAcknowledged(sentAtMs);',
-        'this.modules.onAcknowledged(Math.max(sentAtMs, ...this.#sentAtMs.values()));',
+        'this.modules.onAcknowledged(Math.max(sentAtMs, ...unanswered.values()));',
       ),
     ],
     dies: IN_WORKER,

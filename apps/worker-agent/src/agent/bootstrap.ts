@@ -349,6 +349,7 @@ function heartbeatsOf(
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
     onStranded: (silent, answering) => session().leave(silent, answering),
     onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),
+    onResumed: (address) => log.info({ address }, 'heartbeats resumed'),
   });
 }
 

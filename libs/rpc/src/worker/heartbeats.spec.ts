@@ -20,13 +20,21 @@ class Coordinators {
   shortestLeaseMs = Infinity;
   answers = true;
   answerDelayMs = 0;
+  /** A stream that is used during a partition stays silent afterwards too, as it does while TCP backs off. */
+  isPartitioned = false;
+  refusesConnections = false;
+  openStreams = 0;
+  readonly logged: string[] = [];
   breakStream: () => void = () => undefined;
   answer: (response: WireHeartbeatResponse) => void = () => undefined;
   readonly heartbeats: Heartbeats;
 
-  constructor(public wantedIntervalMs = 2_000) {
+  constructor(
+    public wantedIntervalMs = 2_000,
+    addresses = ['one', 'two'],
+  ) {
     const coordinators = new CoordinatorAddresses();
-    coordinators.set('options', ['one', 'two']);
+    coordinators.set('options', addresses);
     this.heartbeats = new Heartbeats(
       { workerId: 'w1', incarnation: 1 },
       {
@@ -34,7 +42,12 @@ class Coordinators {
         timers: this.clock,
         coordinators,
         shortestLeaseMs: () => this.shortestLeaseMs,
-        connect: (address) => ({ heartbeat: () => this.open(address), close: () => undefined }),
+        connect: (address) => {
+          if (this.refusesConnections) throw new Error('refused');
+          return { heartbeat: () => this.open(address), close: () => undefined };
+        },
+        onInterrupted: (_error, address) => this.logged.push(`interrupted at ${address}`),
+        onResumed: () => this.logged.push('resumed'),
         onAcknowledged: (sentAtMs) => this.heardAtMs.push(sentAtMs),
         onStranded: (home, answering) => this.stranded.push(`at ${home}, ${answering} answers`),
       },
@@ -51,21 +64,30 @@ class Coordinators {
 
   private open(address: string): HeartbeatStream {
     this.opened.push(address);
+    this.openStreams += 1;
+    let isStalled = false;
+    let onData = this.answer;
     return {
       on: (event: string, listener: (argument: never) => void) => {
-        if (event === 'data') this.answer = listener as typeof this.answer;
+        if (event === 'data') {
+          onData = listener as typeof onData;
+          this.answer = onData;
+        }
         if (event === 'status') this.breakStream = listener as () => void;
       },
       write: ({ sequence, clusterId }: WireHeartbeatRequestInput) => {
         this.clusterId = clusterId;
         this.sentAtMs.push(this.clock.nowMs);
         const { wantedIntervalMs } = this;
-        if (!this.answers || address === this.silent) return;
-        const answer = (): void => this.answer({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
+        isStalled ||= this.isPartitioned;
+        if (isStalled || !this.answers || address === this.silent) return;
+        const answer = (): void => onData({ sequence: String(sequence), leader: LEADER, wantedIntervalMs });
         if (this.answerDelayMs === 0) answer();
         else this.clock.after(this.answerDelayMs, answer);
       },
-      cancel: () => undefined,
+      cancel: () => {
+        this.openStreams -= 1;
+      },
     };
   }
 }
@@ -126,7 +148,7 @@ describe('heartbeats of a worker', () => {
     test.answers = false;
     expect(test.sentWithin(3_000)).toEqual([2_000, 3_000, 4_000]);
     expect(test.opened).toEqual(['one']);
-    expect(test.sentWithin(1_000)).toEqual([5_000]);
+    expect(test.sentWithin(1_000)).toEqual([5_000, 5_000]);
     expect(test.opened).toEqual(['one', 'two']);
   });
 
@@ -152,9 +174,9 @@ describe('heartbeats of a worker', () => {
 
   it('return to the coordinator of the session when all were silent for a while', () => {
     const test = new Coordinators(0);
-    test.answers = false;
+    test.isPartitioned = true;
     test.clock.advance(4_000);
-    test.answers = true;
+    test.isPartitioned = false;
     test.clock.advance(10_000);
     expect([test.opened, test.stranded]).toEqual([['one', 'two', 'one'], []]);
   });
@@ -216,6 +238,57 @@ describe('heartbeats of a worker', () => {
     test.clock.advance(1_000);
     answer(4, '0');
     expect(test.heardAtMs).toHaveLength(3);
+  });
+});
+
+describe.each([[['one']], [['one', 'two', 'three']]])('a worker that is cut off from %j', (addresses) => {
+  it.each([
+    [0, 500],
+    [workerLeaseMs(3_000), 600],
+    [workerLeaseMs(10_000), 2_400],
+    [workerLeaseMs(60_000), 3_000],
+  ])('a lease of %i ms is renewed within %i ms after a partition of any length', (leaseMs, timeoutMs) => {
+    const test = new Coordinators(0, addresses);
+    test.shortestLeaseMs = leaseMs;
+    for (let partitionMs = 1_000; partitionMs <= 60_000; partitionMs += 700) {
+      test.isPartitioned = true;
+      test.clock.advance(partitionMs);
+      expect(test.openStreams).toBeLessThanOrEqual(addresses.length + 1);
+      test.isPartitioned = false;
+      test.heardAtMs.length = 0;
+      test.clock.advance(timeoutMs);
+      expect(test.heardAtMs).not.toEqual([]);
+      expect(test.openStreams).toBe(1);
+    }
+  });
+
+  it('an answer that misses the timeout still renews the lease', () => {
+    const test = new Coordinators(0, addresses);
+    test.shortestLeaseMs = 0;
+    test.answerDelayMs = 6_000;
+    test.clock.advance(9_000);
+    expect([test.heardAtMs, test.openStreams]).toEqual([[0, 1_000, 2_000, 3_000], 1]);
+  });
+
+  it('stopping closes the streams that have timed out too', () => {
+    const test = new Coordinators(0, addresses);
+    test.isPartitioned = true;
+    test.clock.advance(5_000);
+    test.heartbeats.stop();
+    expect(test.openStreams).toBe(0);
+  });
+
+  it('each outage is reported once for each coordinator, and once when it ends', () => {
+    const test = new Coordinators(0, addresses);
+    const expected = [...addresses.map((address) => `interrupted at ${address}`), 'resumed'].sort();
+    for (let outage = 0; outage < 2; outage += 1) {
+      test.refusesConnections = true;
+      test.breakStream();
+      test.clock.advance(60_000);
+      test.refusesConnections = false;
+      test.clock.advance(5_000);
+      expect(test.logged.splice(0).sort()).toEqual(expected);
+    }
   });
 });
 

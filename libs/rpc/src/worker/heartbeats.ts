@@ -48,7 +48,23 @@ export interface HeartbeatModules {
    * session, and has twice failed to answer heartbeats. `answering` is the coordinator that answered instead.
    */
   onStranded(home: string, answering: string): void;
+  /** Called when a stream fails, but only once for each coordinator until a heartbeat is acknowledged. */
   onInterrupted?(error: unknown, address: string): void;
+  /** Called for the first acknowledgement after `onInterrupted`. */
+  onResumed?(address: string): void;
+}
+
+/** An open heartbeat stream to one coordinator. */
+interface Connection {
+  readonly address: string;
+  readonly channel: HeartbeatChannel;
+  readonly stream: HeartbeatStream;
+  /**
+   * The send time of each unanswered heartbeat, by sequence number. An answer to one heartbeat also counts as the answer
+   * to all earlier ones.
+   */
+  readonly unanswered: Map<number, number>;
+  lastSentAtMs: number;
 }
 
 /** The fields of a session's Welcome message that heartbeats need. */
@@ -75,10 +91,8 @@ const TIMEOUT_INTERVALS = 3;
 const TIMEOUT_LEASE_FRACTION = 0.25;
 /** The lower bound on the heartbeat timeout. It leaves enough time to connect to a coordinator. */
 const MIN_TIMEOUT_MS = 500;
-/** The upper bound to which the heartbeat timeout grows while the cluster is slow. */
+/** The longest wait for an answer from a slow cluster. */
 const MAX_TIMEOUT_MS = 8_000;
-/** A timeout that has grown is multiplied by this factor after each quick answer. */
-const TIMEOUT_SHRINKAGE = 0.75;
 
 /** The minimum number of heartbeats per lease period. With three, two can be late or lost before a lease expires. */
 const HEARTBEATS_PER_LEASE = 3;
@@ -111,25 +125,25 @@ export function heartbeatPaceMs({ intervalMs, wantedMs, shortestLeaseMs }: Heart
  * heartbeats move to another one. As soon as the other one answers, the session's coordinator is tried again, because
  * the first failure may only mean that the cluster had no leader. A second failure shows that the session's coordinator
  * is at fault.
+ *
+ * Silence can mean a partition, which calls for new connections in quick succession, or a slow cluster, which calls for
+ * patience. So a connection that times out stays open beside the next one, and the first to get an answer is kept. Only
+ * a slow answer lengthens the timeout.
  */
 export class Heartbeats {
   #address: string | undefined;
-  #channel: HeartbeatChannel | undefined;
-  #stream: HeartbeatStream | undefined;
+  #current: Connection | undefined;
+  /** The current connection, and at most one for each coordinator that has timed out and may still get an answer. */
+  readonly #connections = new Set<Connection>();
+  /** The addresses that were passed to `onInterrupted` since the last acknowledgement. */
+  readonly #interrupted = new Set<string>();
   #openedAtMs = 0;
   #intervalMs = DEFAULT_INTERVAL_MS;
   /** The heartbeat interval that the coordinators have asked for, or 0 if they have no preference. */
   #wantedMs = 0;
-  #lastSentAtMs = 0;
   #sequence = 0;
-  #timeoutsInARow = 0;
-  /** The timeout that slow answers call for. It applies if it exceeds the usual one. */
+  /** The timeout that the latest answer calls for. It applies if it exceeds the usual one. */
   #grownTimeoutMs = 0;
-  /**
-   * The send time of each unanswered heartbeat on the current stream, by sequence number. An answer to one heartbeat
-   * also counts as the answer to all earlier ones.
-   */
-  readonly #sentAtMs = new Map<number, number>();
   /**
    * The address of the coordinator from which the worker receives its jobs (its session). Undefined after `onStranded`
    * has asked the worker to switch to another coordinator.
@@ -165,8 +179,12 @@ export class Heartbeats {
     this.#clusterId = clusterId;
     this.#home = address;
     this.#return = undefined;
-    if (isAnother || this.#stream === undefined || this.#unansweredMs() > this.#intervalMs) this.#open(address);
-    else this.#beat();
+    const current = this.#current;
+    if (!isAnother && current !== undefined && this.#unansweredMs(current) <= this.#intervalMs) {
+      return this.#beat(current);
+    }
+    this.#closeAll();
+    this.#open(address);
   }
 
   /**
@@ -191,27 +209,29 @@ export class Heartbeats {
   stop(): void {
     this.#stopChecks?.();
     this.#stopChecks = undefined;
-    this.#close();
+    this.#closeAll();
   }
 
   #check(): void {
     if (this.#return?.phase === 'due') {
       this.#return.phase = 'tried';
+      this.#closeAll();
       return this.#open(this.#home);
     }
-    const isGone = this.#stream === undefined && this.#nowMs() - this.#openedAtMs >= REOPEN_MS;
-    if (isGone) this.#moveOn();
-    else if (this.#unansweredMs() >= this.#timeoutMs()) this.#timedOut();
-    else this.#beatIfDue(CHECK_INTERVAL_MS / 2);
+    const current = this.#current;
+    for (const connection of this.#connections) {
+      if (connection !== current && this.#unansweredMs(connection) >= MAX_TIMEOUT_MS) this.#close(connection);
+    }
+    if (current === undefined) {
+      if (this.#nowMs() - this.#openedAtMs >= REOPEN_MS) this.#moveOn();
+    } else if (this.#unansweredMs(current) >= this.#timeoutMs()) this.#timedOut(current);
+    this.#beatIfDue(CHECK_INTERVAL_MS / 2);
   }
 
-  /** Moving on discards the answers that are on their way, so a slow cluster must be given more time. */
-  #timedOut(): void {
-    this.#timeoutsInARow += 1;
-    if (this.#timeoutsInARow >= this.modules.coordinators.all.length) {
-      this.#timeoutsInARow = 0;
-      this.#grownTimeoutMs = Math.min(2 * this.#timeoutMs(), MAX_TIMEOUT_MS);
-    }
+  #timedOut(current: Connection): void {
+    const hasOlder = [...this.#connections].some((other) => other !== current && other.address === current.address);
+    if (hasOlder) this.#close(current);
+    this.#current = undefined;
     this.#moveOn();
   }
 
@@ -232,15 +252,17 @@ export class Heartbeats {
    * that is closest to the due time, instead of always the tick after it.
    */
   #beatIfDue(earlyMs: number): void {
-    if (this.#nowMs() - this.#lastSentAtMs + earlyMs >= this.#paceMs()) this.#beat();
+    for (const connection of this.#connections) {
+      if (this.#nowMs() - connection.lastSentAtMs + earlyMs >= this.#paceMs(connection)) this.#beat(connection);
+    }
   }
 
   /**
    * Returns the current time between heartbeats. While a heartbeat is unanswered, this is the default interval, even if
    * the coordinators asked for a longer one.
    */
-  #paceMs(): number {
-    if (this.#sentAtMs.size > 0 || this.#wantedMs <= this.#intervalMs) return this.#intervalMs;
+  #paceMs({ unanswered }: Connection): number {
+    if (unanswered.size > 0 || this.#wantedMs <= this.#intervalMs) return this.#intervalMs;
     const shortestLeaseMs = this.modules.shortestLeaseMs();
     return heartbeatPaceMs({ intervalMs: this.#intervalMs, wantedMs: this.#wantedMs, shortestLeaseMs });
   }
@@ -255,51 +277,56 @@ export class Heartbeats {
   }
 
   /** The age of the oldest unanswered heartbeat, or 0 if all are answered. */
-  #unansweredMs(): number {
-    for (const sentAtMs of this.#sentAtMs.values()) return this.#nowMs() - sentAtMs;
+  #unansweredMs({ unanswered }: Connection): number {
+    for (const sentAtMs of unanswered.values()) return this.#nowMs() - sentAtMs;
     return 0;
   }
 
   #open(address: string | undefined): void {
-    this.#close();
     if (address === undefined) return;
     this.#address = address;
     this.#openedAtMs = this.#nowMs();
-    const interrupted = (error: unknown): void => this.modules.onInterrupted?.(error, address);
+    let channel: HeartbeatChannel;
     try {
-      this.#channel = this.modules.connect(address);
+      channel = this.modules.connect(address);
     } catch (error) {
-      return interrupted(error);
+      return this.#failed(error, address);
     }
-    const stream = this.#channel.heartbeat();
-    this.#stream = stream;
-    stream.on('data', (response) => this.#confirmed(response, address));
+    const stream = channel.heartbeat();
+    const connection: Connection = { address, channel, stream, unanswered: new Map(), lastSentAtMs: 0 };
+    this.#current = connection;
+    this.#connections.add(connection);
+    stream.on('data', (response) => this.#confirmed(response, connection));
     stream.on('error', (error) => {
-      if (this.#stream === stream) interrupted(error);
+      if (this.#connections.has(connection)) this.#failed(error, address);
     });
-    stream.on('status', () => {
-      if (this.#stream === stream) this.#close();
-    });
-    this.#beat();
+    stream.on('status', () => this.#close(connection));
+    this.#beat(connection);
   }
 
-  /** Closes the stream and forgets its unanswered heartbeats, since no other stream will answer them. */
-  #close(): void {
-    const stream = this.#stream;
-    this.#stream = undefined;
-    this.#sentAtMs.clear();
-    stream?.cancel();
-    this.#channel?.close();
-    this.#channel = undefined;
+  #failed(error: unknown, address: string): void {
+    if (this.#interrupted.has(address)) return;
+    this.#interrupted.add(address);
+    this.modules.onInterrupted?.(error, address);
   }
 
-  #beat(): void {
-    if (this.#stream === undefined) return;
+  #closeAll(except?: Connection): void {
+    for (const connection of this.#connections) if (connection !== except) this.#close(connection);
+  }
+
+  #close(connection: Connection): void {
+    if (!this.#connections.delete(connection)) return;
+    if (connection === this.#current) this.#current = undefined;
+    connection.stream.cancel();
+    connection.channel.close();
+  }
+
+  #beat(connection: Connection): void {
     this.#sequence += 1;
-    this.#lastSentAtMs = this.#nowMs();
-    this.#sentAtMs.set(this.#sequence, this.#lastSentAtMs);
+    connection.lastSentAtMs = this.#nowMs();
+    connection.unanswered.set(this.#sequence, connection.lastSentAtMs);
     const load = this.modules.load?.();
-    this.#stream.write({
+    connection.stream.write({
       ...this.worker,
       clusterId: this.#clusterId,
       sequence: this.#sequence,
@@ -307,20 +334,25 @@ export class Heartbeats {
     });
   }
 
-  #confirmed({ leader, wantedIntervalMs, sequence }: WireHeartbeatResponse, address: string): void {
+  #confirmed({ leader, wantedIntervalMs, sequence }: WireHeartbeatResponse, connection: Connection): void {
+    if (!this.#connections.has(connection)) return;
     // Ignore a delayed answer from a deposed leader, which has a lower ballot.
     if (leader === null || (this.#leader !== undefined && compareBallots(leader, this.#leader) < 0)) return;
     this.#leader = leader;
     this.#wantedMs = wantedIntervalMs;
-    const sentAtMs = this.#sentAtMs.get(Number(sequence));
+    const { address, unanswered } = connection;
+    const sentAtMs = unanswered.get(Number(sequence));
     if (sentAtMs === undefined) return;
-    for (const older of this.#sentAtMs.keys()) {
+    for (const older of unanswered.keys()) {
       if (older > Number(sequence)) break;
-      this.#sentAtMs.delete(older);
+      unanswered.delete(older);
     }
-    this.#timeoutsInARow = 0;
-    const neededMs = Math.min(2 * (this.#nowMs() - sentAtMs), MAX_TIMEOUT_MS);
-    this.#grownTimeoutMs = Math.max(neededMs, this.#grownTimeoutMs * TIMEOUT_SHRINKAGE);
+    this.#closeAll(connection);
+    this.#current = connection;
+    this.#address = address;
+    this.#grownTimeoutMs = Math.min(2 * (this.#nowMs() - sentAtMs), MAX_TIMEOUT_MS);
+    if (this.#interrupted.size > 0) this.modules.onResumed?.(address);
+    this.#interrupted.clear();
     this.modules.onAcknowledged(sentAtMs);
     this.#answeredAt(address);
   }
