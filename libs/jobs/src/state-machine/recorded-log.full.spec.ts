@@ -55,6 +55,8 @@ describe.each([
   ['a crowded log at feature level 13', 'recorded-log-level-13.json', 40],
   // Commit 4b0fa33f computed the hashes of this random log, which has messages, restarts and clean-ups.
   ['a log of durable steps at feature level 14', 'recorded-log-level-14.json', 100],
+  // Commit 2cca7651 computed the hashes of this random log, which has unique keys, messages and clean-ups.
+  ['a log of durable steps at feature level 15', 'recorded-log-level-15.json', 100],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
