@@ -1,5 +1,5 @@
 import * as currentLibrary from '@synod/client';
-import { earlierApps, earlierLibrary, KEEP_JOBS } from '../harness/earlier.js';
+import { earlierLibrary, KEEP_JOBS } from '../harness/earlier.js';
 import { LoadUnderTest } from '../harness/load-under-test.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster, until } from '../index.js';
@@ -10,12 +10,19 @@ import { FINISHED_ORDER, leaveOrdersSleeping } from './sleeping-orders.spec-supp
 import type { SleepingOrders } from './sleeping-orders.spec-support.js';
 import { WaitingConsumers } from './waiting-consumers.js';
 
-const released = earlierApps('4b0fa33ff3029c80fa487ca20042dacb329b345b');
-const RELEASED_LEVEL = 14;
 const DAY_MS = 86_400_000;
 const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
 
-(released === undefined ? describe.skip : describe)('an upgrade from feature level 14', () => {
+interface Release {
+  /** The folder that `earlierApps` has returned. */
+  readonly released: string;
+  readonly level: number;
+  /** What `WaitingConsumers.finish` returns for a job of the release, by how its messages were sent. */
+  readonly consumed: Readonly<Record<'id' | 'key', object>>;
+}
+
+/** Declares the tests of an upgrade under load from a release that has stored values and messages. */
+export function testUpgradeFrom({ released, level, consumed }: Release): void {
   let cluster: LocalCluster;
   let orders: DurableOrders;
   let consumers: WaitingConsumers;
@@ -36,11 +43,11 @@ const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
   it('needs no pause: a running job runs once, and the members agree whichever version leads', async () => {
     const coordinatorArgs = ['--value-store', createWorkDirectory('synod-values-')];
     cluster = await LocalCluster.start({ coordinators: 3, agents: 0, apps: released, coordinatorArgs });
-    largeJobs = new LargeJobs(cluster, earlierLibrary(released ?? ''));
+    largeJobs = new LargeJobs(cluster, earlierLibrary(released));
     await cluster.startAgent('w1', KEEP_JOBS);
     orders = new DurableOrders(cluster);
-    sleeping = await leaveOrdersSleeping(orders, released ?? '');
-    consumers = new WaitingConsumers(cluster, earlierLibrary(released ?? ''));
+    sleeping = await leaveOrdersSleeping(orders, released);
+    consumers = new WaitingConsumers(cluster, earlierLibrary(released));
     await consumers.leaveWaiting('by-id', 'id');
     await consumers.leaveWaiting('by-key', 'key');
 
@@ -50,7 +57,7 @@ const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
     const finishedBefore = await largeJobs.submit();
     await cluster.client.wait(finishedBefore);
 
-    const finishedDuring = await largeJobs.runDuring(upgradeUnderLoad(cluster, RELEASED_LEVEL));
+    const finishedDuring = await largeJobs.runDuring(upgradeUnderLoad(cluster, level));
     finishedLargeJobs = [finishedBefore, ...finishedDuring];
   });
 
@@ -63,10 +70,10 @@ const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
     expect(await largeJobs.outcome(delayedLargeJob)).toEqual(RIGHT_AT_ONCE);
   });
 
-  it.each(['id', 'key'])(
-    'a job that the release left waiting with unread messages for its %s handles them all',
+  it.each(['id', 'key'] as const)(
+    'a job that the release left waiting with unread messages for its %s ends as it would have there',
     async (sentBy) => {
-      expect(await consumers.finish(`by-${sentBy}`)).toEqual({ booked: [1, 2, 3], states: ['succeeded'] });
+      expect(await consumers.finish(`by-${sentBy}`)).toEqual(consumed[sentBy]);
     },
   );
 
@@ -81,8 +88,8 @@ const RIGHT_AT_ONCE = { attempts: 1, isResultRight: true };
   it.each(['released', 'current'] as const)(
     'a job that the release left sleeping finishes with the same result on a %s worker, and repeats nothing',
     async (version) => {
-      const library = version === 'current' ? currentLibrary : earlierLibrary(released ?? '');
+      const library = version === 'current' ? currentLibrary : earlierLibrary(released);
       expect(await orders.withWorker(library, () => orders.finish(sleeping[version]))).toEqual(FINISHED_ORDER);
     },
   );
-});
+}
