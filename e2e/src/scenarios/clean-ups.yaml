@@ -157,6 +157,8 @@
     - cancel: $trip
     - until: $trip
       expect: { state: ready, cleanUp: { state: running, heldSinceMs: { not: 0 } } }
+    - list: { needsAttention: true }
+      expect: [$trip]
     - ran: [book, booking]
     - resume: booking
     - wait: $trip
@@ -193,6 +195,8 @@
     - cancel: $trip
     - wait: $trip
       expect: { state: cancelled, cleanUp: { state: overlapped, overtook: { attempt: 1, steps: [book] } } }
+    - list: { needsAttention: true }
+      expect: [$trip]
     - resume: booking
     - retry: $trip
       refused: { code: failedPrecondition }

@@ -28,7 +28,7 @@ it.each([
   scene.settle();
   expect(scene.machine.activeAttempts('w1')).toMatchObject([{ jobId: next }]);
   expect(explainJob(scene.machine, jobId)).toMatchObject({
-    summary: expect.stringContaining('previous attempt is still running the step "copy" on w1'),
+    summary: expect.stringContaining('previous attempt is still running the step "copy" on w1') as string,
     hindrances: [{ code: 'handlerRunning' }],
   });
 

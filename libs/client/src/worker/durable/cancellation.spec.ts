@@ -1,3 +1,5 @@
+import { EventEmitter, once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
 import { JobCancelled } from './errors.js';
 import { clientOf, program, suspended, unavailable, untilAborted, type Program } from './programs.spec-support.js';
@@ -52,6 +54,20 @@ it.each<[string, Program]>([
   });
   const job = await client.wait((await client.submit(booking)).jobId);
   expect(job).toMatchObject({ state: 'cancelled', cleanUp: { state: 'finished' } });
+});
+
+it('a clean-up waits for a first step that was abandoned after a repeated name', async () => {
+  const done: string[] = [];
+  const hotel = new EventEmitter();
+  const client = clientOf(async ({ step }) => {
+    const book = () => step('book', () => once(hotel, 'booked').then(() => done.push('book')));
+    await Promise.all([book(), book()]).catch(() => step('undo', () => done.push('undo')));
+  });
+  const { jobId } = await client.submit({ ...booking, killGraceMs: 0 });
+  while ((await client.get(jobId)).state === 'running') await setImmediate();
+  hotel.emit('booked');
+  expect(await client.wait(jobId)).toMatchObject({ state: 'failed', cleanUp: { state: 'finished' } });
+  expect(done).toEqual(['book', 'undo']);
 });
 
 it('a retry resumes a clean-up that has failed', async () => {

@@ -8,6 +8,7 @@ import type { DurableHost, EntryWrite, Exit } from './host.js';
 import { JournalReader } from './journal-reader.js';
 import { JournalSize } from './journal-size.js';
 import { ReplayOrder } from './replay-order.js';
+import { storedError } from './step-errors.js';
 
 /** How long a job snoozes if the cluster has no room for the jobs that it calls. */
 const NO_ROOM_SNOOZE_MS = 5_000;
@@ -83,11 +84,21 @@ export class RunState {
     this.wake();
     do {
       await (this.steps.size === 0 ? undefined : this.nextWake());
-      if (this.host.monotonicMs() >= this.abandonStepsAtMs) this.abandonSteps();
+      if (this.host.monotonicMs() >= this.abandonStepsAtMs) this.abandonAfterFailure();
     } while (this.steps.size > 0);
     if (this.exit === undefined || this.hasLeft) return;
     this.hasLeft = true;
     this.host.leave(this.exit);
+  }
+
+  /** If a clean-up may follow, the steps are recorded as interrupted. With an empty journal, the job wouldn't clean up. */
+  private abandonAfterFailure(): void {
+    const { host, exit } = this;
+    if (exit?.kind === 'failed' && host.leavesCleanUpToNextAttempt()) {
+      const error = storedError(exit.error, this.lastResultName);
+      for (const { name } of this.stepsInFunction) host.write({ name, step: { error } }, () => undefined);
+    }
+    this.abandonSteps();
   }
 
   /** Stops waiting for the functions of the running steps. Their outcomes are not stored. */
