@@ -1,20 +1,21 @@
-import { SynodClient } from '@synod/client';
+import { SynodClient, SynodWorker } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
 import { loseAnswerTo } from '../harness/lost-answer.js';
 import { until } from '../harness/until.js';
+import { order, ORDER_KEYS, ORDER_QUEUE, OrderCallers, orderJob, type RoundAnswers } from './order-callers.js';
 
 const CLIENTS = 50;
 /** How many clients submit and get their response before the leader is killed. */
 const BEFORE = 10;
 const MEANWHILE = 25;
 
-describe('one idempotency key (3 coordinators, 50 clients)', () => {
+describe('one job for each key (3 coordinators)', () => {
   let cluster: LocalCluster;
   const clients: SynodClient[] = [];
 
   beforeAll(async () => {
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+    cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 0 });
   });
 
   afterEach(() => {
@@ -89,6 +90,68 @@ describe('one idempotency key (3 coordinators, 50 clients)', () => {
       clients.push(client);
       expect([at, await jobIdsIn('once', client)]).toEqual([at, [answers[0]?.jobId]]);
       expect(await submit(client)).toEqual({ jobId: answers[0]?.jobId, replayed: true });
+    }
+  });
+
+  async function roundWithFailover(callers: OrderCallers): Promise<RoundAnswers> {
+    await cluster.allHealthy();
+    const leader = await cluster.leader();
+    return callers.round(async () => {
+      await cluster.process(leader).end('SIGKILL');
+      await cluster.startCoordinator(leader);
+    });
+  }
+
+  async function restoreFromBackup(): Promise<void> {
+    const file = cluster.dataOf('backup');
+    const key = 'a passphrase';
+    const backup = await cluster.cli(['cluster', 'backup', file], { env: { SYNOD_BACKUP_KEY: key } });
+    expect(backup).toMatchObject({ status: 0 });
+    await Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
+    await cluster.startMember('c4', ['--restore', file, '--backup-key', key]);
+    expect(await cluster.cli(['cluster', 'release'])).toMatchObject({ status: 0 });
+  }
+
+  // This test comes last, because it replaces the cluster with a restored one.
+  it('64 callers create one job for each of 1,000 reserved keys, through killed leaders and a restore', async () => {
+    const addresses = cluster.coordinatorIds().map((id) => cluster.addressOf(id));
+    const started = new Set<string>();
+    let letJobsEnd = (): void => undefined;
+    const mayEnd = new Promise<void>((resolve) => (letJobsEnd = resolve));
+    // Each job leaves its second message unread, which would start another job if the key were not reserved.
+    const handler = order.handler(async ({ jobId, receive }) => {
+      await receive('paid');
+      started.add(jobId);
+      await mayEnd;
+    });
+    const worker = new SynodWorker({ addresses, handlers: [handler], capacity: ORDER_KEYS.length, log: false });
+    const callers = new OrderCallers(addresses);
+    try {
+      const before = await roundWithFailover(callers);
+      const jobIds = before.submitted;
+      expect(before).toMatchObject({ sent: jobIds, created: ORDER_KEYS.length });
+
+      await worker.start();
+      await until('all jobs to run', () => started.size >= jobIds.length || undefined);
+      expect(await roundWithFailover(callers)).toEqual({ submitted: jobIds, sent: jobIds, created: 0 });
+
+      letJobsEnd();
+      await until('all jobs to succeed', async () => {
+        const { total } = await cluster.client.bulk.count({ queue: ORDER_QUEUE, states: ['succeeded'] });
+        return total >= jobIds.length || undefined;
+      });
+      await worker.stop();
+      const refusals = jobIds.map(() => 'MESSAGE_UNDELIVERABLE');
+      expect(await roundWithFailover(callers)).toEqual({ submitted: jobIds, sent: refusals, created: 0 });
+
+      await restoreFromBackup();
+      const restored = await cluster.client.submitBatch(ORDER_KEYS.map((key) => orderJob(key)));
+      expect(restored).toMatchObject(jobIds.map((jobId) => ({ jobId, duplicate: true })));
+      expect((await jobIdsIn(ORDER_QUEUE)).sort()).toEqual([...jobIds].sort());
+    } finally {
+      letJobsEnd();
+      callers.close();
+      await worker.stop({ graceMs: 0 });
     }
   });
 });
