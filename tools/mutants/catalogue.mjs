@@ -10,6 +10,7 @@ import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { MESSAGE_MUTANTS } from './catalogue/messages.mjs';
+import { RESERVED_KEY_MUTANTS } from './catalogue/reserved-keys.mjs';
 import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
@@ -74,6 +75,7 @@ export const MUTANTS = Object.freeze([
     ...PARAMETER_MUTANTS,
     ...DURABLE_STEP_MUTANTS,
     ...MESSAGE_MUTANTS,
+    ...RESERVED_KEY_MUTANTS,
     ...CLEAN_UP_MUTANTS,
     ...VALUE_MUTANTS,
     ...OUTDATED_RUN_MUTANTS,

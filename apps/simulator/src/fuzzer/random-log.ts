@@ -145,7 +145,7 @@ function drawLimits(dice: Dice, isCrowded: boolean): Partial<JobsOptions> {
     maxDeadLetters: dice.pick([1, 4, 8]),
     maxPendingDeletions: 6,
     maxIdempotencyKeys: 3,
-    maxUserKeys: dice.pick([1, 3]),
+    maxUserKeys: dice.pick([1, 3, 4, 8]),
     idempotencyKeyLifetimeMs: dice.pick([400, 10_000]),
     maxOfflineWorkers: dice.pick([0, 1, 2]),
     maxNodes: 3,

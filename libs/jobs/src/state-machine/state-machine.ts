@@ -93,6 +93,13 @@ export interface CheckedJobsStateMachine extends JobsStateMachine {
 export interface MeasuredEntry {
   readonly applied: AppliedEntry;
   readonly jobIds: ReadonlySet<JobId>;
+  readonly commandEnds: readonly CommandEnd[];
+}
+
+/** The state machine's time, and the number of the entry's events so far, when one of its commands has been applied. */
+export interface CommandEnd {
+  readonly timeMs: number;
+  readonly eventCount: number;
 }
 
 /** An empty state machine, before slot 1. `options` must be the same on all members of the group. */
@@ -257,7 +264,7 @@ class StateMachine implements CheckedJobsStateMachine {
     return { commandIndex: this.commandIndex, subject: typeof subject === 'object' ? `job ${subject.jobId}` : subject };
   }
 
-  apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry {
+  apply(slot: number, commands: readonly CommandEnvelope[], commandEnds?: CommandEnd[]): AppliedEntry {
     const { state } = this;
     assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
     // Check all commands before applying any: a replica that can't apply an entry must stop with its state unchanged.
@@ -277,7 +284,9 @@ class StateMachine implements CheckedJobsStateMachine {
     const replies = commands.map((envelope, index) => {
       this.commandIndex = index;
       entry.subject = undefined;
-      return this.applyOnce(entry, envelope);
+      const reply = this.applyOnce(entry, envelope);
+      commandEnds?.push({ timeMs: state.timeMs, eventCount: entry.events.length });
+      return reply;
     });
     this.commandIndex = undefined;
     assignOnSubmission(state, entry);
@@ -296,11 +305,12 @@ class StateMachine implements CheckedJobsStateMachine {
 
   measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry {
     const jobIds = new Set<JobId>();
+    const commandEnds: CommandEnd[] = [];
     const applied = this.state.jobs.store.meter.observe(
       ({ jobId }) => jobIds.add(jobId),
-      () => this.apply(slot, commands),
+      () => this.apply(slot, commands, commandEnds),
     );
-    return { applied, jobIds };
+    return { applied, jobIds, commandEnds };
   }
 
   applyMembers(slot: number, set: GroupMembers): AppliedEntry {

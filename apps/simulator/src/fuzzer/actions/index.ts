@@ -4,6 +4,7 @@ import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
 import { MESSAGE_ACTIONS } from './messages.js';
 import { OPERATOR_ACTIONS } from './operator.js';
+import { ORDER_ACTIONS } from './orders.js';
 import { PIPELINE_ACTIONS } from './pipelines.js';
 import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
@@ -14,6 +15,7 @@ import { VALUE_ACTIONS } from './values.js';
 export const ACTION_TYPES: ActionTypes = {
   ...JOB_ACTIONS,
   ...MESSAGE_ACTIONS,
+  ...ORDER_ACTIONS,
   ...WORKER_ACTIONS,
   ...SCHEDULE_ACTIONS,
   ...PIPELINE_ACTIONS,

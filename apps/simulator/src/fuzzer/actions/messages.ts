@@ -106,5 +106,7 @@ function isConsumer(job: JobRecord): boolean {
 
 function newConsumer(situation: Situation): Message {
   const spec = editMessage(situation, 'JobSpec', { handler: drawMessage(situation, 'HandlerTask') });
-  return { ...spec, uniqueKey: situation.dice.pick(KEYS) };
+  const { dice } = situation;
+  const declaration = dice.pick([{}, {}, { consumer: true }, { uniqueForMs: dice.pick([100, 1_000, 60_000]) }]);
+  return { ...spec, ...declaration, uniqueKey: dice.pick(KEYS) };
 }

@@ -18,6 +18,8 @@ export interface CheckedEntry extends LogEntry {
   /** Every job that `machine` has read, created or changed for the entry. */
   readonly usedJobIds: ReadonlySet<JobId>;
   readonly handlerJobs: readonly JobChange[];
+  /** The jobs whose end has left their unique key without an unfinished job or a reservation. */
+  readonly leftKeyFree: ReadonlySet<JobId>;
   readonly twin: CheckedJobsStateMachine;
   readonly appliedByTwin: AppliedEntry;
 }

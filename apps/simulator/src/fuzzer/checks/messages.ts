@@ -22,6 +22,16 @@ export function checkMessages(change: JobChange, entry: CheckedEntry): void {
     entry,
   );
   for (const job of [after, ...heirs]) checkOrder(job, offered);
+  if (after.spec.consumer) checkConsumer(change, entry);
+}
+
+/** Checks that a declared consumer has left no message behind that a new job should get. Draining finds endless chains. */
+function checkConsumer({ after, wasRetried }: JobChange, { leftKeyFree }: CheckedEntry): void {
+  const { jobId, state, cancelRequested, journal } = after;
+  if (!leftKeyFree.has(jobId) || state !== 'succeeded' || wasRetried || cancelRequested || journal?.cleanUp) return;
+  const hasReceived = receivedBy(after).length > 0;
+  const stranded = journal?.mailbox?.filter(({ byKey, wasPassedOn }) => byKey && (hasReceived || !wasPassedOn)) ?? [];
+  assert(stranded.length === 0, 'a declared consumer passes its messages on', () => describe(after, stranded));
 }
 
 /** Lists the jobs to which a job may have passed messages in this entry. */

@@ -21,6 +21,7 @@ import type { CountSituation } from '../../used-days/rules.js';
 import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
+import { ReservedKeysModel } from '../checks/reserved-keys.js';
 import type { Step } from '../script.js';
 import { COORDINATORS, START_MS } from '../world.js';
 import { proposalFor, withRefill } from './assignments.js';
@@ -68,6 +69,7 @@ export class Cluster {
   /** What an entry or its checks threw. The cluster then applies nothing more. */
   private failure: { readonly error: unknown } | undefined;
   private readonly usedDays: UsedDaysChecker;
+  private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
   private proposals: Proposal[] = [];
   private sent: readonly Uint8Array[] = [];
 
@@ -188,26 +190,29 @@ export class Cluster {
     const commands = entry.map(decodeCommand);
     const levelBefore = machine.featureLevel;
     if (levelBefore < FINAL_RETURNS_LEVEL) this.lastSlotWithoutFinalReturns = slot;
-    const { applied, jobIds: usedJobIds } = machine.measureWork(slot, commands);
+    const { applied, jobIds: usedJobIds, commandEnds } = machine.measureWork(slot, commands);
     const twin = this.twin.machine;
     // The twin and the history have not seen the entry yet.
     const findBefore = (jobId: JobId) => twin.job(jobId) ?? this.history.find(jobId);
     const handlerJobs = handlerJobChanges(usedJobIds, applied, machine, findBefore);
     const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
+    const isResent = proposals.map((proposal) => proposal.isResent);
+    this.history.applied(applied, machine);
+    this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
     this.check?.({
       machine,
       options,
       commands,
-      isResent: proposals.map(({ isResent }) => isResent),
+      isResent,
       applied,
       levelBefore,
       lastSlotWithoutFinalReturns: this.lastSlotWithoutFinalReturns,
       usedJobIds,
       handlerJobs,
+      leftKeyFree: this.reservedKeys.leftKeyFree,
       twin,
       appliedByTwin,
     });
-    this.history.applied(applied, machine);
     if (this.check !== undefined) this.valueObjects.check(applied, machine);
     this.usedDays.learn({ ...applied, envelopes: commands, view: machine });
     this.listeners.onApplied?.(commands, applied, this);

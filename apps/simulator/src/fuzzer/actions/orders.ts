@@ -1,0 +1,28 @@
+import { jobSpecToWire } from '@synod/contracts';
+import type { JobRecord } from '@synod/jobs';
+import { editMessage } from '../drawing/draw-message.js';
+import type { Message } from '../drawing/draw-message.js';
+import { idOf, isFinished, someJob } from '../drawing/situation.js';
+import type { Situation } from '../drawing/situation.js';
+import { ifAnyJob, rpcAction } from './action-type.js';
+import type { ActionTypes } from './action-type.js';
+
+/** Requests about a job with `uniqueForMs` that has ended. Other actions seldom meet its key while that is reserved. */
+export const ORDER_ACTIONS: ActionTypes = {
+  submitOrderAgain: rpcAction('submitJob', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
+
+  sendToEndedOrder: rpcAction('sendMessage', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
+
+  deleteOrder: rpcAction('deleteJob', ifAnyJob(isEndedOrder, 1), (situation) => ({
+    jobId: idOf(someJob(situation, isEndedOrder)),
+  })),
+};
+
+function isEndedOrder(job: JobRecord): boolean {
+  return isFinished(job) && job.spec.uniqueForMs !== undefined;
+}
+
+function likeEndedOrder(situation: Situation): Message {
+  const job = someJob(situation, isEndedOrder);
+  return job === undefined ? {} : { spec: editMessage(situation, 'JobSpec', jobSpecToWire(job.spec)) };
+}
