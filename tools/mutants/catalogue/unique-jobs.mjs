@@ -32,7 +32,7 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-merged-into-started-job',
     title: 'a submission during a run is merged into the running job, and is lost',
     quietBecause: 'nothing is submitted during a run',
-    edits: [edit(DUPLICATES, 'unique.mergeTarget(shared.spec)', 'unique.holder(shared.spec)')],
+    edits: [edit(jobs('life-cycle/reserved-keys.ts'), 'unique.mergeTarget(spec)', 'unique.holder(spec)')],
     ...IN_STATE,
   }),
   mutant({
