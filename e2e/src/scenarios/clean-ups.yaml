@@ -218,6 +218,20 @@
       expect: { state: failed, cleanUp: { state: finished, failure: { type: DurableStepError } } }
     - ran: [book, undo, undo, notify]
 
+- name: a clean-up has not finished if a repeated name has cut off the undos that followed an error
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script:
+          - try: [{ step: book, retry: { maxAttempts: 1 }, tries: [{ fail: sold out }] }]
+          - step: undo
+          - step: undo
+      as: trip
+    - wait: $trip
+      expect: { state: failed, cleanUp: { state: failed, failure: { type: DurableStepError } } }
+    - { list: { needsAttention: true }, expect: [$trip] }
+    - ran: [book, undo]
+
 - name: a job that has used an invalid name undoes its work
   actions:
     - submit:

@@ -144,7 +144,12 @@ export class DurableRun implements DurableProgress {
   }
 
   private entryName(method: Method, given: string): string {
-    return this.host.cleansUp ? this.names.nameInCleanUp(method, given, this.cancellation.isPending) : given;
+    if (!this.host.cleansUp) return given;
+    const { isPending } = this.cancellation;
+    const name = this.names.nameInCleanUp(method, given, isPending);
+    if (!isPending) this.state.skippedName = undefined;
+    else if (name !== given) this.state.skippedName = textOf(given);
+    return name;
   }
 
   /** Runs a durable call. The promise never settles if the handler must not go on. */

@@ -41,6 +41,8 @@ export class RunState {
   /** The step or wait whose result the handler got last. */
   lastResultName = '';
   outlivingStepName: string | undefined;
+  /** The misused name of a call that a clean-up has cancelled, until the handler makes another durable call. */
+  skippedName: string | undefined;
   private exit: Exit | undefined;
   private reader: JournalReader | undefined;
   private hasLeft = false;
@@ -80,6 +82,11 @@ export class RunState {
    */
   async settle(): Promise<void> {
     if (!this.host.isStopping()) this.failIfUnawaited();
+    if (this.skippedName !== undefined && this.exit === undefined) {
+      // The call may itself have been an undo that followed an error, so the clean-up must not count as finished.
+      const message = `the clean-up has undone nothing after "${this.skippedName}", whose name is repeated or invalid: correct the name, and retry the job`;
+      this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
+    }
     this.outlivingStepName ??= [...this.runningStepNames, ...this.backOffs.keys()][0];
     this.wake();
     do {

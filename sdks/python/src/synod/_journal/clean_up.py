@@ -23,6 +23,8 @@ class CleanUp:
         """Whether this attempt cleans up, and its handler has got `JobCancelled`."""
         self.has_cut_off_handler = False
         """Whether the cancellation has hit a durable call of this attempt, which therefore can't succeed."""
+        self.skipped_name: str | None = None
+        """The misused name of a call that was cancelled, until the handler makes another durable call."""
 
     @property
     def is_due(self) -> bool:

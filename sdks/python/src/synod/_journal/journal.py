@@ -147,7 +147,12 @@ class Journal:
         with self._lock:
             self.check_call(repr(name))
             if self.store.cleans_up:
-                name = self.clean_up.entry_name(name, kind, self._names)
+                given = name
+                name = self.clean_up.entry_name(given, kind, self._names)
+                if not self.clean_up.is_due:
+                    self.clean_up.skipped_name = None
+                elif name != given:
+                    self.clean_up.skipped_name = str(given)
             if problem := limits.name_problem(name, kind):
                 raise self.fail(problem)
             if name in self._names:
@@ -459,6 +464,12 @@ class Journal:
                     self.store.write(held._replace(is_caught=held in caught))
         if has_succeeded and (name := self._unawaited.first()) is not None:
             self._fail_unawaited(name)
+        if self.clean_up.skipped_name is not None and isinstance(self._exit(), HandlerEnded):
+            # The call may itself have been an undo that followed an error, so the clean-up must not count as finished.
+            self.fail(
+                f"the clean-up has undone nothing after {self.clean_up.skipped_name!r}, whose name is repeated or "
+                "invalid: correct the name, and retry the job"
+            )
         if self.misuse is not None:
             raise self.misuse
         if self.suspended_on is not None and (error is None or isinstance(error, Exception)):
