@@ -38,8 +38,11 @@ function messageOf({ jobId, cause, names, nameCount }: RetryRefusal): string {
         nameCount === 0
           ? `Job ${jobId}, or one of its child jobs, has`
           : `Jobs that ${jobId} has called (${listed}) have`;
-      const ofCall = nameCount === 0 ? '' : ' To make the call again with new jobs, add --from NAME.';
-      return `${subject} cleaned up, so this retry would continue work that was undone.${ofCall} To run all durable steps again: synod job retry ${jobId} --fresh`;
+      const ofCut =
+        nameCount === 0
+          ? ' To repeat only the undos, add --from with the name of the first undo.'
+          : ' To make the call again with new jobs, add --from NAME.';
+      return `${subject} cleaned up, so this retry would continue work that was undone.${ofCut} To run all durable steps again: synod job retry ${jobId} --fresh`;
     }
     default:
       return unreachable(cause);

@@ -50,3 +50,8 @@ it.each([
     expect(messageOf({ code: 'upstreamInUse', scheduleId: 's', dependentIds, count })).toContain(text);
   },
 );
+
+it('the refusal to retry a job that has cleaned up says how to repeat only its undos', () => {
+  const message = messageOf({ code: 'retryRefused', jobId: 'a', cause: 'cleanedUp', names: [], nameCount: 0 });
+  expect(message).toContain('--from');
+});

@@ -9,7 +9,8 @@ export function addDelete(job: UsageCommand, session: CliSession): void {
     .summary('delete finished jobs')
     .description(
       "Deletes finished jobs with their payloads, their output and their child jobs. This can't be undone. A job's " +
-        'idempotency key stays in force. With several ids, unknown jobs are skipped, and --output json prints a list.',
+        'idempotency key stays in force, but a key that --unique-for has reserved becomes free. ' +
+        'With several ids, unknown jobs are skipped, and --output json prints a list.',
     )
     .argument('<id...>', 'ids of the jobs');
   withExamples(command, [['synod job delete ID', 'remove a job from all coordinators and from later backups']]);

@@ -68,7 +68,7 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   const duplicates = results.flatMap(({ duplicate }, position) => (duplicate ? [position] : []));
   if (duplicates.length > 0) {
     session.note(
-      `duplicates: ${duplicates.length} of ${jobs.length}, merged into pending jobs with the same unique key`,
+      `duplicates: ${duplicates.length} of ${jobs.length}, merged into earlier jobs with the same unique key, which may have finished`,
     );
   }
   await session.show({ jobIds, ...(duplicates.length > 0 && { duplicates }) }, () =>
