@@ -2,6 +2,7 @@
 
 import inspect
 from fnmatch import fnmatch
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -10,7 +11,14 @@ from celery.app.defaults import DEFAULTS
 from celery.exceptions import ImproperlyConfigured
 from kombu.common import Broadcast
 
-from synod.celery._settings import ADVICE_BY_SETTING, UNSENT_SIGNALS, check_settings, differences_from_celery
+from synod.celery._settings import (
+    ADVICE_BY_SETTING,
+    NEWEST_TESTED_CELERY,
+    UNSENT_SIGNALS,
+    check_settings,
+    differences_from_celery,
+    version_warning,
+)
 
 #: Only Celery's own result backends, beat and serializers read these.
 SETTINGS_OF_OTHER_COMPONENTS = """
@@ -27,7 +35,7 @@ WORKING_SETTINGS = """
     task_repr_maxlevels task_retry_on_worker_lost task_routes task_serializer task_soft_time_limit
     task_store_eager_result task_store_errors_even_if_ignored task_time_limit task_track_started
     worker_deduplicate_successful_tasks worker_direct worker_disable_rate_limits worker_hijack_root_logger
-    worker_log_* worker_task_log_*
+    worker_log_* worker_max_*_per_child worker_redirect_stdouts* worker_soft_shutdown_timeout worker_task_log_*
 """
 #: These tune a broker's connections and queues, or what Celery's worker holds in its memory.
 MEANINGLESS_SETTINGS = """
@@ -36,7 +44,7 @@ MEANINGLESS_SETTINGS = """
     broker_user control_* event_* task_create_missing_queue_type task_default_delivery_mode task_default_queue_type
     worker_detect_quorum_queues worker_disable_prefetch worker_enable_prefetch_count_reduction
     worker_enable_soft_shutdown_on_idle worker_eta_task_limit worker_lost_wait worker_pool_putlocks
-    worker_pool_start_method worker_prefetch_multiplier worker_proc_alive_timeout worker_redirect_stdouts
+    worker_prefetch_multiplier worker_proc_alive_timeout
     worker_state_db worker_timer worker_timer_precision
 """
 NAMED_VALUES = {
@@ -61,7 +69,7 @@ MEANINGLESS_TASK_OPTIONS = "abstract from_config request_stack send_events"
 SENT_SIGNALS = """
     after_setup_* after_task_publish beat_init before_task_publish celeryd_* import_modules setup_logging task_failure
     task_internal_error task_postrun task_prerun task_received task_retry task_revoked task_sent task_success
-    worker_init worker_process_* worker_ready
+    heartbeat_sent worker_before_create_process worker_init worker_process_* worker_ready worker_shut*
 """
 MEANINGLESS_SIGNALS = "beat_embedded_init eventlet_* user_preload_options"
 
@@ -113,3 +121,14 @@ def test_a_setting_without_its_effect_is_the_only_one_named(name: str) -> None:
 def test_a_setting_that_would_send_tasks_or_results_astray_is_refused(name: str) -> None:
     with pytest.raises(ImproperlyConfigured, match=name):
         check_settings(app_with(**{name: REFUSED_VALUES[name]}))
+
+
+def test_only_a_celery_beyond_the_manuals_newest_version_gets_a_warning(monkeypatch: pytest.MonkeyPatch) -> None:
+    major, minor = NEWEST_TESTED_CELERY
+    rows = (Path(__file__).parents[3] / "docs/reference/versions.md").read_text().splitlines()
+    assert any(row.startswith("| `celery` ") and f"| {major}.{minor} |" in row for row in rows)
+    monkeypatch.setattr("celery.__version__", f"{major}.{minor}.99")
+    assert version_warning() is None
+    for version in (f"{major}.{minor + 1}.0rc1", f"{major}.{minor + 10}.0", f"{major + 1}.0.0"):
+        monkeypatch.setattr("celery.__version__", version)
+        assert version in str(version_warning())

@@ -104,6 +104,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "CancelJobsRequest.cursor",
   "CancelJobsRequest.force",
   "Cancellations.lost",
+  "Cancellations.reasons",
   "ChangeJobRequest.delayMs",
   "ChangeJobsRequest.cursor",
   "CheckJobFileRequest.text",

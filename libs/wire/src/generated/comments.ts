@@ -861,6 +861,7 @@ export const comments: Readonly<Record<string, string>> = {
   "StepOutputs.index": "The item's index. Its outputs go to `$SYNOD_INPUTS/STEP/INDEX`. Unset for a step without items.",
   "Cancellations.withoutGrace": "The subset of `attempts` to kill immediately, without the job's grace period.",
   "Cancellations.lost": "The subset of `attempts` that nobody has cancelled, but that the cluster has declared lost.",
+  "Cancellations.reasons": "Why the jobs were cancelled, by their ids. Reasons of more than 64 characters are left out.",
   "Evictions": "Tells a worker that is being drained (taken out of service) to stop these attempts. The worker stops them as it would for a cancellation, and reports them as LOST with the message \"drained\". Their jobs then run again on another worker. An attempt that finishes by itself first is reported as usual.",
   "TailLogs.lossless": "If true, the job is slowed down rather than dropping output that was not read yet. See GetJobLogsRequest, which also describes `ends_only`.",
   "PushLogsRequest.tailId": "The id from the TailLogs request that this upload answers. Set only in the first message of the stream.",

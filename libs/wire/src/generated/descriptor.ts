@@ -6219,6 +6219,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "AttemptRef",
                   "id": 3
+                },
+                "reasons": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 290
                 }
               }
             },

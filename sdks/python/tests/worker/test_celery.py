@@ -65,6 +65,7 @@ def test_health_checks_see_the_worker_which_is_ready_once(project: Project) -> N
     node = f"celery@{socket.gethostname()}"
     assert app.control.inspect([node]).ping() == {node: {"ok": "pong"}}
     assert app.control.ping(["celery@elsewhere"], timeout=0.01) == []
+    get(tasks.echo.delay(1))
     assert (project.directory / "ready").read_text() == "ready\n"
     with pytest.raises(NotImplementedError, match="pool_restart"):
         app.control.pool_restart()

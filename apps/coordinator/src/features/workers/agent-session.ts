@@ -134,6 +134,9 @@ const MAX_REPORTS_IN_FLIGHT = 64;
  */
 const MAX_WORKERS_AT_LEADER = 100;
 
+/** One message may cancel thousands of attempts, and longer reasons could make it too large. */
+const MAX_SENT_REASON_CHARACTERS = 64;
+
 /** The phase of a worker's session. The comment on AgentService in the proto file describes each phase. */
 type SessionState = 'opening' | 'open' | 'closing' | 'ended';
 
@@ -235,7 +238,12 @@ export class AgentSession {
     if (attempts.length === 0) return;
     const withoutGrace = attempts.filter(({ terminated }) => terminated === true).map(attemptRefToWire);
     const lost = attempts.filter(({ isLost }) => isLost).map(attemptRefToWire);
-    this.send([{ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace, lost } }]);
+    const reasons: Record<string, string> = {};
+    for (const { jobId } of attempts) {
+      const reason = this.modules.view.job(jobId)?.cancelReason;
+      if (reason && reason.length <= MAX_SENT_REASON_CHARACTERS) reasons[jobId] = reason;
+    }
+    this.send([{ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace, lost, reasons } }]);
   }
 
   /**

@@ -1,7 +1,7 @@
 """Tells Celery of cancelled jobs. No attempt runs for them, so `get()` and chords would otherwise wait for ever.
 
-One process of each worker watches the cluster. For each cancellation, all watchers submit a report job with the same
-idempotency key, so Celery is told once.
+The main process of each worker watches the cluster. For each cancellation, all watchers submit a report job with
+the same idempotency key, so Celery is told once.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from synod.celery._delivery import Delivery
 from synod.celery._messages import TASK_LABELS, TaskMessage
 from synod.celery._revocations import PURGED, REVOCATIONS_QUEUE
 from synod.celery._worker_state import WorkerState
+from synod.worker.core.termination import signal_in
 
 if TYPE_CHECKING:
     from synod.models import Job
@@ -25,7 +26,6 @@ _logger = logging.getLogger("synod.celery")
 
 # A new worker looks this far back. The cluster remembers the reports' idempotency keys for a day.
 _CATCH_UP = timedelta(hours=23)
-_TAKE_OVER_SECONDS = 1
 _RETRY_SECONDS = 10
 
 
@@ -40,8 +40,6 @@ class Cancellations:
 
     def watch(self) -> None:
         """Never returns."""
-        while not self._state.try_to_become_watcher():
-            time.sleep(_TAKE_OVER_SECONDS)
         while True:
             try:
                 self._follow_events()
@@ -81,12 +79,18 @@ class Cancellations:
 
     def _report(self, job_id: str, context: synod.Context) -> None:
         job = synod.default_client().get(job_id)
-        if job.cancel_requested and job.finished_at is None:
+        signal_number = signal_in(job.cancel_reason)
+        # Celery reports a termination when it sends the signal, whatever the task then does.
+        was_signalled = signal_number is not None and job.state in ("running", "succeeded")
+        if job.cancel_requested and job.finished_at is None and not was_signalled:
             context.snooze(timedelta(milliseconds=500))
-        if job.state != "cancelled":
+        if job.state != "cancelled" and not was_signalled:
             return
         message = TaskMessage.of_job(job)
         # The task may have been cancelled because no worker knows it.
         task = self._worker.app.tasks.get(message.headers["task"]) or self._worker.app.Task()
-        was_terminated = bool(job.attempts) and job.attempts[-1].state == "cancelled"
-        Delivery(self._worker, task, message).report_revocation(was_terminated=was_terminated)
+        delivery = Delivery(self._worker, task, message)
+        if was_signalled or (job.attempts and job.attempts[-1].state == "cancelled"):
+            delivery.report_termination(signal_number)
+        else:
+            delivery.report_revocation()

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import signal
 from collections.abc import Callable
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from billiard.common import TERM_SIGNAME
+from celery import platforms
 from celery.utils.functional import maybe_list
 
 import synod
@@ -21,10 +25,21 @@ def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
     if method not in _REPLIES:
         raise NotImplementedError(f"Synod has no remote command {method}, but only {', '.join(_REPLIES)}")
     if method == "revoke":
+        terminate_with = _signal_number(arguments.get("signal") or TERM_SIGNAME) if arguments.get("terminate") else None
         for task_id in filter(None, maybe_list(arguments["task_id"]) or []):
-            revoke(str(task_id), terminate=bool(arguments.get("terminate")))
+            revoke(str(task_id), terminate_with=terminate_with)
     nodes = _nodes() if "reply_to" in command else {}
     return [{name: _REPLIES[method](nodes[name])} for name in command["destination"] or nodes if name in nodes]
+
+
+def _signal_number(name: str | int) -> int:
+    if name in (9, "KILL", "SIGKILL"):
+        # A sender on Windows doesn't know this signal.
+        return 9
+    with suppress(AttributeError, TypeError):
+        if (number := platforms.signals.signum(name)) in signal.valid_signals():
+            return number
+    raise ValueError(f"There is no signal {name!r}: give a number, or a name such as SIGTERM")
 
 
 def _nodes() -> dict[str, Worker]:

@@ -10,6 +10,7 @@ from typing import Any
 from billiard.einfo import ExceptionInfo
 from celery import signals, states
 from celery.app import trace
+from celery.app.task import Context
 from celery.backends.base import DisabledBackend
 from celery.exceptions import TaskRevokedError, TimeLimitExceeded, WorkerLostError
 from celery.utils.imports import symbol_by_name
@@ -72,18 +73,23 @@ class Delivery:
                 self._request.on_failure(ExceptionInfo())
             return error
 
-    def report_revocation(self, *, was_terminated: bool = False) -> None:
+    def report_revocation(self) -> None:
         request = self._request
-        if self._stored_state() in states.READY_STATES:
-            # Reporting a task twice would count it twice in its chord.
-            pass
-        elif was_terminated:
-            request.time_start = time.time()
-            request.terminate(pool=SimpleNamespace(terminate_job=lambda *_: None))
-        else:
+        # Reporting a task twice would count it twice in its chord.
+        if self._stored_state() not in states.READY_STATES:
             revoked.add(request.id)
             request.revoked()
         revoked.discard(request.id)
+
+    def report_termination(self, signal_number: int | None) -> None:
+        request, state = self._request, self._stored_state()
+        if state not in states.READY_STATES:
+            request.time_start = time.time()
+            request.terminate(SimpleNamespace(terminate_job=lambda *_: None), signal_number)
+        elif signal_number is not None and state != states.REVOKED:
+            # The task has handled the signal, and the outcome that it has stored stays.
+            context = Context(request.request_dict)
+            signals.task_revoked.send(self._task, request=context, terminated=True, signum=signal_number, expired=False)
 
     def _rejected(self, _logger: object, _connection_errors: object, requeue: bool) -> None:
         if requeue:

@@ -7,12 +7,16 @@ from typing import TYPE_CHECKING
 
 import synod
 from synod.celery._messages import TASK_LABELS, queue_name
+from synod.worker.core.termination import reason_with
 
 if TYPE_CHECKING:
     from synod.models import JobState
 
 UNSTARTED: list[JobState] = ["waiting", "ready"]
 PURGED = "its queue was purged through Celery"
+
+# The module `signal` lacks this name for a sender on Windows.
+_SIGKILL = 9
 
 REVOCATIONS_QUEUE = "celery.revoked"
 
@@ -22,12 +26,14 @@ def revocation() -> None:
     """A task id is revoked while this job waits, which is as long as Celery's own workers remember a revocation."""
 
 
-def revoke(task_id: str, *, terminate: bool) -> None:
+def revoke(task_id: str, *, terminate_with: int | None) -> None:
     client = synod.default_client()
     # The task may be sent only later, as the next task of a chain or as a retry.
     client.submit(revocation.job(unique_key=task_id))
-    states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate else UNSTARTED
-    client.cancel_many(unique_key=task_id, labels=TASK_LABELS, states=states, reason="revoked", force=terminate)
+    states: list[JobState] = [*UNSTARTED, "assigned", "running"] if terminate_with else UNSTARTED
+    reason = reason_with(terminate_with) if terminate_with else "revoked"
+    force = terminate_with == _SIGKILL
+    client.cancel_many(unique_key=task_id, labels=TASK_LABELS, states=states, reason=reason, force=force)
 
 
 def is_revoked(task_id: str) -> bool:

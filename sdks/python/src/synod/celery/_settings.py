@@ -6,12 +6,16 @@ tests/test_celery_settings.py accounts for every other setting, task option and 
 from collections.abc import Iterator
 from typing import Any
 
-from celery import Task, signals
+import celery
+from celery import Task, bootsteps, signals
 from celery.app.defaults import DEFAULTS
 from celery.exceptions import ImproperlyConfigured
+from celery.utils.imports import symbol_by_name
 
 from synod.celery._limits import NO_LIMITS_IN_THREADS
 from synod.celery._transport import Transport
+
+NEWEST_TESTED_CELERY = (5, 7)
 
 _NO_EVENTS = "Synod's console shows the tasks"
 _NO_CONSUMER = "Celery's consumer doesn't run"
@@ -28,23 +32,13 @@ ADVICE_BY_SETTING = {
     "worker_concurrency": "use --processes",
     "worker_consumer": _NO_CONSUMER,
     "worker_enable_remote_control": "access tokens decide who may revoke tasks",
-    "worker_max_memory_per_child": "use --max-memory",
-    "worker_max_tasks_per_child": "use --max-jobs-per-process",
     "worker_pool": "use --processes, and --concurrency for threads",
     "worker_pool_restarts": "use --reload",
-    "worker_redirect_stdouts_level": "what a task prints goes to its job's log",
+    "worker_pool_start_method": "use --no-preload",
     "worker_send_task_events": _NO_EVENTS,
-    "worker_soft_shutdown_timeout": "use --stop-timeout",
 }
 
-UNSENT_SIGNALS = (
-    "heartbeat_sent",
-    "task_rejected",
-    "task_unknown",
-    "worker_before_create_process",
-    "worker_shutdown",
-    "worker_shutting_down",
-)
+UNSENT_SIGNALS = ("task_rejected", "task_unknown")
 
 
 def check_settings(app: Any) -> None:
@@ -57,6 +51,16 @@ def check_settings(app: Any) -> None:
         raise ImproperlyConfigured("Set task_protocol to 2, which is Celery's default")
 
 
+def version_warning() -> str | None:
+    major, minor = NEWEST_TESTED_CELERY
+    if tuple(map(int, celery.__version__.split(".")[:2])) <= (major, minor):
+        return None
+    return (
+        f"Celery {celery.__version__} is newer than the tested versions, and Synod uses its internals: "
+        f'upgrade Synod, or install "celery<{major}.{minor + 1}"'
+    )
+
+
 def differences_from_celery(app: Any, *, has_threads: bool) -> Iterator[str]:
     conf = app.conf
     for name, advice in ADVICE_BY_SETTING.items():
@@ -67,8 +71,9 @@ def differences_from_celery(app: Any, *, has_threads: bool) -> Iterator[str]:
     for name in UNSENT_SIGNALS:
         if getattr(signals, name).receivers:
             yield f"Celery's signal {name} is never sent"
-    for step in (*app.steps["worker"], *app.steps["consumer"]):
-        yield f"the bootstep {step.name} is created, but never started"
+    for step in map(symbol_by_name, app.steps["consumer"]):
+        if issubclass(step, bootsteps.ConsumerStep):
+            yield f"the bootstep {step.name} is never started: Synod carries only tasks"
     for queue in app.amqp.queues.values():
         if queue.exchange and queue.exchange.type == "fanout":
             yield f"the broadcast queue {queue.alias or queue.name} in task_queues gets no tasks"

@@ -1,29 +1,36 @@
 """Loads a Celery application into a process of the worker, and offers each of its tasks as a handler."""
 
-import logging
-import os
 import sys
 import threading
 from datetime import timedelta
 from typing import Any
 
+from billiard.common import TERM_SIGNAL
+from billiard.pool import EX_RECYCLE
 from billiard.process import current_process
 from celery import signals
-from celery.app import trace
 from celery.app.utils import find_app
+from celery.utils.imports import symbol_by_name
 from kombu.utils import json
 
 import synod
 from synod.celery._cancellations import Cancellations
+from synod.celery._lifecycle import Lifecycle
+from synod.celery._logging import complete_logging
+from synod.celery._main_process import MainProcess
 from synod.celery._messages import handler_name, queue_label
+from synod.celery._pool_process import PoolProcess
 from synod.celery._revocations import revocation
-from synod.celery._settings import check_settings, differences_from_celery
+from synod.celery._settings import check_settings, differences_from_celery, version_warning
 from synod.celery._tries import Tries
 from synod.celery._worker_state import WorkerState
 from synod.client import Client
 from synod.handlers import find_handlers
 from synod.worker.core.child import journal_wire  # noqa: F401 (forked children then share protobuf)
-from synod.worker.core.messages import Load
+from synod.worker.core.child.application import Application
+from synod.worker.core.child.link import Link
+from synod.worker.core.child.process import Process
+from synod.worker.core.messages import Exit, Load, Ready
 
 # A task that sends another task, such as the next one of its chain, waits out an outage of the cluster.
 _CALL_DEADLINE = timedelta(days=1)
@@ -35,8 +42,11 @@ class _TaskHandler(synod.Handler[Any, None]):
         return json.loads(data or b"{}")
 
 
-class Application:
-    def __init__(self, load: Load) -> None:
+class CeleryApplication(Application):
+    def __init__(self, load: Load, process: Process) -> None:
+        # Applications tell a worker from a web server by these arguments.
+        sys.argv[:] = ["celery", "-A", str(load.celery), "worker"]
+        process.keeps_context = True
         synod.set_default_client(
             lambda: Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
         )
@@ -46,19 +56,58 @@ class Application:
         check_settings(app)
         # Creating Celery's worker imports the tasks, sets up logging and sends the signals on which other packages
         # install themselves. That worker is never started.
-        pool = "threads" if self._has_threads else "prefork"
-        self._worker = app.Worker(queues=load.queues, loglevel=load.log_level, pool_cls=pool, statedb="")
+        self._worker = app.Worker(
+            queues=load.queues,
+            loglevel=load.log_level,
+            pool_cls="threads" if self._has_threads else "prefork",
+            concurrency=load.processes * load.concurrency,
+            use_eventloop=load.preload,
+            statedb="",
+        )
         signals.celeryd_after_setup.send(sender=self._worker.hostname, instance=self._worker, conf=app.conf)
-        _log_to_attempts()
+        complete_logging(self._worker, process.output)
 
         self.labels: dict[str, str] = {}
         for queue in app.amqp.queues.consume_from:
             self.labels |= queue_label(queue)
         self._cancellations = Cancellations(self._worker, self._state, self.labels)
         tasks = map(self._handler_for, app.tasks.values())
-        self.handlers = find_handlers([revocation, self._cancellations.handler, *tasks])
-        synod.on_process_start(self._start_process)
-        synod.on_process_stop(self._stop_process)
+        super().__init__(load, process, find_handlers([revocation, self._cancellations.handler, *tasks]))
+        self._lifecycle = Lifecycle(self._worker, self._worker_started)
+        self._pool_process = PoolProcess(self._worker, process)
+        self._acts_as_main = False
+        """Without a main process, the child with the index 0 takes its part."""
+
+    def start_process(self, stops: Link) -> None:
+        if self._load.preload:
+            self._import_for_children()
+            MainProcess(self._worker, self._lifecycle, self._process, stops).serve()
+        # Applications choose a GPU or a port by this number, which Celery's pool sets.
+        index = current_process().index = self._state.claim_process_index()
+        self._acts_as_main = index == 0 and not self._load.preload
+        self._pool_process.start()
+        if self._acts_as_main:
+            self._process.on_signalled = self._lifecycle.signalled
+            self._lifecycle.start_before_pool()
+            self._lifecycle.start_after_pool()
+
+    def with_settings(self, ready: Ready) -> Ready:
+        soft_shutdown_seconds = float(self._app.conf.get("worker_soft_shutdown_timeout") or 0)
+        ready = ready._replace(labels=self.labels, soft_shutdown_seconds=soft_shutdown_seconds)
+        if self._has_threads:
+            return ready
+        return ready._replace(
+            max_jobs=int(self._worker.max_tasks_per_child or 0) or None,
+            max_memory_bytes=int(self._worker.max_memory_per_child or 0) * 1024 or None,
+            stop_signal=int(TERM_SIGNAL),
+        )
+
+    def end_process(self, request: Exit) -> None:
+        if self._acts_as_main:
+            self._lifecycle.stop()
+        if self._load.preload or request.is_replaced:
+            self._pool_process.exit(EX_RECYCLE if request.is_replaced else 0)
+        self._pool_process.stop(0)
 
     def _handler_for(self, task: Any) -> synod.Handler[Any, None]:
         def run_task(payload: Any, context: synod.Context) -> None:
@@ -66,30 +115,18 @@ class Application:
 
         return _TaskHandler(handler_name(task.name), run_task, {"retry_for": ()})
 
-    def _start_process(self) -> None:
-        app, hostname = self._app, self._worker.hostname
-        # Applications choose a GPU or a port by this number, which Celery's pool sets.
-        current_process().index = self._state.claim_process_index()
-        app.loader.init_worker_process()
-        signals.worker_process_init.send(sender=hostname)
-        for name, task in app.tasks.items():
-            task.__trace__ = trace.build_tracer(name, task, app.loader, hostname, app=app)
+    def _import_for_children(self) -> None:
+        """Each child would otherwise import its own copy of what these objects need."""
+        synod.default_client()
+        self._app.backend.as_uri()
+        for task in self._app.tasks.values():
+            symbol_by_name(task.Request)
+
+    def _worker_started(self) -> None:
         threading.Thread(target=self._cancellations.watch, name="synod-worker-cancellations", daemon=True).start()
-        with self._state.locked() as values:
-            is_first = "has_started" not in values
-            values["has_started"] = True
-        if is_first:
-            print(f"Celery's queues: {', '.join(self.labels.values())}", file=sys.stderr)
-            for difference in differences_from_celery(app, has_threads=self._has_threads):
-                print(f"warning: {difference}", file=sys.stderr)
-            signals.worker_ready.send(sender=self._worker.consumer)
-
-    def _stop_process(self) -> None:
-        signals.worker_process_shutdown.send(sender=self._worker.hostname, pid=os.getpid(), exitcode=0)
-
-
-def _log_to_attempts() -> None:
-    """Celery logs to the original stderr, which can't tell the attempts of a shared process apart."""
-    for handler in (*logging.root.handlers, *logging.getLogger("celery.task").handlers):
-        if isinstance(handler, logging.StreamHandler) and handler.stream is sys.__stderr__:
-            handler.setStream(sys.stderr)
+        stderr = self._process.output.stderr
+        print(f"Celery's queues: {', '.join(self.labels.values())}", file=stderr)
+        for difference in differences_from_celery(self._app, has_threads=self._has_threads):
+            print(f"warning: {difference}", file=stderr)
+        if warning := version_warning():
+            print(f"warning: {warning}", file=stderr)

@@ -11,8 +11,7 @@ from typing import Any
 
 # Each lock is on one byte of the file. The kernel releases a process's locks when the process dies.
 _CONTENT_LOCK = 0
-_WATCHER_LOCK = 1
-_FIRST_INDEX_LOCK = 2
+_FIRST_INDEX_LOCK = 1
 
 
 class WorkerState:
@@ -20,7 +19,9 @@ class WorkerState:
 
     def __init__(self, fd: int) -> None:
         self._fd = fd
-        self._thread_lock = threading.Lock()
+        self._renew_thread_lock()
+        # A thread of the main process may hold the lock at a fork.
+        os.register_at_fork(after_in_child=self._renew_thread_lock)
 
     @contextmanager
     def locked(self) -> Iterator[dict[str, Any]]:
@@ -34,13 +35,12 @@ class WorkerState:
             finally:
                 fcntl.lockf(self._fd, fcntl.LOCK_UN, 1, _CONTENT_LOCK)
 
-    def try_to_become_watcher(self) -> bool:
-        """Succeeds in one process at a time, which keeps the role until it exits."""
-        return self._try_to_lock(_WATCHER_LOCK)
-
     def claim_process_index(self) -> int:
         """Returns the lowest number that no other live process has."""
         return next(index for index in itertools.count() if self._try_to_lock(_FIRST_INDEX_LOCK + index))
+
+    def _renew_thread_lock(self) -> None:
+        self._thread_lock = threading.Lock()
 
     def _try_to_lock(self, byte: int) -> bool:
         try:

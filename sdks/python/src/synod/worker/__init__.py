@@ -8,6 +8,7 @@ A worker is a tree of processes:
           other processes   whatever the handlers start
 
 With `--preload`, a fork server (core/fork_server.py) imports the modules, and forks each watchdog with its child.
+With `--celery`, that server is Celery's main process, and the watchdogs are its threads (core/child/watched_forks.py).
 
 A handler can block every thread of its process by holding the GIL, so the supervisor sends the heartbeats. The
 supervisor can be suspended or killed, so a third process enforces the lease.

@@ -7,7 +7,8 @@ import sys
 from collections.abc import Collection
 
 from synod.tasks import import_handlers
-from synod.worker.core.child.main import Loaded, main
+from synod.worker.core.child.application import Application
+from synod.worker.core.child.main import main
 from synod.worker.core.child.process import Process
 from synod.worker.core.messages import Load
 from synod.worker.core.safeguard import ChildSafeguard
@@ -42,13 +43,12 @@ def create_safeguards(process: Process, disabled: Collection[str]) -> list[Child
     return safeguards
 
 
-def load_application(load: Load) -> Loaded:
+def load_application(load: Load, process: Process) -> Application:
     if not load.celery:
-        return import_handlers(load.modules), {}
-    from synod.celery._worker import Application
+        return Application(load, process, import_handlers(load.modules))
+    from synod.celery._worker import CeleryApplication
 
-    application = Application(load)
-    return application.handlers, application.labels
+    return CeleryApplication(load, process)
 
 
 if __name__ == "__main__":

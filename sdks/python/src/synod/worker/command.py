@@ -54,7 +54,7 @@ def run(options: WorkerOptions) -> int:
     from synod.worker.supervisor import supervise
 
     try:
-        asyncio.run(supervise(options, child_environment, output))
+        restarts = asyncio.run(supervise(options, child_environment, output))
     except WorkerError as error:
         output.write_last_words(str(error))
         return 1
@@ -64,6 +64,8 @@ def run(options: WorkerOptions) -> int:
         return 1
     finally:
         output.finish()
+    if restarts:
+        os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], child_environment)
     return 0
 
 

@@ -18,6 +18,14 @@ from synod.worker.safeguards import safeguard_names  # noqa: TID251 (imports no 
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000
+_SAFEGUARDS_THAT_OVERRULE_CELERY = (
+    "background-work",
+    "environment",
+    "interruptions",
+    "leftovers",
+    "log-records",
+    "process-state",
+)
 _SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _AMOUNT_PER_UNIT = {"": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
 
@@ -30,7 +38,8 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
         help="run handlers for a cluster",
         usage="%(prog)s (MODULE [MODULE ...] | --celery APP) [options]",
         description="Runs the handlers of the modules in child processes. At SIGTERM or Ctrl-C, the worker lets "
-        "running attempts finish. A second signal asks them to stop, and a third kills them.",
+        "running attempts finish. A second signal asks them to stop, and a third kills them. With --celery, "
+        "signals mean what they do in Celery.",
     )
     worker.add_argument(
         "modules", nargs="*", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
@@ -57,7 +66,11 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
     if values["preload"] is None:
-        values["preload"] = bool(values["celery"]) and not values["reload"]
+        # In Celery's thread pool, tasks run in the process that has imported them.
+        is_thread_pool = values["processes"] == 1 and values["concurrency"] > 1
+        values["preload"] = bool(values["celery"]) and not values["reload"] and not is_thread_pool
+    if values["celery"]:
+        values["disabled_safeguards"] = [*values["disabled_safeguards"], *_SAFEGUARDS_THAT_OVERRULE_CELERY]
     options = WorkerOptions(**values)
     if options.preload and options.reload:
         parser.error("--preload keeps the code that it has imported, so it doesn't work with --reload")

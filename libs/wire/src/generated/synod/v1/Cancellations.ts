@@ -6,10 +6,12 @@ export interface Cancellations {
   'attempts'?: readonly (_synod_v1_AttemptRef)[] | undefined;
   'withoutGrace'?: readonly (_synod_v1_AttemptRef)[] | undefined;
   'lost'?: readonly (_synod_v1_AttemptRef)[] | undefined;
+  'reasons'?: ({[key: string]: string}) | undefined;
 }
 
 export interface Cancellations__Output {
   'attempts': (_synod_v1_AttemptRef__Output)[];
   'withoutGrace': (_synod_v1_AttemptRef__Output)[];
   'lost': (_synod_v1_AttemptRef__Output)[];
+  'reasons': ({[key: string]: string});
 }

@@ -46,6 +46,8 @@ class Attempt:
         self.timeout_at = math.inf
         self.kill_at = math.inf
         self.stop_cause: StopCause | None = None
+        self.requested_signal: int | None = None
+        """The signal with which somebody terminates a Celery task."""
         self.has_cleaned_up = False
         self.open_tries: dict[str, OpenTry] = {}
         """The tries of steps with `retry` that have started and have no outcome, by the steps' names."""

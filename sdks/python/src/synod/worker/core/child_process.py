@@ -87,6 +87,9 @@ class ChildProcess:
         """Whether the child was healthy when it was retired, as at a limit or a reload."""
         self._spared_until = -math.inf
         self._pid = 0
+        self._stop_signal: int | None = None
+        self._spares_programs = bool(load.celery) and load.preload
+        """Whether programs outlive the child that has started them, as they do in Celery's pool."""
         self._handlers: Collection[str] = ()
         self._async_handlers: set[str] = set()
         self._handlers_with_retry_for: frozenset[str] = frozenset()
@@ -193,8 +196,20 @@ class ChildProcess:
             attempt.begin_stop(cause)
             self._shared.count_sent_stop()
             self._stops.write(messages.encode(messages.Stop(key, "stopped" if cause == "evicted" else cause)))
+            if grace and cause in ("cancelled", "stopped", "evicted"):
+                self._terminate(attempt)
+        elif cause in ("stopped", "evicted"):
+            # A terminated task has had no deadline so far.
+            attempt.begin_stop(attempt.stop_cause)
         if not grace:
             self.kill()
+
+    def send(self, message: messages.Signalled) -> None:
+        if not self._is_killed:
+            self._stops.write(messages.encode(message))
+
+    def worker_stopping(self) -> None:
+        self._shared.is_worker_stopping = True
 
     def enforce_limits(self, now: float) -> None:
         for key, attempt in self.attempts.items():
@@ -226,7 +241,7 @@ class ChildProcess:
             # A handler may have suspended its whole process group, and the watchdog with it.
             with suppress(ProcessLookupError):
                 os.kill(watchdog_pid, signal.SIGCONT)
-        elif self._fork_server:
+        elif self._fork_server and not self._fork_server.has_loaded:
             # The request for this child would otherwise wait until the imports are done.
             self._fork_server.kill()
 
@@ -248,25 +263,43 @@ class ChildProcess:
         was_asked = self._is_killed
         self._is_ending = self._is_killed = True
         # This matters if the watchdog itself was killed. Its process id can't be reused before it is reaped.
-        if watchdog_pid := self._shared.watchdog_pid:
+        watchdog_pid = self._shared.watchdog_pid
+        if watchdog_pid and not (report and self._spares_programs):
             with suppress(ProcessLookupError, PermissionError):
                 os.killpg(watchdog_pid, signal.SIGKILL)
         self._work.read_available()
         self._read_output()
         process_exit = ProcessExit(-signal.SIGKILL if self._fork_server else self._watchdog.wait())
-        if self._fork_server and not watchdog_pid:
+        if self._fork_server and not watchdog_pid and not report:
             # The server has closed its socket without forking this child, so it is about to exit.
             process_exit = ProcessExit(self._fork_server.kill(after_seconds=2))
             self.load_error = self._fork_server.load_error
         if report:
             code, was_killed = report.split()
             process_exit = ProcessExit(int(code), killed_by_watchdog=was_killed == b"1")
-        for resource in (self._work, self._stops, self._stdout, self._stderr, self._control):
+        for resource in (self._work, self._stops, self._control):
             resource.close()
+        for pipe in (self._stdout, self._stderr):
+            if self._spares_programs:
+                pipe.close_at_end()
+            else:
+                pipe.close()
         self._relay.end_all_lines()
         self._events.remove_recipient(self._recipient, has_crashed=not was_asked and not self.retired.is_set())
         self._end_remaining(process_exit, was_asked)
         return process_exit
+
+    def _terminate(self, attempt: Attempt) -> None:
+        if attempt.requested_signal is not None:
+            # Celery sends only the signal that was asked for, however long the task then takes.
+            attempt.kill_at = math.inf
+        if self._stop_signal is not None:
+            number = attempt.requested_signal or self._stop_signal
+            self._shared.is_terminated = True
+            with suppress(ProcessLookupError):
+                os.kill(self._pid, number)
+        elif attempt.requested_signal is not None:
+            _logger.warning("As in Celery, a thread can't be terminated, so %s runs on.", attempt)
 
     def _spawn(self, environment: Mapping[str, str], worker_file_fd: int) -> None:
         shared_fd = host.anonymous_file()
@@ -352,6 +385,10 @@ class ChildProcess:
                     self._relay.end_lines_of(None)
                     self.has_loaded = True
                     self._pid = message.pid
+                    self._stop_signal = message.stop_signal
+                    if self._fork_server:
+                        self._fork_server.has_loaded = True
+                    self._limits.set_defaults(message.max_jobs, message.max_memory_bytes)
                     self._limits.check_imports(message.pid)
                     self._handlers = message.queue_by_handler.keys()
                     self._shared.loop_ran_at = time.monotonic()

@@ -1,24 +1,31 @@
 """With `--preload`, the supervisor's handle on the process that imports the application and forks the children."""
 
+import asyncio
 import os
 import signal
 import socket
 import subprocess
 import sys
-from collections.abc import Mapping, Sequence
+import time
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 
 from synod.worker.core import messages, shared_state
 from synod.worker.core.pipe import Pipe
 from synod.worker.core.system import host, process_tree
 
-_EXIT_TIMEOUT_SECONDS = 5
+_POLL_SECONDS = 0.01
 
 
 class ForkServer:
-    """Its children have watchdogs and sessions of their own, so they run on if the server dies."""
+    """Its children have watchdogs and sessions of their own, so they run on if the server dies, except with Celery."""
 
-    def __init__(self, load: messages.Load, environment: Mapping[str, str]) -> None:
+    def __init__(
+        self, load: messages.Load, environment: Mapping[str, str], on_message: Callable[[messages.Message], None]
+    ) -> None:
+        self.has_loaded = False
+        self._on_message = on_message
+        self._is_closed = False
         self.load_error: str | None = None
         self._received = bytearray()
         work, their_work = socket.socketpair()
@@ -46,10 +53,23 @@ class ForkServer:
         with suppress(ConnectionError):
             socket.send_fds(self._requests, [b"\0"], fds)
 
+    def send(self, message: messages.Message) -> None:
+        if not self._is_closed:
+            self._work.write(messages.encode(message))
+
+    async def stop(self, timeout_seconds: float) -> None:
+        """Lets the server exit by itself, and kills it after the timeout."""
+        self._requests.close()
+        deadline = time.monotonic() + timeout_seconds
+        while self.process.poll() is None and time.monotonic() < deadline:
+            await asyncio.sleep(_POLL_SECONDS)
+        self.close()
+
     def close(self) -> None:
+        self._is_closed = True
         self._requests.close()
         self._work.close()
-        self.kill(after_seconds=_EXIT_TIMEOUT_SECONDS)
+        self.kill()
 
     def kill(self, after_seconds: float = 0) -> int:
         """Also kills the programs that the imports have started. Returns the server's exit code."""
@@ -61,6 +81,9 @@ class ForkServer:
 
     def _receive(self, data: bytes) -> None:
         self._received += data
-        if isinstance(message := messages.take_message(self._received), messages.LoadFailed):
-            self.load_error = message.traceback
-            self.kill()
+        while (message := messages.take_message(self._received)) is not None:
+            if isinstance(message, messages.LoadFailed):
+                self.load_error = message.traceback
+                self.kill()
+            else:
+                self._on_message(message)

@@ -15,6 +15,7 @@ class Load(NamedTuple):
     """The supervisor's first message. The child answers with `Ready`, or with `LoadFailed` before it exits."""
 
     modules: list[str]
+    processes: int
     concurrency: int
     log_level: str
     connection: dict[str, Any]
@@ -44,6 +45,36 @@ class Ready(NamedTuple):
     handlers_with_retry_for: frozenset[str]
     labels: dict[str, str]
     """The labels that the application adds to the worker's."""
+    max_jobs: int | None = None
+    max_memory_bytes: int | None = None
+    """The application's own limits for a process. The worker's flags take precedence."""
+    stop_signal: int | None = None
+    """The signal that stops a handler, if the handlers don't watch their contexts."""
+    soft_shutdown_seconds: float = 0
+
+
+class Connected(NamedTuple):
+    """Tells Celery's main process that the cluster has accepted the worker. No task runs until `Started` answers it."""
+
+
+class Started(NamedTuple):
+    """The receivers of Celery's `worker_ready` have returned."""
+
+
+class Signalled(NamedTuple):
+    """The supervisor and Celery's main process tell each other of the signals that they get."""
+
+    number: int
+    how: str | None = None
+    """The kind of shutdown that the supervisor has started, if any: Warm or Cold."""
+    has_reached_main: bool = False
+
+
+class StopWorker(NamedTuple):
+    """The application's code in Celery's main process has failed, or has asked for a shutdown."""
+
+    is_cold: bool
+    error: str | None
 
 
 class LoadFailed(NamedTuple):
@@ -238,6 +269,10 @@ Message = (
     Load
     | Sources
     | Ready
+    | Connected
+    | Started
+    | Signalled
+    | StopWorker
     | LoadFailed
     | Run
     | Stop

@@ -18,6 +18,7 @@ class Pipe:
     def __init__(self, fd: int, on_data: Callable[[bytes], None] | None = None) -> None:
         self._fd = fd
         self._on_data = on_data
+        self._closes_at_end = False
         self._unsent = bytearray()
         self._queued: deque[Message] = deque()
         self._loop = asyncio.get_running_loop()
@@ -36,6 +37,8 @@ class Pipe:
                 data = b""
             if data:
                 self._on_data(data)
+            elif self._closes_at_end:
+                self.close()
             else:
                 self._loop.remove_reader(self._fd)
             if len(data) < READ_BYTES:
@@ -56,6 +59,11 @@ class Pipe:
         self._loop.remove_reader(self._fd)
         self._loop.remove_writer(self._fd)
         os.close(self._fd)
+
+    def close_at_end(self) -> None:
+        """Goes on reading until the last writer is gone."""
+        self._closes_at_end = True
+        self.read_available()
 
     def _writable(self) -> None:
         self._send()

@@ -14,7 +14,6 @@ _logger = logging.getLogger("synod.worker")
 
 _MAX_FAILED_LOADS = 5
 _RELOAD_DELAY_SECONDS = 1
-_EXIT_TIMEOUT_SECONDS = 5
 
 
 class Pool:
@@ -27,10 +26,14 @@ class Pool:
         self._tasks: list[asyncio.Task[None]] = []
         self._exits: dict[ChildProcess, asyncio.Task[ProcessExit]] = {}
         self._closing = False
+        self.is_held = False
+        """Whether attempts must wait, although the children may be ready."""
+        self.starts_successors_early = True
+        """Whether a retired child's successor starts before that child has exited."""
 
     @property
     def has_room(self) -> bool:
-        return any(child.has_room for child in self.children)
+        return not self.is_held and any(child.has_room for child in self.children)
 
     @property
     def is_stuck(self) -> bool:
@@ -55,6 +58,8 @@ class Pool:
 
     def least_loaded(self, attempt: Attempt) -> ChildProcess | None:
         """Returns None if no child can run the attempt now."""
+        if self.is_held:
+            return None
         best = None
         for child in self.children:
             if child.has_room and child.can_run(attempt):
@@ -64,13 +69,13 @@ class Pool:
                     best = child
         return best
 
-    async def close(self) -> None:
+    async def close(self, timeout_seconds: float) -> None:
         self._closing = True
         self._outdated.set()
         for child in self.children:
             child.close()
         if self._exits:
-            await asyncio.wait(self._exits.values(), timeout=_EXIT_TIMEOUT_SECONDS)
+            await asyncio.wait(self._exits.values(), timeout=timeout_seconds)
         self.kill()
         await asyncio.gather(*self._tasks, *self._exits.values(), return_exceptions=True)
 
@@ -95,6 +100,8 @@ class Pool:
             self.children.append(child)
             exit_task = self._exits[child] = asyncio.create_task(self._await_exit(child))
             await race(asyncio.shield(exit_task), child.retired.wait())
+            if not self.starts_successors_early:
+                await asyncio.shield(exit_task)
             if self._closing:
                 return
             retired = [other for other in (*retired, child) if other in self._exits]

@@ -17,6 +17,10 @@ class ProcessLimits:
         self._max_memory_bytes = max_memory_bytes
         self._has_warned = False
 
+    def set_defaults(self, max_jobs: int | None, max_memory_bytes: int | None) -> None:
+        self._max_jobs = self._max_jobs or max_jobs
+        self._max_memory_bytes = self._max_memory_bytes or max_memory_bytes
+
     def check_imports(self, pid: int) -> None:
         """Warns once if a child is over the limit before its first job."""
         if not self._has_warned and (excess := self.memory_excess(pid)):

@@ -22,7 +22,7 @@ class SharedState:
 
     @property
     def watchdog_pid(self) -> int:
-        """Written by whoever starts the watchdog. It is 0 until then."""
+        """The leader of the child's session, which is the child itself if its watchdog is a thread. At first 0."""
         return self._watchdog_pid[0]
 
     @watchdog_pid.setter
@@ -102,6 +102,24 @@ class SharedState:
     @is_session_current.setter
     def is_session_current(self, value: bool) -> None:
         self._flags[3] = value
+
+    @property
+    def is_worker_stopping(self) -> bool:
+        """Whether a Celery worker has begun to shut down. Written by the supervisor."""
+        return bool(self._flags[6])
+
+    @is_worker_stopping.setter
+    def is_worker_stopping(self, value: bool) -> None:
+        self._flags[6] = value
+
+    @property
+    def is_terminated(self) -> bool:
+        """Whether the supervisor itself has signalled the running task. The child clears it after the task."""
+        return bool(self._flags[7])
+
+    @is_terminated.setter
+    def is_terminated(self, value: bool) -> None:
+        self._flags[7] = value
 
     @property
     def has_pending_stop(self) -> bool:

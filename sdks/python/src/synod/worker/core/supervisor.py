@@ -48,9 +48,10 @@ _DELIVERY_TIMEOUT_SECONDS = 60
 _HURRIED_DELIVERY_TIMEOUT_SECONDS = 3
 # How long it then waits for the listeners of the last events, for which a process may first have to start.
 _LISTENER_TIMEOUT_SECONDS = 30
+EXIT_TIMEOUT_SECONDS = 5
 
 
-class _Urgency(enum.IntEnum):
+class Urgency(enum.IntEnum):
     """Each signal raises the urgency by one step."""
 
     NONE = 0
@@ -62,6 +63,8 @@ class _Urgency(enum.IntEnum):
 class Supervisor:
     """It is the `Worker` of its safeguards."""
 
+    _signals: tuple[signal.Signals, ...] = STOP_SIGNALS
+
     def __init__(
         self,
         options: WorkerOptions,
@@ -71,6 +74,8 @@ class Supervisor:
     ) -> None:
         self.capacity = options.capacity
         self.handlers: list[str] = []
+        self.restarts = False
+        """Whether the command runs again when the worker has drained."""
         self._safeguards = {safeguard.name: safeguard for safeguard in create_safeguards(self)}
         self._options = options
         self._output = output
@@ -115,7 +120,7 @@ class Supervisor:
         """The most children that have been ready for attempts at one time."""
         self._loaded = asyncio.Event()
         self._draining = asyncio.Event()
-        self._urgency = _Urgency.NONE
+        self._urgency = Urgency.NONE
         self._is_closing = False
         self._has_lost_pool = False
         self._pool_error: WorkerError | None = None
@@ -123,9 +128,9 @@ class Supervisor:
     async def run(self) -> None:
         """Returns when the worker has drained. No child is left, even if this raises `WorkerError`."""
         loop = asyncio.get_running_loop()
-        for number in STOP_SIGNALS:
-            loop.add_signal_handler(number, self._signalled)
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
+        for number in self._signals:
+            loop.add_signal_handler(number, self._signalled, number)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, self._signals)
         watching = [self._watcher.run(self._reload)] if self._options.reload else []
         try:
             await race(
@@ -135,14 +140,12 @@ class Supervisor:
             self._runner.give_back_waiting("the worker stopped")
             await self._deliver_last_events()
             self._is_closing = True
-            await self._pool.close()
-            if self._fork_server:
-                self._fork_server.close()
+            await self._close_processes(EXIT_TIMEOUT_SECONDS)
             await self._transfers.close()
             self._events.log_missed()
             # One more Ctrl-C during the exit would only print a traceback.
-            signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
-            for number in STOP_SIGNALS:
+            signal.pthread_sigmask(signal.SIG_BLOCK, self._signals)
+            for number in self._signals:
                 loop.remove_signal_handler(number)
                 signal.signal(number, signal.SIG_IGN)
         if self._pool_error:
@@ -230,16 +233,21 @@ class Supervisor:
     async def _deliver_last_events(self) -> None:
         """Another signal ends the wait. Attempts that still run have no heartbeats, so they can't wait either."""
         urgency = self._urgency
-        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken or self._runner.attempts():
+        if urgency == Urgency.KILL or self._has_lost_pool or self._is_broken or self._runner.attempts():
             return
         deadline = time.monotonic() + _LISTENER_TIMEOUT_SECONDS
         await self._events.wait_until_delivered(lambda: self._urgency != urgency or time.monotonic() >= deadline)
+
+    async def _close_processes(self, timeout_seconds: float) -> None:
+        await self._pool.close(timeout_seconds)
+        if self._fork_server:
+            await self._fork_server.stop(timeout_seconds)
 
     async def _run_pool(self) -> None:
         try:
             await self._pool.run(self._options.processes, self._spawn)
         except WorkerError as error:
-            if self._urgency == _Urgency.NONE:
+            if self._urgency == Urgency.NONE:
                 self._pool_error = error
             else:
                 # The signal may have killed a program that an import was running.
@@ -253,6 +261,7 @@ class Supervisor:
         options = self._options
         load = messages.Load(
             options.modules,
+            options.processes,
             options.concurrency,
             options.log_level,
             options.client_arguments,
@@ -267,7 +276,7 @@ class Supervisor:
             self._fork_server.close()
             self._fork_server = None
         if options.preload and self._fork_server is None:
-            self._fork_server = ForkServer(load, self._child_environment)
+            self._fork_server = ForkServer(load, self._child_environment, self._received_from_fork_server)
         return ChildProcess(
             load,
             self._child_environment,
@@ -283,6 +292,9 @@ class Supervisor:
             on_write=self._runner.write_journal,
             on_end=self._runner.ended,
         )
+
+    def _received_from_fork_server(self, message: messages.Message) -> None:
+        """Only Celery's main process sends anything but the failure of its imports."""
 
     def _pass_note(self, attempt: Attempt, note: messages.Note) -> None:
         self._safeguards[note.safeguard].note_received(attempt, note.content)
@@ -347,18 +359,21 @@ class Supervisor:
                 for safeguard in self._safeguards.values():
                     safeguard.tick()
 
-    def _signalled(self) -> None:
-        self._urgency = _Urgency(min(self._urgency + 1, _Urgency.KILL))
+    def _raise_urgency(self, urgency: Urgency) -> None:
+        self._urgency = max(self._urgency, urgency)
         # The cluster must learn of the drain before any attempt is reported as lost, or it counts the loss.
         self._session.drain()
         self._draining.set()
         for safeguard in self._safeguards.values():
             safeguard.worker_stopping()
+
+    def _signalled(self, number: int) -> None:
+        self._raise_urgency(Urgency(min(self._urgency + 1, Urgency.KILL)))
         if self._is_closing:
             self._pool.kill()
-        elif self._urgency == _Urgency.DRAIN:
+        elif self._urgency == Urgency.DRAIN:
             _logger.info("Draining: running attempts may finish. Send the signal again to stop them.")
-        elif self._urgency == _Urgency.STOP:
+        elif self._urgency == Urgency.STOP:
             _logger.info("Stopping the running attempts. Send the signal again to kill them.")
 
     async def _drain(self) -> None:
@@ -369,10 +384,10 @@ class Supervisor:
         while True:
             now = time.monotonic()
             if now - started_at >= self._options.stop_timeout_seconds:
-                self._urgency = max(self._urgency, _Urgency.STOP)
-            is_hurried = self._urgency >= _Urgency.STOP
+                self._urgency = max(self._urgency, Urgency.STOP)
+            is_hurried = self._urgency >= Urgency.STOP
             if is_hurried:
-                self._runner.stop(self._runner.held(), "stopped", grace=self._urgency < _Urgency.KILL)
+                self._runner.stop(self._runner.held(), "stopped", grace=self._urgency < Urgency.KILL)
             if self._has_lost_pool or self._is_broken:
                 self._runner.give_back_waiting("the worker stopped")
             is_idle = not self._runner.attempts()

@@ -110,7 +110,8 @@ class Cancellations(Message):
     attempts: Sequence[AttemptRef]
     without_grace: Sequence[AttemptRef]
     lost: Sequence[AttemptRef]
-    def __init__(self, *, attempts: Sequence[AttemptRef] | None = ..., without_grace: Sequence[AttemptRef] | None = ..., lost: Sequence[AttemptRef] | None = ...) -> None: ...
+    reasons: Mapping[str, str]
+    def __init__(self, *, attempts: Sequence[AttemptRef] | None = ..., without_grace: Sequence[AttemptRef] | None = ..., lost: Sequence[AttemptRef] | None = ..., reasons: Mapping[str, str] | None = ...) -> None: ...
 
 class DownloadAttemptValueRequest(Message):
     worker_id: str

@@ -42,6 +42,7 @@ from synod.worker.core.messages import (
     Message,
     Notify,
     Run,
+    Signalled,
     Stop,
     Transferred,
 )
@@ -93,7 +94,10 @@ class Executor:
                 self._run_on_loop(self._run_async(call))
                 self._run_loop_while_idle(at_once=False)
             else:
-                contextvars.copy_context().run(self._run_sync, call)
+                if self._process.keeps_context:
+                    self._run_sync(call)
+                else:
+                    contextvars.copy_context().run(self._run_sync, call)
                 if self._process.has_used_loop:
                     # A stream of `def` jobs must not starve the tasks.
                     self._run_loop_while_idle(at_once=bool(asyncio.all_tasks(self._loop)))
@@ -114,6 +118,8 @@ class Executor:
                 call = self._accept(run)
                 if call.handler and needs_no_thread(call.handler):
                     self._run_on_loop(self._run_async(call))
+                elif self._process.keeps_context:
+                    threads.submit(self._run_sync, call)
                 else:
                     threads.submit(contextvars.copy_context().run, self._run_sync, call)
             self._loop.call_soon_threadsafe(last_message.set_result, run)
@@ -139,7 +145,11 @@ class Executor:
             self._run_loop_until(self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
-        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer | Chunk | Transferred):
+        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer | Chunk | Transferred | Signalled):
+            if isinstance(stop, Signalled):
+                if self._process.on_signalled:
+                    in_background(partial(self._process.on_signalled, stop))
+                continue
             if isinstance(stop, JournalAnswer):
                 self._journal_writes.receive(stop)
                 continue

@@ -50,11 +50,7 @@ def serve_forks(process: Process, stops: Link) -> None:
     with process_tree.stop_signals_blocked():
         fds = _fork_on_request(process, stops, after_fork=unreported_threads.clear)
         shared_fd, control_fd, work_fd, stop_fd, stdout_fd, stderr_fd = fds
-        os.setsid()
-        process.shared.attach(shared_fd)
-        process.shared.watchdog_pid = os.getpid()
-        os.dup2(stdout_fd, 1)
-        os.dup2(stderr_fd, 2)
+        enter_session(process, shared_fd, stdout_fd, stderr_fd)
         host.adopt_orphans()
         if child := os.fork():
             os.execv(sys.executable, [*process_tree.WATCHDOG_COMMAND, *map(str, (control_fd, shared_fd, child))])
@@ -65,10 +61,19 @@ def serve_forks(process: Process, stops: Link) -> None:
             os.close(fd)
         for number, handler in handlers.items():
             signal.signal(number, handler)
-    _release_inherited_state(process.loop)
+    release_inherited_state(process.loop)
     # Only the first child warns. Libraries such as OpenTelemetry have restarted their threads by now, in fork hooks.
     if lost_threads := unreported_threads - _thread_names():
         _warn_of_threads(lost_threads)
+
+
+def enter_session(process: Process, shared_fd: int, stdout_fd: int, stderr_fd: int) -> None:
+    """Gives a new fork a session, shared state and output of its own."""
+    os.setsid()
+    process.shared.attach(shared_fd)
+    process.shared.watchdog_pid = os.getpid()
+    os.dup2(stdout_fd, 1)
+    os.dup2(stderr_fd, 2)
 
 
 def _thread_names() -> set[str]:
@@ -108,7 +113,7 @@ def _fork_on_request(process: Process, stops: Link, after_fork: Callable[[], Non
     sys.exit(0)
 
 
-def _release_inherited_state(loop: asyncio.AbstractEventLoop) -> None:
+def release_inherited_state(loop: asyncio.AbstractEventLoop) -> None:
     # Modules and safeguards may hold the loop, so the same object gets a selector of its own.
     type(loop).__init__(loop)
     asyncio.set_event_loop(loop)

@@ -12,8 +12,8 @@ from synod.handlers import Handler
 from synod.hooks.events import observed_outcomes
 from synod.worker.core import messages
 from synod.worker.core.child import errors, sources
+from synod.worker.core.child.application import Application
 from synod.worker.core.child.executor import Executor
-from synod.worker.core.child.forking import serve_forks
 from synod.worker.core.child.lifecycle import run_start_hooks, run_stop_hooks
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.output import Output
@@ -26,10 +26,7 @@ from synod.worker.core.system import host
 CreateSafeguards = Callable[[Process, Collection[str]], list[ChildSafeguard]]
 """Also gets the names of the disabled safeguards."""
 
-Loaded = tuple[dict[str, Handler[Any, Any]], dict[str, str]]
-"""An application's handlers, and the labels that they need on their worker."""
-
-LoadApplication = Callable[[messages.Load], Loaded]
+LoadApplication = Callable[[messages.Load, Process], Application]
 
 
 def main(
@@ -59,15 +56,12 @@ def main(
     asyncio.set_event_loop(loop)
     process = Process(link, shared, Output(link, is_shared=is_shared), loop, is_shared)
     safeguards = create_safeguards(process, load.disabled_safeguards)
-    process.handlers, labels = _import_handlers(load_application, load, link)
-    process.output.configure_logging(load.log_level)
-    if load.preload:
-        serve_forks(process, stops)
+    application = _start_application(load_application, load, process, stops)
     _run_start_hooks(process)
     for safeguard in safeguards:
         safeguard.process_started()
     process.output.flush()
-    link.send(_ready_message(process.handlers, labels))
+    link.send(application.with_settings(_ready_message(process.handlers)))
 
     executor = Executor(process, safeguards)
     request = executor.serve(load.concurrency, stops)
@@ -78,28 +72,34 @@ def main(
     run_stop_hooks(loop)
     for safeguard in safeguards:
         safeguard.process_stopped()
+    application.end_process(request)
 
 
-def _ready_message(handlers: dict[str, Handler[Any, Any]], labels: dict[str, str]) -> messages.Ready:
+def _ready_message(handlers: dict[str, Handler[Any, Any]]) -> messages.Ready:
     # Names may be members of a string enum, and messages take only plain strings.
     queues = {
         str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
     }
     with_retry_for = frozenset(name for name in queues if handlers[name].retry_for is not None)
     async_handlers = {name for name in queues if handlers[name].has_async_layer}
-    return messages.Ready(queues, async_handlers, os.getpid(), observed_outcomes(), with_retry_for, labels)
+    return messages.Ready(queues, async_handlers, os.getpid(), observed_outcomes(), with_retry_for, labels={})
 
 
-def _import_handlers(load_application: LoadApplication, load: messages.Load, link: Link) -> Loaded:
+def _start_application(
+    load_application: LoadApplication, load: messages.Load, process: Process, stops: Link
+) -> Application:
+    link = process.link
     modules = [load.celery.partition(":")[0]] if load.celery else load.modules
     try:
         try:
-            handlers, labels = load_application(load)
+            application = load_application(load, process)
         finally:
             if load.reload:
                 link.send(messages.Sources(sources.source_roots()))
         _refuse_green_threads()
-        return handlers, labels
+        process.handlers = application.handlers
+        application.start_process(stops)
+        return application
     except Exception as error:
         message = errors.traceback_of(error)
         if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):

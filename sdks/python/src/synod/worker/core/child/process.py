@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from synod.worker.core.messages import Note, Retire, Run
+from synod.worker.core.messages import Note, Retire, Run, Signalled
 
 if TYPE_CHECKING:
     from synod.context import Context
@@ -60,6 +60,9 @@ class Process:
     """The attempts whose handlers have not returned, by their keys."""
     has_used_loop: bool = False
     """Whether `loop` may have tasks or timers, so that it must run between attempts too."""
+    keeps_context: bool = False
+    """Whether the context variables that a `def` handler sets stay for the later attempts of its thread."""
+    on_signalled: Callable[[Signalled], None] | None = None
 
     @property
     def can_run_loop(self) -> bool:

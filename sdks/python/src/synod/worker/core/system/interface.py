@@ -27,6 +27,10 @@ class System:
     def usable_processors(self) -> int:
         return os.cpu_count() or 1
 
+    def open_exit_fd(self, pid: int) -> int | None:
+        """Returns a descriptor that becomes readable when the process exits, or None if the caller has to poll."""
+        return None
+
     def anonymous_file(self) -> int:
         """Returns the descriptor of a new file that has no name."""
         # The watchdog would be slower to start with this import.

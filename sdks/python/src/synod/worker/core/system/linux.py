@@ -28,6 +28,12 @@ class Linux(System):
 
         return math.ceil(min(len(os.sched_getaffinity(0)), cgroups.cpu_quota()))
 
+    def open_exit_fd(self, pid: int) -> int | None:
+        # An old kernel, or a Python that was built for one, lacks the call.
+        with suppress(AttributeError, OSError):
+            return os.pidfd_open(pid)
+        return None
+
     def anonymous_file(self) -> int:
         # A container may have no writable directory. A Python that was built for an old C library lacks the call.
         return os.memfd_create("synod") if hasattr(os, "memfd_create") else super().anonymous_file()
