@@ -47,6 +47,12 @@ export const PYTHON = [
         count(`${CORE}/source_watcher.py`, '_MAX_DIRECTORIES'),
       ],
       [
+        'Members of a Celery group after which a batch is sent',
+        count(`${SOURCE}/celery/_batches.py`, '_MAX_JOBS'),
+        ', or ',
+        bytes(`${SOURCE}/celery/_batches.py`, '_MAX_PAYLOAD_BYTES'),
+      ],
+      [
         'Tries of a Celery task in one job. The next try is a new job.',
         count(`${SOURCE}/celery/_tries.py`, 'MAX_TRIES_PER_JOB'),
       ],

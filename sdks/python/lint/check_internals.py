@@ -20,8 +20,10 @@ _ACCEPTED_NAMES = frozenset({"_Decompress", "_children", "_from_testcase", "_reg
 #: The Celery integration needs these to log, and to number its processes, as Celery's worker does.
 _CELERY_NAMES = frozenset({"_custom_logging", "_fmt", "_identity"})
 #: Assigning to the first two is Python's way to redirect output. Django's eager mode wraps the third, because nothing
-#: else marks the end of a test.
-_ASSIGNABLE = frozenset({"sys.stdout", "sys.stderr", "unittest.TestCase.run"})
+#: else marks the end of a test. Celery's transport wraps the others, because nothing else marks a group.
+_ASSIGNABLE = frozenset(
+    {"sys.stdout", "sys.stderr", "unittest.TestCase.run", "Producer.__enter__", "Producer.__exit__"}
+)
 _ATTRIBUTE_FUNCTIONS = frozenset({"getattr", "hasattr", "setattr", "delattr"})
 
 

@@ -27,7 +27,7 @@ SETTINGS_OF_OTHER_COMPONENTS = """
 """
 WORKING_SETTINGS = """
     accept_content enable_utc imports include timezone
-    broker_pool_* broker_transport broker_url broker_write_url
+    broker_pool_* broker_transport broker_url broker_write_url task_publish_retry*
     task_acks_* task_allow_error_cb_on_chord_header task_always_eager task_annotations task_compression
     task_create_missing_queues task_create_missing_queue_exchange_type task_default_exchange task_default_exchange_type
     task_default_priority task_default_queue task_default_rate_limit task_default_routing_key task_eager_propagates

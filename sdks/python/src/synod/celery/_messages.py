@@ -13,6 +13,7 @@ from celery.utils.time import maybe_iso8601, maybe_make_aware
 from kombu.utils import json
 
 import synod
+from synod.celery._errors import as_broker_errors
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -70,6 +71,7 @@ class TaskMessage:
 
     def to_kombu(self, accept: set[str]) -> Any:
         """Reading the result's `payload` raises ContentDisallowed unless its content type is in `accept`."""
+        route = self.properties.get("delivery_info") or {"exchange": "", "routing_key": self.queue}
         return kombu.Message(
             base64.b64decode(self.body) if self.is_base64 else self.body,
             content_type=self.content_type,
@@ -77,14 +79,18 @@ class TaskMessage:
             # A task may change its request's headers, and its retry is compared with the original ones.
             headers=json.loads(json.dumps(self.headers)),
             properties=self.properties,
-            delivery_info={"exchange": "", "routing_key": self.queue, "redelivered": self.is_redelivered},
+            delivery_info=route | {"redelivered": self.is_redelivered},
             accept=accept,
         )
 
     def submit(self) -> str:
+        return submit_jobs([self.job_spec()])[0]
+
+    def job_spec(self) -> JobSpec:
         spec: JobSpec = {
             "handler": {"handler": handler_name(self.headers["task"]), "payload": json.dumps(vars(self)).encode()},
             "queue": queue_name(self.queue),
+            "unique_key": self.task_id,
             "labels": TASK_LABELS,
             "worker_labels": queue_label(self.queue),
             "priority": self.job_priority,
@@ -94,10 +100,21 @@ class TaskMessage:
         }
         if eta := self.eta:
             spec["run_at"] = eta
-        client = synod.default_client()
-        # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
-        job_id = client.submit({**spec, "unique_key": self.task_id})
-        return client.submit(spec) if job_id.duplicate else job_id
+        return spec
+
+
+def submit_jobs(specs: list[JobSpec]) -> list[str]:
+    """Returns the jobs' ids once all of them are durable."""
+    client = synod.default_client()
+    # A single submission leaves a coordinator that hangs sooner than a batch does.
+    job_ids = [client.submit(specs[0])] if len(specs) == 1 else client.submit_many(specs)
+    for index, spec in enumerate(specs):
+        if job_ids[index].duplicate:
+            # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
+            del spec["unique_key"]
+            with as_broker_errors(is_repeatable=len(specs) == 1):
+                job_ids[index] = client.submit(spec)
+    return list(job_ids)
 
 
 def queue_label(queue: str) -> dict[str, str]:

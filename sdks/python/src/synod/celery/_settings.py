@@ -20,11 +20,21 @@ NEWEST_TESTED_CELERY = (5, 7)
 _NO_EVENTS = "Synod's console shows the tasks"
 _NO_CONSUMER = "Celery's consumer doesn't run"
 
+_TRANSPORT_OPTIONS = {
+    "callback",
+    "connect_retries_timeout",
+    "deadletter_queue",
+    "errback",
+    "interval_max",
+    "interval_start",
+    "interval_step",
+    "max_retries",
+    "priority_order",
+}
+
 ADVICE_BY_SETTING = {
     "broker_use_ssl": "set SYNOD_TLS_CA",
     "broker_vhost": "give each application queues with names of their own",
-    "task_publish_retry": "a sender tries to reach the cluster until its client's deadline",
-    "task_publish_retry_policy": "a sender tries to reach the cluster until its client's deadline",
     "task_send_sent_event": _NO_EVENTS,
     "worker_agent": _NO_CONSUMER,
     "worker_autoscaler": "use --processes",
@@ -66,7 +76,7 @@ def differences_from_celery(app: Any, *, has_threads: bool) -> Iterator[str]:
     for name, advice in ADVICE_BY_SETTING.items():
         if conf.get(name) != DEFAULTS.get(name):
             yield f"Celery's setting {name} has no effect: {advice}"
-    for name in sorted(conf.broker_transport_options.keys() - {"priority_order"}):
+    for name in sorted(conf.broker_transport_options.keys() - _TRANSPORT_OPTIONS):
         yield f"{name} in broker_transport_options has no effect"
     for name in UNSENT_SIGNALS:
         if getattr(signals, name).receivers:

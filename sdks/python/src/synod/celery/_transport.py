@@ -1,28 +1,33 @@
 """The kombu transport. It only publishes: a consumer would see acknowledgements, and never how a task has ended."""
 
 from collections import defaultdict, deque
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from contextvars import ContextVar
 from queue import Empty
 from typing import Any
+from weakref import WeakSet
 
-from celery import current_app
+from celery._state import get_current_worker_task
 from celery.exceptions import ImproperlyConfigured
 from kombu import serialization
-from kombu.exceptions import OperationalError
 from kombu.transport import virtual
 
 import synod
+from synod.celery._batches import batch_groups, batches_by_connection
 from synod.celery._control import run_command
-from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name
+from synod.celery._errors import ClusterUnavailable, as_broker_errors
+from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name, submit_jobs
 from synod.celery._revocations import UNSTARTED, purge
+from synod.celery._routing import CONTROL_SUFFIX, RoutingChannel, applications
+from synod.client._request import PATIENT_TRY_SECONDS, Request
 
 publisher: ContextVar[Callable[[TaskMessage], object]] = ContextVar("synod_publisher", default=TaskMessage.submit)
 """The worker replaces the publisher while a task runs, to keep the task's retry in the same job."""
 
-_CONTROL_SUFFIX = ".pidbox"
 _PRIORITY_SIGNS = {"redis": -1, "rabbitmq": 1}
+_RECONNECTION = Request(
+    "GET", "/v1/jobs:count", query={"states": ["assigned"]}, is_one_round=True, min_try_seconds=PATIENT_TRY_SECONDS
+)
 _ONLY_TASKS = (
     "Synod carries only Celery's tasks, in protocol 2. Start `python -m synod worker --celery` in place of "
     "`celery worker`, use another result backend than rpc://, and the console in place of Flower."
@@ -31,69 +36,87 @@ _ONLY_TASKS = (
 # Celery sends a remote command on one connection, and reads the replies from another.
 _replies: defaultdict[str, deque[dict[str, Any]]] = defaultdict(deque)
 
+_failed_connections: WeakSet[object] = WeakSet()
+"""The connections on which a call has waited for the cluster in vain, and which haven't reached it since."""
 
-@contextmanager
-def _as_broker_errors() -> Iterator[None]:
-    """Applications catch OperationalError. kombu doesn't publish again after it, which could run a task twice."""
-    try:
-        yield
-    except (synod.UnavailableError, synod.ResourceExhaustedError) as error:
-        raise OperationalError(str(error)) from error
+batch_groups()
 
 
-class Channel(virtual.Channel):
-    @_as_broker_errors()
+class Channel(RoutingChannel):
+    _is_publishing = False
+    """A producer prepares a message, declares its queue and publishes it. It has no use for the queue's length."""
+
+    def prepare_message(self, *args: Any, **kwargs: Any) -> Any:
+        self._is_publishing = True
+        return super().prepare_message(*args, **kwargs)
+
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: object) -> None:
-        if "task" in message["headers"]:
-            priority = self.connection.priority_sign * int(message["properties"].get("priority") or 0)
-            for queue in self._route(exchange, routing_key):
-                publisher.get()(TaskMessage.of_published(message, queue, priority))
-        elif exchange.endswith(_CONTROL_SUFFIX):
-            self._run_command(message)
-        elif exchange != current_app.conf.event_exchange:
-            raise NotImplementedError(_ONLY_TASKS)
+        if self.closed:
+            raise ClusterUnavailable("the channel is closed: connect again")
+        try:
+            if "task" in message["headers"]:
+                self._send(self._copies_for_queues(message, exchange, routing_key))
+            elif exchange.endswith(CONTROL_SUFFIX):
+                self._run_command(message)
+            elif all(exchange != app.conf.event_exchange for app in applications()):
+                raise NotImplementedError(_ONLY_TASKS)
+        except ClusterUnavailable:
+            _failed_connections.add(self.connection.client)
+            raise
+        finally:
+            self._is_publishing = False
 
     def basic_consume(self, queue: str, *args: Any, **kwargs: Any) -> None:
-        if not queue.endswith(_CONTROL_SUFFIX):
+        if not queue.endswith(CONTROL_SUFFIX):
             raise NotImplementedError(_ONLY_TASKS)
         super().basic_consume(queue, *args, **kwargs)
-
-    @_as_broker_errors()
-    def queue_declare(self, queue: str, passive: bool = False, **kwargs: Any) -> Any:
-        """A passive declaration is how applications ask for the length of a queue."""
-        declared = super().queue_declare(queue, **kwargs)
-        if not passive:
-            return declared
-        counts = synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED)
-        return declared._replace(message_count=counts.total)
 
     def after_reply_message_received(self, queue: str) -> None:
         _replies.pop(queue, None)
 
-    @_as_broker_errors()
+    @as_broker_errors(is_repeatable=True)
+    def _size(self, queue: str) -> int:
+        if self._is_publishing or queue.endswith(CONTROL_SUFFIX):
+            return 0
+        return synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED).total
+
+    @as_broker_errors(is_repeatable=True)
     def _purge(self, queue: str) -> int:
         return purge(queue)
 
     def _get(self, queue: str, timeout: float | None = None) -> dict[str, Any]:
-        if not queue.endswith(_CONTROL_SUFFIX):
+        if not queue.endswith(CONTROL_SUFFIX):
             raise NotImplementedError(_ONLY_TASKS)
         if not _replies[queue]:
             raise Empty
         return _replies[queue].popleft()
 
-    def _route(self, exchange: str, routing_key: str) -> list[str]:
+    def _copies_for_queues(self, message: dict[str, Any], exchange: str, routing_key: str) -> list[TaskMessage]:
+        priority = self.connection.priority_sign * int(message["properties"].get("priority") or 0)
         if not exchange:
-            return [routing_key]
-        if self.typeof(exchange).type == "fanout":
-            raise NotImplementedError(f"Synod can't send a task to the fanout exchange {exchange!r}: name one queue")
-        # The cluster keeps no bindings, so they come from the sender's own configuration.
-        for queue in list(current_app.amqp.queues.values()):
-            queue.declare(channel=self)
-        table = self.get_table(exchange) if exchange in self.get_exchanges() else []
-        if queues := self.typeof(exchange).lookup(table, exchange, routing_key, None):
-            return sorted(queues)
-        raise ImproperlyConfigured(f"No queue is bound to {exchange!r} with {routing_key!r}: add one to task_queues")
+            return [TaskMessage.of_published(message, routing_key, priority)]
+        route = {"exchange": exchange, "routing_key": routing_key}
+        own_queue = _queue_of_retry(message["headers"], route)
+        copies = []
+        for queue in [own_queue] if own_queue else self.route(exchange, routing_key):
+            properties = message["properties"] | {"delivery_info": route | {"queue": queue}}
+            copies.append(TaskMessage.of_published(message | {"properties": properties}, queue, priority))
+        return copies
 
+    def _send(self, copies: list[TaskMessage]) -> None:
+        batch = batches_by_connection.get(self.connection.client)
+        with as_broker_errors(is_repeatable=True):
+            if batch and batch.has_sent_first:
+                for copy in copies:
+                    batch.add(copy)
+            elif len(copies) == 1:
+                publisher.get()(copies[0])
+            else:
+                submit_jobs([copy.job_spec() for copy in copies])
+        if batch:
+            batch.has_sent_first = True
+
+    @as_broker_errors(is_repeatable=False)
     def _run_command(self, message: dict[str, Any]) -> None:
         content_type, encoding = message["content-type"], message["content-encoding"]
         command = serialization.loads(message["body"], content_type, encoding, accept=[content_type])
@@ -104,12 +127,22 @@ class Channel(virtual.Channel):
             _replies[queue].append(self.prepare_message(body, None, content_type, encoding, None, properties))
 
 
+def _queue_of_retry(headers: dict[str, Any], route: dict[str, str]) -> str | None:
+    """A retry with an unchanged route stays in its queue, because the worker may not know the sender's bindings."""
+    task = get_current_worker_task()
+    if task is None or headers["id"] != task.request.id or headers["retries"] <= task.request.retries:
+        return None
+    delivery = (task.request.properties or {}).get("delivery_info", {})
+    return delivery.get("queue") if route.items() <= delivery.items() else None
+
+
 class Transport(virtual.Transport):
     """Submits each task as a job, through `synod.default_client()`."""
 
     Channel = Channel
     driver_type = driver_name = "synod"
     can_parse_url = True
+    connection_errors = (*virtual.Transport.connection_errors, ClusterUnavailable)
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         super().__init__(client, **kwargs)
@@ -120,8 +153,15 @@ class Transport(virtual.Transport):
             raise ImproperlyConfigured(f'The transport option priority_order is "redis" or "rabbitmq", not {order!r}')
         self.priority_sign = _PRIORITY_SIGNS[order]
 
-    @_as_broker_errors()
+    @as_broker_errors(is_repeatable=True)
     def establish_connection(self) -> Any:
-        # Health checks take a connection as proof that the broker is up.
-        synod.default_client().count(states=["assigned"])
+        """Makes a call, because health checks take a connection as proof that the broker is up."""
+        client = synod.default_client()
+        if self.client in _failed_connections:
+            # The client's deadline has passed once. From here on, kombu's retry policy decides how long to wait.
+            client._calls.send(_RECONNECTION, self.client.connect_timeout or None)
+        else:
+            _failed_connections.add(self.client)
+            client.count(states=["assigned"])
+        _failed_connections.discard(self.client)
         return super().establish_connection()

@@ -110,7 +110,8 @@ class Failover:
                 reason="OUTCOME_UNKNOWN",
             ) from None
         retry_after_seconds = self._retry_after_seconds(self._index)
-        if self._seconds_left() <= retry_after_seconds or self._is_cluster_absent():
+        was_last_try = self._request.is_one_round and self._failed_tries >= len(self._coordinators.endpoints)
+        if was_last_try or self._seconds_left() <= retry_after_seconds or self._is_cluster_absent():
             raise self._with_key(self._last_refusal or self._unreachable(failure)) from None
 
         now = monotonic_seconds()

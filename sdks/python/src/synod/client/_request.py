@@ -60,6 +60,8 @@ class Request:
     """The key in the headers or the body, to report if the outcome is unknown."""
     is_repeatable: bool = True
     """Whether the request may be sent again after a try that may have taken effect."""
+    is_one_round: bool = False
+    """Whether the call gives up once it has tried each coordinator, because its caller has a retry policy."""
     min_try_seconds: float = 0
     hold_seconds: float = 0
     """How long a healthy coordinator may stay silent, as in a long poll."""
