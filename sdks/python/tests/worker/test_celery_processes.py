@@ -5,6 +5,7 @@ import shutil
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
@@ -122,6 +123,23 @@ def test_sigterm_for_one_process_ends_its_task_as_lost(project: Project) -> None
     assert f"ForkPoolWorker SystemExit in {result.id}" in project.notes()
 
 
+def test_the_main_process_enforces_a_lease_while_the_supervisor_is_suspended(project: Project) -> None:
+    pid, queue = project.call("describe")["pid"], project.directory.name
+    (project.directory / "notes").write_text("")
+    job_id = project.client.submit(
+        {
+            "handler": {"handler": "hold"},
+            "worker_labels": {f"celery.queue/{queue}": queue},
+            "lost_after": timedelta(seconds=3),
+        }
+    )
+    until(lambda: "holds" in "".join(project.notes()))
+    project.worker.send_signal(signal.SIGSTOP)
+    until(lambda: not Path(f"/proc/{pid}").exists())
+    project.worker.send_signal(signal.SIGCONT)
+    assert project.outcomes(job_id)[0] == "lost"
+
+
 def test_what_a_task_leaves_stays_and_its_program_outlives_the_recycled_process(start: Start) -> None:
     project = start(MAX_TASKS="2")
     project.call("leave_traces")
@@ -180,6 +198,16 @@ def test_a_task_may_finish_during_a_soft_shutdown(start: Start) -> None:
     project.await_note("worker_shutting_down Cold")
     project.release()
     assert (exit_status(project.worker), result.state) == (0, "SUCCESS")
+
+
+def test_after_a_reload_the_new_process_acts_as_the_main_one(start: Start) -> None:
+    project = start("--reload")
+    old = project.call("describe")
+    with (project.directory / "celery_lifecycle.py").open("a") as source:
+        source.write("# changed\n")
+    project.await_note("worker_ready", 2)
+    assert project.call("describe")["pid"] != old["pid"]
+    assert "MainProcess step stopped" in project.notes()
 
 
 def test_a_failing_bootstep_stops_the_worker_with_its_error(start: Start, capfd: pytest.CaptureFixture[str]) -> None:

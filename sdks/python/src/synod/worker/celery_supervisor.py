@@ -42,7 +42,8 @@ class CelerySupervisor(Supervisor):
     def received(self, response: wire.SessionResponse, address: str) -> None:
         if reasons := response.cancellations.reasons:
             for attempt in self.attempts():
-                attempt.requested_signal = signal_in(reasons.get(attempt.assignment.job_id, ""))
+                if reason := reasons.get(attempt.assignment.job_id):
+                    attempt.requested_signal = signal_in(reason)
         super().received(response, address)
 
     def _spawn(self) -> ChildProcess:

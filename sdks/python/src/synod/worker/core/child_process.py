@@ -445,6 +445,9 @@ class ChildProcess:
         if finished.large_value is not None:
             number, sha256 = finished.large_value
             attempt.large_value = Value(sha256, self._chunks.pop(number))
+        if attempt.requested_signal is not None:
+            # The signal may have ended the task before its process has read the request to stop.
+            finished = finished._replace(saw_stop=True)
         end = outcome.of_handler(finished, attempt.stop_cause)
         # A handler that returned before it saw its timeout has succeeded as far as the child knows.
         is_late = finished.may_have_background_work and end.outcome != wire.ATTEMPT_STATE_SUCCEEDED
