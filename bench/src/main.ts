@@ -26,7 +26,7 @@ const OPTIONS = defineOptions({
     }),
     jobs: option.integer({
       summary: 'Jobs per round',
-      defaultText: '10000; python 2000',
+      defaultText: '10000; python 2000; celery 800',
       min: 400,
       max: 10_000_000,
       unit: 'jobs',
@@ -88,7 +88,7 @@ const OPTIONS = defineOptions({
       unit: 'calls',
     }),
     coordinators: option.integer({
-      summary: 'ordinary, single, timeline, counts, durable, stalls: the size of the cluster',
+      summary: 'ordinary, single, timeline, counts, celery, durable, stalls: the size of the cluster',
       defaultText: '1 and 3; stalls 1',
       min: 1,
       max: 5,

@@ -21,6 +21,7 @@ import type { OrdinaryOptions } from './ordinary/ordinary.js';
 import { measureOutput } from './output.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
+import { measureCelery } from './python/celery.js';
 import { measurePython } from './python/python.js';
 import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
@@ -112,6 +113,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",
     byDefault: false,
     measure: measurePython,
+  },
+  celery: {
+    summary: 'one Celery application on Synod and on Redis: backlogs, latency, a chord, and the memory of its worker',
+    byDefault: false,
+    measure: measureCelery,
   },
   durable: {
     summary: 'handlers with 1, 3 and 9 durable steps beside DBOS and Restate, with one copy and with three',
