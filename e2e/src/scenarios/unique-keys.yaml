@@ -39,3 +39,18 @@
       as: job
     - wait: $job
       expect: { state: succeeded, result: [[{ characters: 70000 }]] }
+
+- name: a job that allows duplicates is found by its key, and neither holds that key nor waits for it
+  actions:
+    - submitMany: [&allowing { script: [{ signal: go }], uniqueKey: a, onDuplicate: allow }, *allowing]
+      as: [first, second]
+    - { submit: { script: [{ signal: go }], uniqueKey: a, uniqueForMs: 60000 }, as: holder }
+    - { until: $holder, expect: { waitReason: signal } }
+    - { submit: *allowing, as: third }
+    - { until: $third, expect: { waitReason: signal } }
+    - { list: { uniqueKey: a }, expect: [$third, $holder, $second, $first] }
+    - cancel: $third
+    - retry: $third
+    - { invalid: { <<: *allowing, uniqueForMs: 1000 }, field: unique }
+    - { invalid: { <<: *allowing, consumer: true }, field: consumer }
+    - { send: *allowing, refused: *invalid }

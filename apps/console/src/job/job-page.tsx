@@ -221,12 +221,16 @@ function Origin({ job }: { job: Job }) {
           'Unique key': spec?.uniqueKey,
           'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,
           Consumer: spec?.consumer && 'passes on the unread messages for its key',
-          'A duplicate':
-            spec?.uniqueKey && (spec.onDuplicate === 'replace' ? 'replaces the pending job' : 'is dropped'),
+          'A duplicate': spec?.uniqueKey && duplicateText(spec.onDuplicate),
           'Longest delay': Number(spec?.maxDelayMs) > 0 && exactly(Number(spec?.maxDelayMs)),
           ...pollFacts(job),
         }}
       />
     </Card>
   );
+}
+
+function duplicateText(policy: string | undefined): string {
+  if (policy === 'allow') return 'is allowed';
+  return policy === 'replace' ? 'replaces the pending job' : 'is dropped';
 }

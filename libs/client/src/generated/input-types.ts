@@ -105,8 +105,10 @@ export type DstRule = 'cron' | 'skip' | 'once' | 'both';
  * - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
  * - `drop`: Like `keep`, but the submission is also dropped while the key's job has started, unless that job is
  * being cancelled. Needs feature level 13.
+ * - `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits for the
+ * key nor holds it. Needs feature level 16.
  */
-export type DuplicatePolicy = 'keep' | 'replace' | 'drop';
+export type DuplicatePolicy = 'keep' | 'replace' | 'drop' | 'allow';
 
 /**
  * What happens to an attempt whose worker is unreachable.

@@ -3,6 +3,7 @@ import { reopenLastReceive } from './journals/test-mailbox.js';
 import { isCleaningUp, maxTriesOf, type FinalState, type TestJob } from './test-job.js';
 import { restartOutcome, snoozeOutcome, suspensionOutcome } from './test-snooze.js';
 import { receivedRef } from './test-values.js';
+import { competesForKey } from './reserved-keys.js';
 
 /** What a job does after an attempt. */
 type Next = FinalState | 'start' | 'suspend';
@@ -18,7 +19,7 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
     if (!found.attemptCleansUp)
       return journal.entries.length > 0 || journal.restarts > 0 ? 'start' : 'JOB_STATE_CANCELLED';
   }
-  const isConsumerReturn = hasSucceeded && spec.uniqueKey !== '' && !job.cancelRequested && !job.cleanUp;
+  const isConsumerReturn = hasSucceeded && competesForKey(spec) && !job.cancelRequested && !job.cleanUp;
   const reopened = isConsumerReturn ? reopenLastReceive(journal) : undefined;
   if (reopened !== undefined)
     Object.assign(attempt, suspensionOutcome(reopened), { result: Buffer.alloc(0), resultRef: null });

@@ -9,6 +9,11 @@ interface Reservation {
   durationMs: number;
 }
 
+/** Whether a job competes for a unique key. With the policy `allow`, the key serves only to find the job. */
+export function competesForKey({ uniqueKey, onDuplicate }: WireJobSpec): boolean {
+  return uniqueKey !== '' && onDuplicate !== 'DUPLICATE_POLICY_ALLOW';
+}
+
 /** The unique keys that a test client's jobs have reserved with `uniqueForMs`. They expire by the test's clock. */
 export class ReservedKeys {
   private readonly reservations = new Map<string, Reservation>();
@@ -16,7 +21,7 @@ export class ReservedKeys {
   /** Returns the job that has reserved the spec's key. That job may have finished. */
   holderOf(spec: WireJobSpec): TestJob | undefined {
     const reservation = this.reservations.get(keyOf(spec));
-    if (reservation === undefined) return undefined;
+    if (reservation === undefined || !competesForKey(spec)) return undefined;
     const { holder, durationMs } = reservation;
     return testTime.wallMs() < Number(holder.job.finishedAtMs ?? Infinity) + durationMs ? holder : undefined;
   }

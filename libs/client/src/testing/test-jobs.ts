@@ -46,7 +46,7 @@ import { TestJournal } from './journals/test-journal.js';
 import { TestJournals } from './journals/test-journals.js';
 import { readRequest } from './read-request.js';
 import { receivedSpec } from './received-spec.js';
-import { ReservedKeys, reservesKey } from './reserved-keys.js';
+import { competesForKey, ReservedKeys, reservesKey } from './reserved-keys.js';
 import { missesItsStart } from './test-expiry.js';
 import { matches } from './test-filters.js';
 import { awaitsTurn, checkKeyForRetry, isKeyBusy, nextAfterRound, shareKey, waitForKey } from './shared-keys.js';
@@ -375,11 +375,15 @@ export class TestJobs {
   }
 
   /** Returns the unfinished jobs that have the spec's queue and unique key. */
-  private withKeyOf({ queue, uniqueKey }: WireJobSpec): readonly TestJob[] {
-    if (uniqueKey === '') return [];
+  private withKeyOf(given: WireJobSpec): readonly TestJob[] {
+    if (!competesForKey(given)) return [];
+    const { queue, uniqueKey } = given;
     return [...this.jobs.values()].filter(
       ({ spec, job }) =>
-        spec.uniqueKey === uniqueKey && spec.queue === (queue || 'default') && job.finishedAtMs === undefined,
+        competesForKey(spec) &&
+        spec.uniqueKey === uniqueKey &&
+        spec.queue === (queue || 'default') &&
+        job.finishedAtMs === undefined,
     );
   }
 

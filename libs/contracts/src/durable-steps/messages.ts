@@ -80,6 +80,9 @@ function readRecipient(wire: WireJobSpec, defaults: SpecDefaults, violations: Vi
       'is missing: give the key of the job that gets the message, or send to a job id',
     );
   }
+  if (spec.onDuplicate === 'allow') {
+    violations.add('spec', 'on_duplicate', 'allows several jobs with the key, but a message goes to one: remove it');
+  }
   if (spec.array !== undefined || spec.broadcast) {
     violations.add(
       'spec',

@@ -87,6 +87,15 @@ export const OPTION_RULES = {
       problem: 'is shorter than the delay: raise it, or shorten the delay',
     },
     { option: 'uniqueForMs', when: [['uniqueKey', 'is', null]], problem: 'needs a unique key, which it reserves' },
+    {
+      option: 'uniqueForMs',
+      when: [['onDuplicate', 'is', 'allow']],
+      problem: 'reserves the key, which the duplicate policy allow leaves free: keep one of the two',
+    },
+    refuseConsumer(
+      ['onDuplicate', 'is', 'allow'],
+      'must hold its key, which the duplicate policy allow leaves free: keep one of the two',
+    ),
     refuseConsumer(['uniqueKey', 'is', null], 'needs a unique key, to which its messages are sent'),
     refuseConsumer(
       ['uniqueForMs', 'isNot', null],

@@ -302,9 +302,12 @@ const NOT_FOR_WORKERS = [
  * after it ends.
  */
 function forWorker(spec: JobSpec): JobSpec {
-  if (NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
+  // Workers before version 0.6 don't know this policy.
+  const hidesPolicy = spec.onDuplicate === 'allow';
+  if (!hidesPolicy && NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
   for (const name of NOT_FOR_WORKERS) delete copy[name];
+  if (hidesPolicy) delete copy.onDuplicate;
   return copy;
 }
 

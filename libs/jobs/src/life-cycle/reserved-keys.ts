@@ -5,7 +5,7 @@ import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
 import type { JobId, JobSpec } from '../model/records/jobs/job.js';
 import type { KeyReservation } from '../model/records/jobs/key-reservation.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { hasStarted, scopedKey } from '../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, hasStarted, scopedKey } from '../model/tables/jobs/unique-keys.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 
 /** Each new reservation removes this many expired ones, so that they go faster than new ones come. */
@@ -20,9 +20,10 @@ export interface Original {
 }
 
 /** Returns the job for which this key is reserved, if any. */
-export function reservedFor(state: JobsState, { queue, uniqueKey }: KeyInQueue): Required<Original> | undefined {
+export function reservedFor(state: JobsState, key: KeyInQueue): Required<Original> | undefined {
+  const uniqueKey = exclusiveKey(key);
   if (uniqueKey === undefined || state.keyReservations.size === 0) return undefined;
-  const reservation = state.keyReservations.find(fingerprintOf(scopedKey(queue, uniqueKey)), state.timeMs);
+  const reservation = state.keyReservations.find(fingerprintOf(scopedKey(key.queue, uniqueKey)), state.timeMs);
   if (reservation === undefined) return undefined;
   const jobId = mintJobId(state.options.groupId, reservation.slot, reservation.index);
   return { jobId, job: reservation.expiresAtMs === undefined ? state.jobs.find(jobId) : undefined, reservation };

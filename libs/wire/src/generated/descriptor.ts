@@ -2250,7 +2250,8 @@ const schema: unknown = {
                 "DUPLICATE_POLICY_UNSPECIFIED": 0,
                 "DUPLICATE_POLICY_KEEP": 1,
                 "DUPLICATE_POLICY_REPLACE": 2,
-                "DUPLICATE_POLICY_DROP": 3
+                "DUPLICATE_POLICY_DROP": 3,
+                "DUPLICATE_POLICY_ALLOW": 280
               }
             },
             "WaitReason": {
@@ -5307,6 +5308,13 @@ const schema: unknown = {
               }
             },
             "Hello": {
+              "oneofs": {
+                "_watchedQueue": {
+                  "oneof": [
+                    "watchedQueue"
+                  ]
+                }
+              },
               "fields": {
                 "workerId": {
                   "type": "string",
@@ -5389,6 +5397,13 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "StoppedHandler",
                   "id": 240
+                },
+                "watchedQueue": {
+                  "type": "string",
+                  "id": 280,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5560,6 +5575,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "JournalWrite",
                   "id": 1
+                },
+                "reports": {
+                  "type": "Reports",
+                  "id": 280
                 }
               }
             },
@@ -5832,7 +5851,8 @@ const schema: unknown = {
                     "reportsAcknowledged",
                     "tailLogs",
                     "evictions",
-                    "journalAnswers"
+                    "journalAnswers",
+                    "keysTaken"
                   ]
                 }
               },
@@ -5864,10 +5884,30 @@ const schema: unknown = {
                 "journalAnswers": {
                   "type": "JournalAnswers",
                   "id": 7
+                },
+                "keysTaken": {
+                  "type": "KeysTaken",
+                  "id": 280
+                }
+              }
+            },
+            "KeysTaken": {
+              "fields": {
+                "keys": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
                 }
               }
             },
             "Welcome": {
+              "oneofs": {
+                "_takesReportsWithWrites": {
+                  "oneof": [
+                    "takesReportsWithWrites"
+                  ]
+                }
+              },
               "fields": {
                 "clusterId": {
                   "type": "string",
@@ -5897,6 +5937,13 @@ const schema: unknown = {
                 "copiesOutput": {
                   "type": "bool",
                   "id": 7
+                },
+                "takesReportsWithWrites": {
+                  "type": "bool",
+                  "id": 280,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5924,6 +5971,16 @@ const schema: unknown = {
                 "_overtakes": {
                   "oneof": [
                     "overtakes"
+                  ]
+                },
+                "_keyIsFree": {
+                  "oneof": [
+                    "keyIsFree"
+                  ]
+                },
+                "_wasOnlyDeferred": {
+                  "oneof": [
+                    "wasOnlyDeferred"
                   ]
                 }
               },
@@ -6027,6 +6084,20 @@ const schema: unknown = {
                 "inlineResultMaxBytes": {
                   "type": "uint32",
                   "id": 181
+                },
+                "keyIsFree": {
+                  "type": "bool",
+                  "id": 280,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "wasOnlyDeferred": {
+                  "type": "bool",
+                  "id": 281,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -190,6 +190,7 @@ export type { Draining as WireDrainingInput, Draining__Output as WireDraining } 
 export type { Ready as WireReadyInput, Ready__Output as WireReady } from './synod/v1/Ready.js';
 export type { OutputWritten as WireOutputWrittenInput, OutputWritten__Output as WireOutputWritten } from './synod/v1/OutputWritten.js';
 export type { SessionResponse as WireSessionResponseInput, SessionResponse__Output as WireSessionResponse } from './synod/v1/SessionResponse.js';
+export type { KeysTaken as WireKeysTakenInput, KeysTaken__Output as WireKeysTaken } from './synod/v1/KeysTaken.js';
 export type { Welcome as WireWelcomeInput, Welcome__Output as WireWelcome } from './synod/v1/Welcome.js';
 export type { Assignments as WireAssignmentsInput, Assignments__Output as WireAssignments } from './synod/v1/Assignments.js';
 export type { Assignment as WireAssignmentInput, Assignment__Output as WireAssignment } from './synod/v1/Assignment.js';

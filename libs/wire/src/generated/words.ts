@@ -74,6 +74,7 @@ export const ENUM_NAMES = {
     keep: 'DUPLICATE_POLICY_KEEP',
     replace: 'DUPLICATE_POLICY_REPLACE',
     drop: 'DUPLICATE_POLICY_DROP',
+    allow: 'DUPLICATE_POLICY_ALLOW',
   },
   WaitReason: {
     delay: 'WAIT_REASON_DELAY',

@@ -98,12 +98,14 @@ ParameterType: TypeAlias = Literal["string", "integer", "number", "boolean", "da
 - `date`: A day of the calendar, such as `2026-12-20`."""
 
 
-DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop"]
+DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop", "allow"]
 """What happens to a submission whose unique key has an unfinished job.
 - `keep`: The job stays as it is, and the submission is dropped.
 - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
 - `drop`: Like KEEP, but the submission is also dropped while the key's job has started, unless that
-job is being cancelled. Needs feature level 13."""
+job is being cancelled. Needs feature level 13.
+- `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits
+for the key nor holds it. Needs feature level 16."""
 
 
 JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"]

@@ -79,7 +79,7 @@ def test_each_process_has_its_own_index_when_it_starts(project: Project) -> None
 def test_an_error_that_escapes_the_tracer_reaches_the_backend(project: Project, name: str) -> None:
     result = tasks.abort.delay(name)
     assert (project.finished_job(result).state, result.state) == ("failed", "FAILURE")
-    assert name in str(result.result)
+    assert name in repr(result.result)
 
 
 @pytest.mark.parametrize("compression", [None, "gzip"])

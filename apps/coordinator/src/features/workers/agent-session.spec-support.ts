@@ -122,7 +122,7 @@ export const nothing = { hello: null, reports: null, goodbye: null };
 
 export function hello(workerId = 'w1', incarnation = 1, held: object[] = []): WireSessionRequest {
   const labels = {};
-  const facts = { capacity: 100, runsExec: true, handlers: ['noop'], version: '', host: '' };
+  const facts = { capacity: 100, runsExec: true, handlers: ['noop'], version: '', host: '', stoppedHandlers: [] };
   return {
     ...nothing,
     hello: { workerId, incarnation: String(incarnation), labels, held, ...facts },

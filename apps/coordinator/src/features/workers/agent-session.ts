@@ -47,6 +47,7 @@ import type { SessionJournals, WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
 import { undeliveredReport } from './undelivered-attempts.js';
 import type { WorkerMoves } from './undelivered-attempts.js';
+import { annotatorFor } from './watched-queue.js';
 
 /** The stream that connects a session to its worker. */
 export interface SessionStream {
@@ -102,6 +103,8 @@ export interface AgentSessionModules {
   readonly outputCopier?: (() => OutputCopier | undefined) | undefined;
   /** Whether a command may wait for the next log entry. By default, none may. */
   readonly mayWait?: (command: Command) => boolean;
+  /** Whether the worker may see a queue's jobs. By default, it sees all queues. */
+  readonly maySee?: (queue: string) => boolean;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
   /** Without this, each batch of reports is acknowledged in a message of its own. */
   readonly time?: AcknowledgerTime;
@@ -151,6 +154,8 @@ export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'> & 
  * worker before. The session therefore never sends the worker outdated state.
  */
 export class AgentSession {
+  /** The queue whose unique keys the worker has asked for, if it may see them. */
+  watchedQueue: string | undefined;
   private state: SessionState = 'opening';
   private description: WorkerDescription | undefined;
   /** Set if this coordinator copies output, and the worker assists with that. */
@@ -222,8 +227,17 @@ export class AgentSession {
     const values = this.readsValues
       ? { hasStore: view.values.store() !== undefined, copiesResults: this.copiesResults, readsStoredMessages, view }
       : undefined;
+    const annotate = this.watchedQueue === undefined ? undefined : annotatorFor(this.watchedQueue, view);
     this.send(
-      assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport(), values),
+      assignmentMessages(
+        this.stillActive(attempts),
+        view,
+        leftOut,
+        withSecretValues,
+        this.journalSupport(),
+        values,
+        annotate,
+      ),
     );
   }
 
@@ -252,6 +266,10 @@ export class AgentSession {
    */
   evict(attempts: readonly AttemptRef[]): void {
     if (attempts.length > 0) this.send([{ evictions: { attempts: attempts.map(attemptRefToWire) } }]);
+  }
+
+  keysTaken(keys: readonly string[]): void {
+    this.send([{ keysTaken: { keys } }]);
   }
 
   tail(request: NonNullable<WireSessionResponseInput['tailLogs']>): void {
@@ -292,6 +310,8 @@ export class AgentSession {
     const stoppedHandlers =
       this.modules.view.featureLevel >= STOPPED_HANDLERS_LEVEL ? stoppedHandlersFromHello(hello) : [];
     this.description = worker;
+    const { watchedQueue } = hello;
+    if (watchedQueue && (this.modules.maySee?.(watchedQueue) ?? true)) this.watchedQueue = watchedQueue;
     this.readsValues = supportsFeature(worker.labels, 'values');
     this.copiesResults = supportsFeature(worker.labels, 'resultCopies');
     this.copier = hello.assistsCopies ? this.modules.outputCopier?.() : undefined;
@@ -368,6 +388,7 @@ export class AgentSession {
         heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
         outdated: outdated.map(attemptRefToWire),
         knowsReady: true,
+        takesReportsWithWrites: true,
         copiesOutput: this.assistsCopies,
       },
     });
@@ -423,7 +444,7 @@ export class AgentSession {
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
   }
 
-  private async journalWrites({ writes }: WireJournalWrites): Promise<void> {
+  private async journalWrites({ writes, reports }: WireJournalWrites): Promise<void> {
     const worker = this.description;
     if (worker === undefined) return;
     while (this.isHeldForRecovery()) {
@@ -440,6 +461,8 @@ export class AgentSession {
         this.reportsInFlight -= 1;
         this.resume?.();
       });
+    // Commands that are proposed without an await between them share a log entry.
+    if (isSet(reports)) return this.reports(reports);
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
   }
 

@@ -3,6 +3,7 @@ import type { ActiveAttempt, AppliedEntry, AttemptRef, JobEvent, JobsView } from
 import { rpcError, unavailable } from '@synod/rpc';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import type { AgentSession, CancelledAttempt, OutputCopier } from './agent-session.js';
+import { QueueWatchers } from './watched-queue.js';
 
 export interface AgentSessionsModules {
   readonly coordinatorId: string;
@@ -19,6 +20,7 @@ export class AgentSessions {
   /** Set by the logs feature, if this coordinator keeps copies of output. */
   outputCopier: OutputCopier | undefined;
   private readonly sessions = new Map<string, AgentSession>();
+  private readonly watchers = new QueueWatchers();
   private stopped: unknown;
   private outdatedCluster: OutdatedCluster | undefined;
 
@@ -61,6 +63,7 @@ export class AgentSessions {
     if (this.stopped !== undefined) return session.end(this.stopped);
     const older = this.sessions.get(worker.workerId);
     this.sessions.set(worker.workerId, session);
+    this.watchers.add(session);
     if (older === undefined || older === session) return;
     const sameIncarnation = older.worker?.incarnation === worker.incarnation;
     older.end(
@@ -73,6 +76,7 @@ export class AgentSessions {
   /** Call when the session's stream has closed. */
   closed(session: AgentSession): void {
     session.end();
+    this.watchers.remove(session);
     const worker = session.worker;
     if (worker === undefined || this.sessions.get(worker.workerId) !== session) return;
     this.sessions.delete(worker.workerId);
@@ -85,6 +89,7 @@ export class AgentSessions {
     if (entry.replies.some(({ type }) => type === 'released')) {
       for (const session of this.sessions.values()) session.released();
     }
+    this.watchers.applied(entry, this.modules.view);
     const messages: Messages = { assigned: new Map(), cancelled: new Map(), evicted: new Map() };
     for (const event of entry.events) this.collect(event, messages);
     for (const [session, attempts] of messages.assigned) session.assign(attempts);

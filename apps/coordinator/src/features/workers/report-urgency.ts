@@ -1,3 +1,4 @@
+import { hasUniqueKey } from '@synod/jobs';
 import type { AppliedEntry, AttemptReport, Command, CommandEnvelope, JobId, JobsView, SubmitJobs } from '@synod/jobs';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 
@@ -76,5 +77,5 @@ export class ReportUrgency {
 
 /** Whether a job that doesn't count as ready may be waiting for this job's key, or for its turn in a schedule. */
 function mayHoldUpOthers({ specs, isRun }: SubmitJobs): boolean {
-  return isRun === true || specs.some(({ limitKey, uniqueKey }) => limitKey !== undefined || uniqueKey !== undefined);
+  return isRun === true || specs.some((spec) => spec.limitKey !== undefined || hasUniqueKey(spec));
 }

@@ -7,6 +7,7 @@ import { messageBytes, REPLY_ITEM_MAX_BYTES, RESULT_MAX_BYTES } from '@synod/wir
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
 import { withCheckTimeout } from './check-timeout.js';
 import { journalForOlderWorker } from './older-workers.js';
+import type { Annotate } from './watched-queue.js';
 
 /** The target size of a message with assignments: a quarter of the transport's limit. */
 const ASSIGNMENTS_BYTES = 2 * 1024 * 1024;
@@ -61,6 +62,7 @@ export function* assignmentMessages(
   withSecretValues: WithSecretValues = (spec) => spec,
   journals?: SessionJournals,
   values?: SessionValues,
+  annotate?: Annotate,
 ): Generator<WireSessionResponseInput, void, undefined> {
   const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   const offerValues = values?.hasStore ? valuesOffer(values) : undefined;
@@ -88,6 +90,7 @@ export function* assignmentMessages(
       }
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
       offerValues?.(wire, active);
+      annotate?.(wire, active);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);

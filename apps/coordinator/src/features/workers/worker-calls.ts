@@ -1,7 +1,7 @@
 import type { Command, JobsView, TokenRecord } from '@synod/jobs';
 import { checkCallerName, invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import { callerOf } from '../../api/access/caller.js';
+import { callerOf, maySee } from '../../api/access/caller.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { AgentSessionModules } from './agent-session.js';
 
@@ -27,6 +27,7 @@ export function sessionModulesFor(
 ): AgentSessionModules {
   return {
     ...shared,
+    maySee: (queue) => maySee(call, queue),
     propose: async (command, timeoutMs) => {
       const { token, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;

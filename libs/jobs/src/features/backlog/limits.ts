@@ -10,7 +10,7 @@ import { chargedBytes } from '../../model/records/values/bundle.js';
 import type { StageBundle } from '../../model/records/values/bundle.js';
 import type { JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import { journalBytesOfNote } from '../../model/records/journals/kept-journals.js';
-import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
@@ -102,8 +102,9 @@ export function submissionGrowth(state: JobsState, specs: readonly JobSpec[]): n
   let growth = 0;
   let pendingByKey: Map<string, JobSpec> | undefined;
   for (const spec of specs) {
-    if (spec.uniqueKey !== undefined) {
-      const key = scopedKey(spec.queue, spec.uniqueKey);
+    const uniqueKey = exclusiveKey(spec);
+    if (uniqueKey !== undefined) {
+      const key = scopedKey(spec.queue, uniqueKey);
       pendingByKey ??= new Map();
       const original = pendingByKey.has(key) ? undefined : originalOf(state, spec);
       if (original !== undefined && !replacesOriginal(spec, original)) continue;

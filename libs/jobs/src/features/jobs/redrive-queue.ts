@@ -18,6 +18,7 @@ import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
+import { exclusiveKey } from '../../model/tables/jobs/unique-keys.js';
 
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
@@ -54,7 +55,7 @@ export function redriveQueue(
       filesExpired += 1;
       continue;
     }
-    const { uniqueKey } = job.terms;
+    const uniqueKey = exclusiveKey(job.terms);
     if (uniqueKey !== undefined && isDuplicate(state, job, foundByKey.get(uniqueKey))) {
       duplicates += 1;
       continue;

@@ -81,6 +81,12 @@ describe('a full worker', () => {
     expect(prefetch(driver, jobId)).toBe(outcome);
   });
 
+  it('prefetches jobs whose unique key allows duplicates, even if they share it', () => {
+    const driver = full({ level: 16 });
+    const jobIds = [1, 2].map(() => driver.submitOne({ uniqueKey: 'index', onDuplicate: 'allow' }));
+    expect(jobIds.map((jobId) => prefetch(driver, jobId))).toEqual(['assigned', 'assigned']);
+  });
+
   it('prefetches 64 jobs whatever its capacity if it runs only handlers', () => {
     const driver = new Driver();
     driver.raiseLevel();

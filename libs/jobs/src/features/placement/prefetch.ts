@@ -4,6 +4,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
 import { placementOf } from '../../model/records/workers/placement.js';
 import { supportsFeature } from './worker-features.js';
+import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 
 // A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.
 // The rules in this file decide what a log command does, so changing one needs a new feature level.
@@ -35,7 +36,7 @@ function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry)
 function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
   // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
   const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
-  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined && spec.uniqueKey === undefined;
+  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined && !hasUniqueKey(spec);
   return survivesLoss && holdsNothing && expiryMs === undefined;
 }
 

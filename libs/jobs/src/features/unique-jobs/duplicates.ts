@@ -13,7 +13,7 @@ import { beginJob, endWait, waitUntil } from '../../life-cycle/transitions.js';
 import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { isParent } from '../../model/records/jobs/is-parent.js';
 import type { DuplicateJobs } from '../../model/records/jobs/unique-job.js';
-import { hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
@@ -25,8 +25,9 @@ export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): 
   if (!specs.some(hasUniqueKey)) return specs;
   const addedKeys = new Set<string>();
   return specs.filter((spec) => {
-    if (spec.uniqueKey === undefined) return true;
-    const key = scopedKey(spec.queue, spec.uniqueKey);
+    const uniqueKey = exclusiveKey(spec);
+    if (uniqueKey === undefined) return true;
+    const key = scopedKey(spec.queue, uniqueKey);
     if (addedKeys.has(key) || originalOf(state, spec) !== undefined) return false;
     addedKeys.add(key);
     return true;

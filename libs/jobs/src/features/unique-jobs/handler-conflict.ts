@@ -2,7 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
-import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { handlerHashOf, originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
 
 /** Stands for the handler of a job that has ended, because its reservation has only a hash of the name. */
@@ -16,7 +16,7 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
   if (state.featureLevel < HANDLER_CONFLICTS_LEVEL) return undefined;
   const earlierSpecs = new Map<string, JobSpec>();
   for (const spec of specs) {
-    const { uniqueKey } = spec;
+    const uniqueKey = exclusiveKey(spec);
     if (uniqueKey === undefined) continue;
     const key = scopedKey(spec.queue, uniqueKey);
     const original = originalOf(state, spec);

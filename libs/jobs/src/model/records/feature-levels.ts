@@ -172,6 +172,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     starts: [
       'new values are encrypted in the value store',
       'unique keys that stay taken after their job has ended',
+      'unique keys that serve only to find their jobs',
       'a declared consumer always passes on the messages for its key',
       'retries and clean-ups wait for handlers that are still running',
       "a clean-up's time stands still while it waits for an attempt",

@@ -16,7 +16,8 @@ from typing import TYPE_CHECKING, Any
 from kombu import Producer
 
 from synod.celery._errors import as_broker_errors
-from synod.celery._messages import TaskMessage, submit_jobs
+from synod.celery._messages import TaskMessage
+from synod.celery._submission import submit_jobs
 
 if TYPE_CHECKING:
     from synod.models import JobSpec

@@ -90,7 +90,7 @@ class Cancellations:
         # The task may have been cancelled because no worker knows it.
         task = self._worker.app.tasks.get(message.headers["task"]) or self._worker.app.Task()
         delivery = Delivery(self._worker, task, message)
-        if was_signalled or (job.attempts and job.attempts[-1].state == "cancelled"):
+        if was_signalled or (job.attempts and job.attempts[-1].state == "cancelled" and job.attempts[-1].started_at):
             delivery.report_termination(signal_number)
         else:
             delivery.report_revocation()

@@ -1,8 +1,10 @@
 """Hands one message to Celery. This module plays the pool, so Celery's `Request` decides what each outcome means."""
 
+import logging
 import os
 import sys
 import time
+from collections.abc import Callable
 from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
@@ -21,6 +23,8 @@ import synod
 from synod.celery._limits import hard_limit_seconds, time_limits
 from synod.celery._messages import TaskMessage
 from synod.celery._transport import publisher
+
+_logger = logging.getLogger("synod.celery")
 
 
 class Delivery:
@@ -51,12 +55,14 @@ class Delivery:
         try:
             with time_limits(request):
                 value, info, runtime, text = trace.trace_task(self._task, request.id, args, kwargs, fields)
-        except (Exception, synod.Cancelled):
+        except synod.Cancelled:
             raise
+        except (SystemExit, KeyboardInterrupt) as error:
+            return self.report_crash(f"the task raised {error!r}", 0)
         except BaseException as error:
             # The tracer stores no result for errors such as asyncio's CancelledError, and leaves them to the pool.
-            return self.report_crash(f"the task raised {error!r}", 0)
-        request.on_success((True, value, runtime) if info else (False, text, runtime))
+            return self._report_failure(error)
+        _call_back(request.on_success, (True, value, runtime) if info else (False, text, runtime))
         return None if info is None or info.state == states.IGNORED else info.retval
 
     def report_crash(self, cause: str, ran_seconds: float) -> BaseException | None:
@@ -64,14 +70,13 @@ class Delivery:
             return None
         limit = hard_limit_seconds(self._request)
         if 0 < limit <= ran_seconds:
-            self._request.on_timeout(False, limit)
-            return TimeLimitExceeded(limit)
-        try:
-            raise WorkerLostError(cause)
-        except WorkerLostError as error:
-            if state not in states.READY_STATES or self._task.acks_late:
-                self._request.on_failure(ExceptionInfo())
-            return error
+            # Celery's pool makes both calls, and its versions divide the work between them differently.
+            timeout = self._report_failure(TimeLimitExceeded(limit))
+            _call_back(self._request.on_timeout, soft=False, timeout=limit)
+            return timeout
+        error: BaseException = WorkerLostError(cause)
+        is_settled = state in states.READY_STATES and not self._task.acks_late
+        return error if is_settled else self._report_failure(error)
 
     def report_revocation(self) -> None:
         request = self._request
@@ -91,6 +96,13 @@ class Delivery:
             context = Context(request.request_dict)
             signals.task_revoked.send(self._task, request=context, terminated=True, signum=signal_number, expired=False)
 
+    def _report_failure(self, error: BaseException) -> BaseException:
+        try:
+            raise error
+        except BaseException:
+            _call_back(self._request.on_failure, ExceptionInfo())
+        return error
+
     def _rejected(self, _logger: object, _connection_errors: object, requeue: bool) -> None:
         if requeue:
             publisher.get()(replace(self._message, is_redelivered=True))
@@ -101,3 +113,11 @@ class Delivery:
             django_db.close_old_connections()
         backend = self._task.backend
         return None if isinstance(backend, DisabledBackend) else backend.get_state(self._request.id)
+
+
+def _call_back(callback: Callable[..., object], *args: object, **kwargs: object) -> None:
+    """As in Celery's pool, an error in a method of the request changes no outcome."""
+    try:
+        callback(*args, **kwargs)
+    except Exception:
+        _logger.exception("Celery could not handle the end of a task.")

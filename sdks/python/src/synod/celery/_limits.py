@@ -1,6 +1,7 @@
 """Time limits and rate limits. As in Celery, the worker enforces them, because a sender may not know the task."""
 
 import faulthandler
+import os
 import random
 import signal
 import threading
@@ -22,11 +23,15 @@ NO_LIMITS_IN_THREADS = "time_limit and soft_time_limit need --processes: as in C
 _LONGEST_SLEEP_SECONDS = 0.25
 # How far ahead turns are handed out. Those of a purged backlog must not delay new tasks for hours.
 _HORIZON_SECONDS = 300
+# As in Celery, a task gets a moment after its hard limit in which its `finally` blocks can run.
+_UNWIND_SECONDS = 0.5
 _STDERR_FD = 2
 
 
 def hard_limit_seconds(request: Any) -> float:
-    return float(request.time_limits[0] or request.task.time_limit or request.app.conf.task_time_limit or 0)
+    """A whole number stays an int, because the limit appears in Celery's error."""
+    limit = float(request.time_limits[0] or request.task.time_limit or request.app.conf.task_time_limit or 0)
+    return int(limit) if limit.is_integer() else limit
 
 
 @contextmanager
@@ -36,25 +41,43 @@ def time_limits(request: Any) -> Iterator[None]:
     if (hard or soft) and threading.current_thread() is not threading.main_thread():
         synod.current_context().log(f"warning: {NO_LIMITS_IN_THREADS}")
         hard = soft = 0
+    if not hard and not soft:
+        yield
+        return
 
-    def raise_soft_limit(*_: object) -> None:
-        request.on_timeout(True, soft)
+    is_over = threading.Event()
+    thread_id = threading.get_ident()
+
+    def reach_hard_limit() -> None:
+        is_over.set()
+        signal.pthread_kill(thread_id, signal.SIGUSR1)
+
+    def interrupt(*_: object) -> None:
+        if is_over.is_set():
+            faulthandler.dump_traceback(_STDERR_FD, all_threads=False)
+            raise SystemExit(1)
+        request.on_timeout(soft=True, timeout=soft)
         raise SoftTimeLimitExceeded
 
-    with ExitStack() as stack:
-        if hard:
-            # This timer ends the process even if the task holds the GIL, and logs where the task was.
-            faulthandler.dump_traceback_later(hard, file=_STDERR_FD, exit=True)
-            stack.callback(faulthandler.cancel_dump_traceback_later)
-        if soft:
-            stack.callback(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, raise_soft_limit))
-            timer = threading.Timer(soft, signal.pthread_kill, (threading.get_ident(), signal.SIGUSR1))
-            timer.start()
-            # These callbacks run from the last to the first, so a late signal is ignored until the timer is gone.
-            stack.callback(timer.join)
-            stack.callback(timer.cancel)
+    timers = [threading.Timer(soft, signal.pthread_kill, (thread_id, signal.SIGUSR1))] if soft else []
+    try:
+        with ExitStack() as stack:
+            if hard:
+                timers.append(threading.Timer(hard, reach_hard_limit))
+                # This timer ends the process even if the task holds the GIL, and logs where the task was.
+                faulthandler.dump_traceback_later(hard + _UNWIND_SECONDS, file=_STDERR_FD, exit=True)
+                stack.callback(faulthandler.cancel_dump_traceback_later)
+            stack.callback(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, interrupt))
+            for timer in timers:
+                timer.start()
+                stack.callback(timer.join)
+                stack.callback(timer.cancel)
+            # The callbacks run from the last to the first, so a late signal is ignored until the timers are gone.
             stack.callback(signal.signal, signal.SIGUSR1, signal.SIG_IGN)
-        yield
+            yield
+    finally:
+        if is_over.is_set():
+            os._exit(1)
 
 
 def wait_for_rate_limit(task: Any, state: WorkerState) -> None:

@@ -6,6 +6,7 @@ import base64
 import hashlib
 import re
 from dataclasses import dataclass
+from datetime import datetime, timezone
 from typing import TYPE_CHECKING, Any
 
 import kombu
@@ -13,11 +14,9 @@ from celery.utils.time import maybe_iso8601, maybe_make_aware
 from kombu.utils import json
 
 import synod
-from synod.celery._errors import as_broker_errors
+from synod.celery._submission import submit_jobs
 
 if TYPE_CHECKING:
-    from datetime import datetime
-
     from synod.models import Job, JobSpec
 
 TASK_LABELS = {"celery": "task"}
@@ -69,6 +68,11 @@ class TaskMessage:
         eta = self.headers.get("eta")
         return maybe_make_aware(maybe_iso8601(eta)) if eta else None
 
+    @property
+    def has_expired(self) -> bool:
+        expires = self.headers.get("expires")
+        return bool(expires and maybe_make_aware(maybe_iso8601(expires)) < datetime.now(timezone.utc))
+
     def to_kombu(self, accept: set[str]) -> Any:
         """Reading the result's `payload` raises ContentDisallowed unless its content type is in `accept`."""
         route = self.properties.get("delivery_info") or {"exchange": "", "routing_key": self.queue}
@@ -90,10 +94,12 @@ class TaskMessage:
         spec: JobSpec = {
             "handler": {"handler": handler_name(self.headers["task"]), "payload": json.dumps(vars(self)).encode()},
             "queue": queue_name(self.queue),
-            "unique_key": self.task_id,
             "labels": TASK_LABELS,
             "worker_labels": queue_label(self.queue),
             "priority": self.job_priority,
+            # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
+            "unique_key": self.task_id,
+            "on_duplicate": "allow",
             # The job has no lease and survives losses. Its journal decides whether the task may run again.
             "mode": "atLeastOnce",
             "max_lost_attempts": 1_000,
@@ -101,20 +107,6 @@ class TaskMessage:
         if eta := self.eta:
             spec["run_at"] = eta
         return spec
-
-
-def submit_jobs(specs: list[JobSpec]) -> list[str]:
-    """Returns the jobs' ids once all of them are durable."""
-    client = synod.default_client()
-    # A single submission leaves a coordinator that hangs sooner than a batch does.
-    job_ids = [client.submit(specs[0])] if len(specs) == 1 else client.submit_many(specs)
-    for index, spec in enumerate(specs):
-        if job_ids[index].duplicate:
-            # The unique key is only an index for finding the job. Celery runs a task twice if its id is sent twice.
-            del spec["unique_key"]
-            with as_broker_errors(is_repeatable=len(specs) == 1):
-                job_ids[index] = client.submit(spec)
-    return list(job_ids)
 
 
 def queue_label(queue: str) -> dict[str, str]:

@@ -16,9 +16,10 @@ import synod
 from synod.celery._batches import batch_groups, batches_by_connection
 from synod.celery._control import run_command
 from synod.celery._errors import ClusterUnavailable, as_broker_errors
-from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name, submit_jobs
+from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name
 from synod.celery._revocations import UNSTARTED, purge
 from synod.celery._routing import CONTROL_SUFFIX, RoutingChannel, applications
+from synod.celery._submission import submit_jobs
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 
 publisher: ContextVar[Callable[[TaskMessage], object]] = ContextVar("synod_publisher", default=TaskMessage.submit)

@@ -2,7 +2,8 @@
 
 The job's journal takes the place of the broker's acknowledgements. A try records its start before the task runs, and
 its end only if another try follows. So an attempt that finds a start without an end knows that the try was cut off,
-and lets Celery decide whether the task runs again. ADR 0094 gives the reasons.
+and lets Celery decide whether the task runs again. The first try of a task with `acks_late` may run twice anyway, so it
+records no start. ADR 0094 gives the reasons.
 """
 
 import uuid
@@ -18,15 +19,30 @@ from kombu.utils import json
 import synod
 from synod.celery._delivery import Delivery
 from synod.celery._limits import wait_for_rate_limit
-from synod.celery._messages import TaskMessage
-from synod.celery._revocations import is_revoked
+from synod.celery._messages import TaskMessage, handler_name
+from synod.celery._revocations import REVOCATIONS_QUEUE, is_revoked
 from synod.celery._transport import publisher
 from synod.celery._worker_state import WorkerState
+from synod.worker.core.child.journal_store import ClusterStore
+from synod.worker.core.messages import Needs
 
 # These bounds keep the journal small. A retry beyond any of them becomes a new job.
 MAX_TRIES_PER_JOB = 50
 _MAX_CHANGE_CHARACTERS = 2_048
 _MAX_DELAY = timedelta(days=365)
+# How often a crash is reported to Celery if the report itself fails, as it does while the result backend is down.
+_MAX_CRASH_REPORTS = 5
+
+
+def needs_of(app: Any) -> Needs:
+    """Returns what the supervisor has to do for the tries of the application's tasks."""
+    tasks = app.tasks.values()
+    return Needs(
+        may_prefetch=app.conf.worker_prefetch_multiplier != 1 and not app.conf.get("worker_disable_prefetch"),
+        watched_queue=REVOCATIONS_QUEUE,
+        journaled_handlers=frozenset(handler_name(task.name) for task in tasks),
+        start_recording_handlers=frozenset(handler_name(task.name) for task in tasks if not task.acks_late),
+    )
 
 
 class _JobEnded(BaseException):
@@ -44,6 +60,12 @@ class Tries:
         self._state = state
         self._task = task
         self._context = context
+        store = context._open_journal().store
+        assert isinstance(store, ClusterStore), "only a worker runs Celery's tasks"
+        self._recorded = {entry.name for entry in store.entries}
+        self._may_have_run = context.attempt > 1 and not store.was_only_deferred
+        self._is_cleared = store.key_is_free
+        """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
         self._message = self._first_message(payload)
         self._number = 1
         self._is_revoked = False
@@ -72,6 +94,8 @@ class Tries:
                 # The job comes from a schedule, or from another of Synod's own interfaces.
                 amqp, name = self._worker.app.amqp, self._task.name
                 task_id = self._context.step("task id", lambda: str(uuid.uuid4()))
+                # Nobody can have revoked a new id. The job's unique key says nothing about an older one.
+                self._is_cleared = "task id" not in self._recorded
                 sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **call)
                 route = amqp.router.route({"queue": getattr(self._task, "queue", None)}, name, **call)
                 body = json.dumps(sent.body)
@@ -83,27 +107,46 @@ class Tries:
     def _run_or_replay_try(self) -> str:
         """Returns how the next try's message differs from this try's, or raises `_JobEnded`."""
         context, name = self._context, f"try {self._number}"
-        is_new = context.step(f"start of {name}", self._start) == context.attempt
+        is_new = self._begin(name)
         action = self._run_task if is_new else partial(self._recover, name, None)
         try:
             # With a retry policy, a crash fails the step instead of the job, and the next attempt gets StepFailed.
             return context.step(name, lambda: self._settle(action), retry={"max_attempts": 1})
         except synod.StepFailed as failure:
             action = partial(self._recover, name, f"{failure.error_name}: {failure.message}")
-        return context.step(f"crash of {name}", lambda: self._settle(action))
+        return context.step(
+            f"crash of {name}", lambda: self._settle(action), retry={"max_attempts": _MAX_CRASH_REPORTS}
+        )
+
+    def _begin(self, name: str) -> bool:
+        """Returns False if the journal shows that the try has started in an earlier attempt."""
+        context, start = self._context, f"start of {name}"
+        if name in self._recorded:
+            # A first try with acks_late gets its start only now, so that the journal is the same for every task.
+            context.step(start, lambda: context.attempt)
+            return False
+        if self._number == 1 and self._task.acks_late and start not in self._recorded:
+            if self._may_have_run:
+                self._message = replace(self._message, is_redelivered=True)
+            if self._is_cleared:
+                self._start()
+                return True
+        return context.step(start, self._start) == context.attempt
 
     def _start(self) -> int:
         try:
-            self._is_revoked = is_revoked(self._message.task_id)
+            self._is_revoked = not self._is_cleared and is_revoked(self._message.task_id)
         except synod.SynodError as error:
             self._context.log(f"warning: the task waits, because this worker can't read Celery's revocations: {error}")
             self._context.snooze(timedelta(seconds=10))
-        if not self._is_revoked:
+        if not self._is_revoked and not self._message.has_expired:
             wait_for_rate_limit(self._task, self._state)
         return self._context.attempt
 
     def _settle(self, action: Callable[[Delivery], BaseException | None]) -> str:
         self._next_message = None
+        # The task may be revoked before it is redelivered within this attempt.
+        self._is_cleared = False
         publisher.set(self._publish)
         try:
             delivery = Delivery(self._worker, self._task, self._message)

@@ -22,7 +22,7 @@ from synod.celery._messages import handler_name, queue_label
 from synod.celery._pool_process import PoolProcess
 from synod.celery._revocations import revocation
 from synod.celery._settings import check_settings, differences_from_celery, version_warning
-from synod.celery._tries import Tries
+from synod.celery._tries import Tries, needs_of
 from synod.celery._worker_state import WorkerState
 from synod.client import Client
 from synod.handlers import find_handlers
@@ -93,7 +93,8 @@ class CeleryApplication(Application):
 
     def with_settings(self, ready: Ready) -> Ready:
         soft_shutdown_seconds = float(self._app.conf.get("worker_soft_shutdown_timeout") or 0)
-        ready = ready._replace(labels=self.labels, soft_shutdown_seconds=soft_shutdown_seconds)
+        needs = tuple(needs_of(self._app))
+        ready = ready._replace(labels=self.labels, needs=needs, soft_shutdown_seconds=soft_shutdown_seconds)
         if self._has_threads:
             return ready
         return ready._replace(

@@ -208,6 +208,8 @@ OPTION_RULES: dict[str, list[dict[str, Any]]] = {
         {"option": "maxDelayMs", "when": [["onDuplicate", "isNot", "replace"]], "problem": "limits a debounce: give a unique key, and the duplicate policy replace"},
         {"option": "maxDelayMs", "when": [["onDuplicate", "is", "replace"], ["maxDelayMs", "isBelow", "delayMs"]], "problem": "is shorter than the delay: raise it, or shorten the delay"},
         {"option": "uniqueForMs", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, which it reserves"},
+        {"option": "uniqueForMs", "when": [["onDuplicate", "is", "allow"]], "problem": "reserves the key, which the duplicate policy allow leaves free: keep one of the two"},
+        {"option": "consumer", "when": [["onDuplicate", "is", "allow"]], "problem": "must hold its key, which the duplicate policy allow leaves free: keep one of the two"},
         {"option": "consumer", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, to which its messages are sent"},
         {"option": "consumer", "when": [["uniqueForMs", "isNot", None]], "problem": "starts further jobs for its key, which unique_for_ms forbids: keep one of the two"},
         {"option": "consumer", "when": [["task.kind", "isNot", "handler"]], "problem": "is only for a single handler job, because no other job receives messages: remove it"},

@@ -9,12 +9,13 @@ from synod.models import Job, MailboxMessage
 from synod.testing.jobs import _handler_of
 from synod.testing.journal_record import JournalRecord
 from synod.testing.journals import is_handler_job
+from synod.testing.reserved_keys import exclusive_key
 from synod.testing.shared_keys import InMemorySharedKeys
 
 
 class InMemoryConsumers(InMemorySharedKeys):
     def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
-        if job.attempts[-1].state == "succeeded" and job.spec.get("unique_key") and not job.cancel_requested:
+        if job.attempts[-1].state == "succeeded" and exclusive_key(job.spec) and not job.cancel_requested:
             if self._reopen_last_receive(job):
                 return
             self._pass_messages_on(job)

@@ -36,7 +36,7 @@ from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
 from synod.testing.parameters import check_values
-from synod.testing.reserved_keys import ReservedKeys
+from synod.testing.reserved_keys import ReservedKeys, exclusive_key
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
@@ -246,10 +246,10 @@ class InMemoryJobs:
 
     def _with_key_of(self, spec: JobSpec) -> list[Job]:
         """Returns the unfinished jobs that have the spec's queue and unique key."""
-        if not (key := spec.get("unique_key")):
+        if not (key := exclusive_key(spec)):
             return []
         unfinished = (job for job in self._jobs.values() if job.finished_at is None)
-        return [job for job in unfinished if job.spec.get("unique_key") == key and job.spec["queue"] == spec["queue"]]
+        return [job for job in unfinished if exclusive_key(job.spec) == key and job.spec["queue"] == spec["queue"]]
 
     def _has_started(self, job: Job) -> bool:
         return job.state == "running" or bool(job.attempts)

@@ -53,6 +53,8 @@ class InMemoryMailboxes(InMemoryJournals):
             raise InvalidArgumentError(
                 "send needs a job's id, or a handler job with a unique_key that is not atMostOnce"
             )
+        if spec.get("on_duplicate") == "allow":
+            raise InvalidArgumentError("on_duplicate allows several jobs with the key, but a message goes to one")
         holder = self._reserved_keys.holder_of(spec)
         candidates = [holder] if holder else [job for job in self._with_key_of(spec) if not job.cancel_requested]
         if not candidates:

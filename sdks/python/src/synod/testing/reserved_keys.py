@@ -59,4 +59,9 @@ class ReservedKeys:
 
 
 def _key_of(spec: JobSpec) -> tuple[str, str | None]:
-    return spec["queue"], spec.get("unique_key")
+    return spec["queue"], exclusive_key(spec)
+
+
+def exclusive_key(spec: JobSpec) -> str | None:
+    """Returns the key that a job competes for. With the policy `allow`, it competes for none."""
+    return None if spec.get("on_duplicate") == "allow" else spec.get("unique_key")

@@ -12,12 +12,11 @@ import type { Journal, JournalEntry } from '../../../model/records/journals/jour
 import { hasMessageFor } from '../../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { predatesFinalReturns } from './pass-messages-on.js';
+import { hasUniqueKey } from '../../../model/tables/jobs/unique-keys.js';
 
 /** Whether the job has a unique key and unread messages, and is not being cancelled. */
 export function isConsumerWithUnread({ journal, terms, cancelRequested }: JobEntry): boolean {
-  return (
-    journal?.mailbox !== undefined && terms.uniqueKey !== undefined && !cancelRequested && journal.cleanUp === undefined
-  );
+  return journal?.mailbox !== undefined && hasUniqueKey(terms) && !cancelRequested && journal.cleanUp === undefined;
 }
 
 /**

@@ -5,9 +5,9 @@ import { sinceWords } from '../../../record-declarations/since.js';
 
 /**
  * With `keep`, a duplicate of the job that has never started is dropped, and with `replace` it replaces that job. With
- * `drop`, a duplicate of the started job is dropped too.
+ * `drop`, a duplicate of the started job is dropped too. With `allow`, the key serves only to find the job.
  */
-export const duplicatePolicy = sinceWords({ drop: 13 }, word('keep', 'replace', 'drop'));
+export const duplicatePolicy = sinceWords({ drop: 13, allow: 16 }, word('keep', 'replace', 'drop', 'allow'));
 
 export const duplicateJobs = labels;
 /** Maps the position of each duplicate in a submission to the id of the job that it was merged into. */

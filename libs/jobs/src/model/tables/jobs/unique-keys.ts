@@ -8,10 +8,16 @@ import type { JobStore } from '../../storage/job-store.js';
 import { UnsortedJobs } from '../../storage/unsorted-jobs.js';
 
 /** A unique key, and the queue in which it applies. */
-export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey'>;
+export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey' | 'onDuplicate'>;
 
-export function hasUniqueKey({ uniqueKey }: KeyInQueue): boolean {
-  return uniqueKey !== undefined;
+/** Returns the key that a job competes for. With the policy `allow`, it competes for none. */
+export function exclusiveKey({ uniqueKey, onDuplicate }: KeyInQueue): string | undefined {
+  return onDuplicate === 'allow' ? undefined : uniqueKey;
+}
+
+/** Whether a job competes for a key. */
+export function hasUniqueKey(key: KeyInQueue): boolean {
+  return exclusiveKey(key) !== undefined;
 }
 
 function hasKey({ terms }: JobEntry, { queue, uniqueKey }: KeyInQueue): boolean {
@@ -131,21 +137,21 @@ export class UniqueKeys {
 
   /** Updates the index after a job has changed. */
   update(job: JobEntry): void {
-    const { queue, uniqueKey } = job.terms;
+    const uniqueKey = exclusiveKey(job.terms);
     if (uniqueKey === undefined) return;
     this.remove(job);
     if (FINAL_JOB_STATES.has(job.state)) return;
     const jobs = hasStarted(job) ? this.startedJobs : this.pendingJobs;
-    this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
+    this.hashes.set(job.handle, this.hashOf(job.terms.queue, uniqueKey));
     jobs.insert(job.handle);
     if (job.journal?.sharesKey) this.addSharer(job);
   }
 
   /** Indexes a job from a checkpoint. A pending job is found only after `finishRestore`. */
   restore(job: JobEntry): void {
-    const { queue, uniqueKey } = job.terms;
+    const uniqueKey = exclusiveKey(job.terms);
     if (uniqueKey === undefined || FINAL_JOB_STATES.has(job.state)) return;
-    this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
+    this.hashes.set(job.handle, this.hashOf(job.terms.queue, uniqueKey));
     if (hasStarted(job)) this.startedJobs.insert(job.handle);
     else this.restoredPending.add(job.handle);
     if (job.journal?.sharesKey) this.addSharer(job);
@@ -170,9 +176,9 @@ export class UniqueKeys {
   }
 
   private find(jobs: JobList, key: KeyInQueue, accepts?: (job: JobEntry) => boolean): JobEntry | undefined {
-    const { queue, uniqueKey } = key;
+    const uniqueKey = exclusiveKey(key);
     if (uniqueKey === undefined) return undefined;
-    const hash = this.hashOf(queue, uniqueKey);
+    const hash = this.hashOf(key.queue, uniqueKey);
     for (const handle of jobs.ascending({ rank: hash, slot: 0, index: 0 })) {
       if (this.hashes.get(handle) !== hash) break;
       const job = this.store.load(handle);

@@ -29,9 +29,13 @@ export interface Assignment {
   'inlineResultMaxBytes'?: (number) | undefined;
   'cleansUpAfterTimeout'?: (boolean) | undefined;
   'overtakes'?: (boolean) | undefined;
+  'keyIsFree'?: (boolean) | undefined;
+  'wasOnlyDeferred'?: (boolean) | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout" | undefined;
   '_overtakes'?: "overtakes" | undefined;
+  '_keyIsFree'?: "keyIsFree" | undefined;
+  '_wasOnlyDeferred'?: "wasOnlyDeferred" | undefined;
 }
 
 export interface Assignment__Output {
@@ -57,7 +61,11 @@ export interface Assignment__Output {
   'inlineResultMaxBytes': (number);
   'cleansUpAfterTimeout'?: (boolean);
   'overtakes'?: (boolean);
+  'keyIsFree'?: (boolean);
+  'wasOnlyDeferred'?: (boolean);
   '_assignedAtMs'?: "assignedAtMs";
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout";
   '_overtakes'?: "overtakes";
+  '_keyIsFree'?: "keyIsFree";
+  '_wasOnlyDeferred'?: "wasOnlyDeferred";
 }

@@ -5,6 +5,7 @@ export const DuplicatePolicy = {
   DUPLICATE_POLICY_KEEP: 'DUPLICATE_POLICY_KEEP',
   DUPLICATE_POLICY_REPLACE: 'DUPLICATE_POLICY_REPLACE',
   DUPLICATE_POLICY_DROP: 'DUPLICATE_POLICY_DROP',
+  DUPLICATE_POLICY_ALLOW: 'DUPLICATE_POLICY_ALLOW',
 } as const;
 
 export type DuplicatePolicy =
@@ -16,5 +17,7 @@ export type DuplicatePolicy =
   | 2
   | 'DUPLICATE_POLICY_DROP'
   | 3
+  | 'DUPLICATE_POLICY_ALLOW'
+  | 280
 
 export type DuplicatePolicy__Output = typeof DuplicatePolicy[keyof typeof DuplicatePolicy]

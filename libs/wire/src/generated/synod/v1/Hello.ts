@@ -24,6 +24,8 @@ export interface Hello {
   'assistsCopies'?: (boolean) | undefined;
   'welcomeTimeoutMs'?: (number) | undefined;
   'stoppedHandlers'?: readonly (_synod_v1_StoppedHandler)[] | undefined;
+  'watchedQueue'?: (string) | undefined;
+  '_watchedQueue'?: "watchedQueue" | undefined;
 }
 
 export interface Hello__Output {
@@ -46,4 +48,6 @@ export interface Hello__Output {
   'assistsCopies': (boolean);
   'welcomeTimeoutMs': (number);
   'stoppedHandlers': (_synod_v1_StoppedHandler__Output)[];
+  'watchedQueue'?: (string);
+  '_watchedQueue'?: "watchedQueue";
 }

@@ -7,6 +7,7 @@ import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAckno
 import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from '../../synod/v1/TailLogs.js';
 import type { Evictions as _synod_v1_Evictions, Evictions__Output as _synod_v1_Evictions__Output } from '../../synod/v1/Evictions.js';
 import type { JournalAnswers as _synod_v1_JournalAnswers, JournalAnswers__Output as _synod_v1_JournalAnswers__Output } from '../../synod/v1/JournalAnswers.js';
+import type { KeysTaken as _synod_v1_KeysTaken, KeysTaken__Output as _synod_v1_KeysTaken__Output } from '../../synod/v1/KeysTaken.js';
 
 export interface SessionResponse {
   'welcome'?: (_synod_v1_Welcome | null) | undefined;
@@ -16,7 +17,8 @@ export interface SessionResponse {
   'tailLogs'?: (_synod_v1_TailLogs | null) | undefined;
   'evictions'?: (_synod_v1_Evictions | null) | undefined;
   'journalAnswers'?: (_synod_v1_JournalAnswers | null) | undefined;
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers" | undefined;
+  'keysTaken'?: (_synod_v1_KeysTaken | null) | undefined;
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken" | undefined;
 }
 
 export interface SessionResponse__Output {
@@ -27,5 +29,6 @@ export interface SessionResponse__Output {
   'tailLogs'?: (_synod_v1_TailLogs__Output | null);
   'evictions'?: (_synod_v1_Evictions__Output | null);
   'journalAnswers'?: (_synod_v1_JournalAnswers__Output | null);
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers";
+  'keysTaken'?: (_synod_v1_KeysTaken__Output | null);
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken";
 }

@@ -11,6 +11,8 @@ export interface Welcome {
   'base'?: (number | string | Long) | undefined;
   'knowsReady'?: (boolean) | undefined;
   'copiesOutput'?: (boolean) | undefined;
+  'takesReportsWithWrites'?: (boolean) | undefined;
+  '_takesReportsWithWrites'?: "takesReportsWithWrites" | undefined;
 }
 
 export interface Welcome__Output {
@@ -21,4 +23,6 @@ export interface Welcome__Output {
   'base': (string);
   'knowsReady': (boolean);
   'copiesOutput': (boolean);
+  'takesReportsWithWrites'?: (boolean);
+  '_takesReportsWithWrites'?: "takesReportsWithWrites";
 }

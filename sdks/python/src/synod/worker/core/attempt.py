@@ -153,6 +153,8 @@ class Attempt:
             _inline_result_max_bytes(self.assignment),
             (task.payload_ref.sha256, task.payload_ref.size_bytes) if task.HasField("payload_ref") else None,
             _stored_results(self.assignment.part) if self.assignment.HasField("part") else (),
+            self.assignment.key_is_free,
+            self.assignment.was_only_deferred,
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

@@ -36,6 +36,18 @@ class Sources(NamedTuple):
     """The directories that hold the application's code."""
 
 
+class Needs(NamedTuple):
+    """What an application asks of the supervisor. Only Celery's differ from the defaults (ADR 0094)."""
+
+    may_prefetch: bool = True
+    watched_queue: str | None = None
+    """The queue in which the handlers would look up their jobs' unique keys."""
+    journaled_handlers: frozenset[str] = frozenset()
+    """The handlers that do all their work in steps with `retry`, so that a crash elsewhere only loses the attempt."""
+    start_recording_handlers: frozenset[str] = frozenset()
+    """The handlers that begin with a journal write, which the reports of earlier attempts can join."""
+
+
 class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
     async_handlers: set[str]
@@ -51,6 +63,8 @@ class Ready(NamedTuple):
     stop_signal: int | None = None
     """The signal that stops a handler, if the handlers don't watch their contexts."""
     soft_shutdown_seconds: float = 0
+    needs: tuple[Any, ...] = ()
+    """The fields of `Needs`."""
 
 
 class Connected(NamedTuple):
@@ -110,6 +124,10 @@ class Run(NamedTuple):
     """The hash and the size of a payload that is in the value store."""
     stored_results: tuple[tuple[str, int | None, tuple[str, int]], ...] = ()
     """For each stored result of an earlier step: the step, the index of its item, and the hash and the size."""
+    key_is_free: bool = False
+    """Whether a current session has shown that no job of the watched queue has this job's unique key."""
+    was_only_deferred: bool = False
+    """Whether the cluster has said that the job's earlier attempts were all given back or snoozed."""
 
 
 class Chunk(NamedTuple):

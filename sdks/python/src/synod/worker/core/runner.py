@@ -10,6 +10,7 @@ from synod._journal.entries import ValueProblem
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.core.events import Events
+from synod.worker.core.messages import Needs
 from synod.worker.core.open_tries import fail_open_tries
 from synod.worker.core.output.attempt_log import AttemptLog, RecentLogs
 from synod.worker.core.pool import Pool
@@ -40,6 +41,7 @@ class Runner:
         capacity: int,
         safeguards: Collection[SupervisorSafeguard],
     ) -> None:
+        self.needs = Needs()
         self._pool = pool
         self._lease = lease
         self._outbox = outbox
@@ -86,6 +88,9 @@ class Runner:
             self._record_tries(attempt, writes, end)
             end = yield
             assert end is not None, "the last answer resumes its attempt with an end"
+
+        if end.error_type == outcome.CRASH and attempt.assignment.spec.handler.handler in self.needs.journaled_handlers:
+            end = outcome.lost(end.message)
 
         if attempt.large_value is not None and outcome.names_large_value(end):
             self._store(attempt, attempt.large_value, end)
@@ -143,11 +148,24 @@ class Runner:
             self._waiting = deque(sorted(self._waiting, key=lambda it: it.assignment.fencing_token))
             self.dispatch()
             return
+        successor = self._waiting[0] if self._waiting and self._outbox.joins_reports else None
         self.dispatch()
         self._resume(attempt, end)
+        if successor and self._records_start(successor):
+            # The report leaves with that journal write, or else with the next `sweep`.
+            return
         # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
         if len(self._waiting) <= self._capacity:
             self._outbox.flush()
+
+    def _records_start(self, attempt: Attempt) -> bool:
+        handler = attempt.assignment.spec.handler.handler
+        return attempt.started_at_ms is not None and handler in self.needs.start_recording_handlers
+
+    def keys_taken(self, keys: Collection[str]) -> None:
+        for attempt in self.attempts():
+            if attempt.assignment.spec.unique_key in keys:
+                attempt.assignment.key_is_free = False
 
     def attempts(self) -> Collection[Attempt]:
         return self._lives.keys()
@@ -197,6 +215,7 @@ class Runner:
                 )
         self.stop([ref for ref in welcome.outdated if ref not in spared], "outdated", grace=False)
         self._lease.welcomed()
+        self._outbox.joins_reports = welcome.takes_reports_with_writes and bool(self.needs.start_recording_handlers)
         for child in self._pool.children:
             child.welcomed()
         if welcome.cluster_id != self._cluster_id:
@@ -207,6 +226,10 @@ class Runner:
     def set_session_current(self, is_current: bool) -> None:
         """No step starts without a current session, because its job may have been cancelled meanwhile."""
         self._lease.is_session_current = is_current
+        if not is_current:
+            # The next session doesn't name the keys that are taken meanwhile.
+            for attempt in self.attempts():
+                attempt.assignment.key_is_free = False
         for child in self._pool.children:
             child.update_contact()
 
@@ -237,6 +260,10 @@ class Runner:
                 return
             if child := self._pool.least_loaded(attempt):
                 del self._waiting[index]
+                if attempt.assignment.key_is_free:
+                    # After a long silence, the assignment may be outdated although its session seems open.
+                    longest_gap = self._lease.longest_gap(time.monotonic())
+                    attempt.assignment.key_is_free = longest_gap < attempt.nominal_lease_seconds
                 child.run(attempt)
             elif self._pool.has_room:
                 # The room is in processes whose event loops are blocked. A later attempt may need only a thread.

@@ -160,7 +160,8 @@ class Supervisor:
             features.append("moreHandlers")
         # Prefetched attempts would start in the added processes, beyond the capacity. While a process is replaced,
         # they would wait for its imports, and be given back as lost.
-        if self._most_processes <= self._options.processes and not self._options.replaces_processes:
+        has_fixed_processes = self._most_processes <= self._options.processes and not self._options.replaces_processes
+        if has_fixed_processes and self._runner.needs.may_prefetch:
             features.append("prefetch")
         return wire.Hello(
             worker_id=self._options.worker_id,
@@ -175,6 +176,7 @@ class Supervisor:
             host=socket.gethostname(),
             held=self._runner.held(),
             assists_copies=True,
+            watched_queue=self._runner.needs.watched_queue,
         )
 
     def welcomed(self, welcome: wire.Welcome, address: str) -> None:
@@ -193,6 +195,8 @@ class Supervisor:
                 self._runner.stop(response.cancellations.without_grace, "cancelled", grace=False)
                 spared = self._spared(response.cancellations.lost)
                 self._runner.stop([ref for ref in response.cancellations.attempts if ref not in spared], "cancelled")
+            case "keys_taken":
+                self._runner.keys_taken(set(response.keys_taken.keys))
             case "evictions":
                 self._runner.stop(response.evictions.attempts, "evicted")
             case "tail_logs":
@@ -301,6 +305,7 @@ class Supervisor:
 
     def _child_ready(self, ready: messages.Ready) -> None:
         self._labels = self._options.labels | ready.labels
+        self._runner.needs = messages.Needs(*ready.needs)
         if self._options.reload and not self._announce(ready.queue_by_handler):
             return
         self._queue_by_handler = ready.queue_by_handler

@@ -39,7 +39,9 @@ class Assignment(Message):
     overtakes: bool
     values: bool
     inline_result_max_bytes: int
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ...) -> None: ...
+    key_is_free: bool
+    was_only_deferred: bool
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ..., key_is_free: bool | None = ..., was_only_deferred: bool | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -222,7 +224,8 @@ class Hello(Message):
     assists_copies: bool
     welcome_timeout_ms: int
     stopped_handlers: Sequence[StoppedHandler]
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ...) -> None: ...
+    watched_queue: str
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
@@ -335,7 +338,12 @@ class JournalWrite(Message):
 
 class JournalWrites(Message):
     writes: Sequence[JournalWrite]
-    def __init__(self, *, writes: Sequence[JournalWrite] | None = ...) -> None: ...
+    reports: Reports
+    def __init__(self, *, writes: Sequence[JournalWrite] | None = ..., reports: Reports | None = ...) -> None: ...
+
+class KeysTaken(Message):
+    keys: Sequence[str]
+    def __init__(self, *, keys: Sequence[str] | None = ...) -> None: ...
 
 class LogTime(Message):
     position: int
@@ -493,7 +501,8 @@ class SessionResponse(Message):
     tail_logs: TailLogs
     evictions: Evictions
     journal_answers: JournalAnswers
-    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ..., journal_answers: JournalAnswers | None = ...) -> None: ...
+    keys_taken: KeysTaken
+    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ..., journal_answers: JournalAnswers | None = ..., keys_taken: KeysTaken | None = ...) -> None: ...
 
 class Signal(Message):
     rejected: bool
@@ -616,7 +625,8 @@ class Welcome(Message):
     base: int
     knows_ready: bool
     copies_output: bool
-    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ..., copies_output: bool | None = ...) -> None: ...
+    takes_reports_with_writes: bool
+    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ..., copies_output: bool | None = ..., takes_reports_with_writes: bool | None = ...) -> None: ...
 
 class WorkerLoad(Message):
     running: int
@@ -656,6 +666,7 @@ DUPLICATE_POLICY_UNSPECIFIED: int
 DUPLICATE_POLICY_KEEP: int
 DUPLICATE_POLICY_REPLACE: int
 DUPLICATE_POLICY_DROP: int
+DUPLICATE_POLICY_ALLOW: int
 EXECUTION_MODE_UNSPECIFIED: int
 EXECUTION_MODE_ONE_LIVE_HOLDER: int
 EXECUTION_MODE_AT_LEAST_ONCE: int

@@ -53,6 +53,8 @@ class ClusterStore:
         self.version = run.journal_version
         self.has_clean_up = run.has_clean_up
         self.cleans_up = run.cleans_up
+        self.key_is_free = run.key_is_free
+        self.was_only_deferred = run.was_only_deferred
         self.skipped_back_off_ms = 0.0
         self.entries: Sequence[Entry] = ()
         self._key = run.key

@@ -22,6 +22,10 @@ class JournalOutbox:
         self._sequence = 0
 
     @property
+    def has_unsent(self) -> bool:
+        return bool(self._waiting)
+
+    @property
     def oldest_in_flight(self) -> int | None:
         """The lowest sequence number that awaits its answer."""
         return next(iter(self._in_flight), None)

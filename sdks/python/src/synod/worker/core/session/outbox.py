@@ -17,6 +17,8 @@ class Outbox:
         self.due = asyncio.Event()
         """Set when the session should look for something to send."""
         self.journal = JournalOutbox(self.due)
+        self.joins_reports = False
+        """Whether reports travel in the message of journal writes, so that both share a log entry."""
         self._waiting: dict[int, wire.AttemptReport] = {}
         self._in_flight: dict[int, list[wire.AttemptReport]] = {}
         self._sequence = 0
@@ -40,6 +42,16 @@ class Outbox:
     def next_batch(self) -> wire.Reports | None:
         if not self._waiting or len(self._in_flight) >= _MAX_BATCHES_IN_FLIGHT:
             return None
+        return self._take_batch()
+
+    def next_writes(self) -> wire.JournalWrites | None:
+        """Joined reports ignore the limit on batches, because no start may overtake the end that has freed its slot."""
+        writes = self.journal.next_batch()
+        if writes and self.joins_reports and self._waiting and not self.journal.has_unsent:
+            writes.reports.CopyFrom(self._take_batch())
+        return writes
+
+    def _take_batch(self) -> wire.Reports:
         reports = []
         size_bytes = 0
         for token in list(self._waiting)[:_MAX_BATCH_REPORTS]:

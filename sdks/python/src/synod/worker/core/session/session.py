@@ -171,7 +171,7 @@ class Session:
                 request = wire.SessionRequest(output_written=wire.OutputWritten(attempts=unannounced))
                 unannounced.clear()
                 await stream.write(request)
-            elif writes := self._outbox.journal.next_batch():
+            elif writes := self._outbox.next_writes():
                 # These precede the reports, because the cluster takes no write from an attempt that has ended.
                 await stream.write(wire.SessionRequest(journal_writes=writes))
             elif batch := self._outbox.next_batch():

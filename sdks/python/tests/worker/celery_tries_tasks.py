@@ -1,0 +1,61 @@
+"""A Celery application without a result backend. Its tasks note their runs and failures in the file `notes`."""
+
+import os
+import time
+from pathlib import Path
+from typing import Any
+
+from celery import Celery, signals
+from celery.worker.request import Request
+
+app = Celery("tries", broker="synod://", set_as_current=False)
+app.conf.broker_transport = "synod.celery:Transport"
+app.conf.worker_prefetch_multiplier = int(os.environ.get("PREFETCH_MULTIPLIER", "4"))
+
+
+def note(task_id: str, event: str) -> None:
+    with open("notes", "a") as file:
+        file.write(f"{task_id} {event}\n")
+
+
+@signals.task_failure.connect
+def note_failure(task_id: str, exception: BaseException, **_: object) -> None:
+    note(task_id, type(exception).__name__)
+
+
+@signals.task_revoked.connect
+def note_revocation(request: Any, **_: object) -> None:
+    note(request.id, "revoked")
+
+
+def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = None) -> None:
+    note(self.request.id, "redelivered" if self.request.delivery_info["redelivered"] else "ran")
+    if revokes:
+        app.control.revoke(revokes)
+    while not Path(gate).exists():
+        time.sleep(0.02)
+    if self.request.retries < retries:
+        raise self.retry(countdown=0)
+
+
+app.task(name="early", bind=True)(_work)
+app.task(name="late", bind=True, acks_late=True)(_work)
+app.task(name="limited", bind=True, acks_late=True, rate_limit="2/s")(_work)
+
+
+class FaultyRequest(Request):
+    def on_failure(self, *args: Any, **kwargs: Any) -> None:
+        super().on_failure(*args, **kwargs)
+        note(self.id, "on_failure")
+        raise RuntimeError("a bug in the application")
+
+    def on_timeout(self, soft: bool, timeout: float) -> None:
+        note(self.id, "on_timeout")
+
+
+@app.task(name="overrun", bind=True, time_limit=1, Request=FaultyRequest)
+def overrun(self: Any) -> None:
+    try:
+        time.sleep(600)
+    finally:
+        note(self.request.id, "finally")

@@ -1,0 +1,274 @@
+"""What a Celery task costs, and what becomes of it under kills and beside version 0.5.
+
+SYNOD_TEST_CELERY_TASKS=2000 is the long form of the test with kills.
+"""
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import urllib.request
+import uuid
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from datetime import timedelta
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+import pytest
+
+import synod
+from synod.celery._messages import TaskMessage
+from synod.celery._transport import publisher
+from synod.errors import FieldViolation
+from synod.models import Job
+from synod.testing.cluster import LocalCluster
+from synod.worker.core.supervisor import _SWEEP_INTERVAL_SECONDS
+
+from . import celery_tries_tasks as tasks
+from .celery_tries_tasks import app
+from .harness import Harness, exit_status, until
+
+VERSION_0_5 = "2cca7651f3ff0fdfdb02dc73d397f8c0de6e5491"
+BACKLOG = 200
+
+
+class Project(Harness):
+    def __init__(self, cluster: LocalCluster, directory: Path) -> None:
+        super().__init__(cluster, directory)
+        self.queue = uuid.uuid4().hex
+        self._url = cluster.http_urls[0]
+        shutil.copy(Path(tasks.__file__), directory)
+        (directory / "notes").touch()
+
+    def start_worker(self, *arguments: str, **variables: str) -> subprocess.Popen[bytes]:
+        with patch.dict(self._environment, variables):
+            worker = self.spawn("--celery=celery_tries_tasks:app", f"--queues={self.queue}", *arguments)
+        return self.await_registration(worker)
+
+    def send(self, name: str, task_id: str | None = None, **kwargs: object) -> str:
+        return str(app.send_task(name, kwargs=kwargs, task_id=task_id, queue=self.queue).id)
+
+    def send_backlog(self, names: list[str]) -> list[str]:
+        messages: list[TaskMessage] = []
+        token = publisher.set(messages.append)
+        task_ids = [self.send(name) for name in names]
+        publisher.reset(token)
+        self.client.submit_many([message.job_spec() for message in messages])
+        return task_ids
+
+    def run_sender(self, code: str, **variables: str) -> None:
+        program = f"from celery_tries_tasks import app; app.conf.task_default_queue = {self.queue!r}; {code}"
+        subprocess.check_call([sys.executable, "-c", program], cwd=self.directory, env=self._environment | variables)
+
+    def notes(self) -> dict[str, list[str]]:
+        notes = defaultdict(list)
+        for line in (self.directory / "notes").read_text().split("\n")[:-1]:
+            task_id, event = line.split()
+            notes[task_id].append(event)
+        return notes
+
+    def await_notes(self, tasks: int) -> None:
+        until(lambda: len(self.notes()) >= tasks)
+
+    def finished_jobs(self) -> list[Job]:
+        until(lambda: not self.client.count(queue=self.queue, states=["waiting", "ready", "assigned", "running"]).total)
+        return list(self.client.list(queue=self.queue))
+
+    def metric(self, pattern: str) -> int:
+        with urllib.request.urlopen(f"{self._url}/metrics") as response:
+            values = re.findall(rf"^{pattern}\S* (\d+)$", response.read().decode(), re.MULTILINE)
+        assert values
+        return sum(map(int, values))
+
+
+@contextmanager
+def open_project(cluster: LocalCluster, directory: Path) -> Iterator[Project]:
+    with closing(Project(cluster, directory)) as project:
+        previous = synod.set_default_client(project.client)
+        try:
+            yield project
+        finally:
+            synod.set_default_client(previous)
+
+
+@pytest.fixture
+def project(worker_cluster: LocalCluster, tmp_path: Path) -> Iterator[Project]:
+    with open_project(worker_cluster, tmp_path) as project:
+        yield project
+
+
+def count_prefetched(jobs: list[Job]) -> int:
+    """Counts the jobs that a worker with one slot got before the previous job had ended."""
+    attempts = sorted((job.attempts[0] for job in jobs), key=lambda attempt: attempt.fencing_token)
+    return sum(
+        1 for first, second in pairwise(attempts) if first.finished_at and second.assigned_at < first.finished_at
+    )
+
+
+@pytest.mark.parametrize(("name", "writes"), [("early", 1), ("late", 0)])
+def test_a_task_costs_no_request_and_a_prefetched_one_no_entry_for_its_start(
+    project: Project, name: str, writes: int
+) -> None:
+    project.start_worker()
+    project.send(name, gate="release")
+    project.await_notes(1)
+    project.send_backlog([name] * BACKLOG)
+    counters = ["synod_http_requests_total", "synod_log_applied_slot"]
+    started_at = time.monotonic()
+    before = {counter: project.metric(counter) for counter in counters}
+    project.release()
+    project.await_notes(1 + BACKLOG)
+    requests, entries = (project.metric(counter) - before[counter] for counter in counters)
+    sweeps = (time.monotonic() - started_at) / _SWEEP_INTERVAL_SECONDS
+
+    jobs = project.finished_jobs()
+    prefetched = count_prefetched(jobs)
+    given_back = sum(len(job.attempts) - 1 for job in jobs)
+    print(f"{requests} requests and {entries} entries, with {prefetched} tasks prefetched and {given_back} given back")
+    assert set(map(tuple, project.notes().values())) == {("ran",)}
+    journal = project.client.get(jobs[0].job_id).journal
+    assert len(journal.entries if journal else ()) == writes
+    # A worker makes a few requests when it starts.
+    assert requests < 0.1 * BACKLOG
+    # As for native jobs, each sweep may report starts, and the leader sometimes prefetches in an entry of its own.
+    overhead = sweeps + prefetched / 2 + 2 * given_back + 0.1 * BACKLOG
+    assert entries < BACKLOG + writes * (BACKLOG - prefetched) + overhead
+
+
+def test_a_prefetch_multiplier_of_1_turns_prefetching_off(project: Project) -> None:
+    project.send_backlog(["late"] * 40)
+    project.send("late", gate="release")
+    last = project.send("late")
+    project.start_worker(PREFETCH_MULTIPLIER="1")
+    project.await_notes(41)
+    (job,) = project.client.list(unique_key=last)
+    assert not job.attempts
+    project.release()
+    project.finished_jobs()
+
+
+def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: Project) -> None:
+    later, prefetched, retried = (uuid.uuid4().hex for _ in range(3))
+    app.control.revoke(later)
+    project.send("late", later)
+    project.send("late", retried, retries=1, revokes=retried)
+    project.send_backlog(["late"] * 40)
+    project.send("late", revokes=prefetched)
+    project.send("late", prefetched)
+    project.start_worker()
+    until(lambda: project.notes()[prefetched])
+    project.finished_jobs()
+    notes = project.notes()
+    assert [notes[later], notes[prefetched], notes[retried]] == [["revoked"], ["revoked"], ["ran", "revoked"]]
+
+
+def test_a_task_that_has_waited_for_its_rate_limit_is_not_redelivered(project: Project) -> None:
+    project.send_backlog(["limited"] * 3)
+    project.start_worker()
+    project.finished_jobs()
+    assert list(project.notes().values()) == [["ran"]] * 3
+
+
+def test_a_hard_limit_unwinds_the_task_and_reaches_both_methods_of_its_request(project: Project) -> None:
+    task_id = project.send("overrun")
+    project.start_worker()
+    (job,) = project.finished_jobs()
+    assert job.attempts[-1].error_type == "TimeLimitExceeded"
+    assert project.notes()[task_id] == ["finally", "TimeLimitExceeded", "on_failure", "on_timeout"]
+
+
+@pytest.mark.parametrize(
+    "refusal",
+    [
+        synod.ConflictError("upgrade all coordinators", reason="FEATURE_LEVEL_TOO_LOW"),
+        synod.InvalidArgumentError("invalid", violations=[FieldViolation("on_duplicate", "is unknown")]),
+    ],
+)
+def test_an_older_cluster_is_asked_once_and_gets_every_task(project: Project, refusal: Exception) -> None:
+    submit = project.client.submit
+
+    def submit_as_before(spec: Any) -> str:
+        if "on_duplicate" in spec:
+            raise refusal
+        return submit(spec)
+
+    with patch.object(project.client, "submit", side_effect=submit_as_before) as calls:
+        project.send("early", project.send("early"))
+    assert sum("on_duplicate" in call.args[0] for call in calls.call_args_list) == 1
+    assert project.client.count(queue=project.queue).total == 2
+
+
+def test_version_0_5_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project: Project) -> None:
+    command = ["git", "archive", "--prefix=released/", f"{VERSION_0_5}:sdks/python/src"]
+    archive = subprocess.run(command, cwd=Path(__file__).parents[4], capture_output=True, check=False)
+    if archive.returncode != 0:
+        pytest.skip("this clone lacks the commit of version 0.5")
+    subprocess.run(["tar", "x"], input=archive.stdout, cwd=project.directory, check=True)
+    released = str(project.directory / "released")
+    project.client.queues.set(project.queue, lost_after=timedelta(seconds=5))
+    project.run_sender(
+        "app.control.revoke('revoked-by-0.5');"
+        "app.send_task('early', ['release'], task_id='early');"
+        "app.send_task('late', ['release', 1], task_id='late');"
+        "app.send_task('early', countdown=3600, task_id='sent-by-0.5')",
+        PYTHONPATH=released,
+    )
+    old = project.start_worker("--concurrency=4", PYTHONPATH=released)
+    shared = [project.send("late", retries=1)]
+    project.await_notes(3)
+    project.start_worker()
+    shared += [project.send(name, retries=1) for name in ["early", "late"] * 10]
+    until(lambda: project.client.count(queue=project.queue, states=["succeeded"]).total == len(shared))
+
+    old.kill()
+    exit_status(old)
+    project.release()
+    project.send("late", "revoked-by-0.5")
+    (delayed,) = project.client.list(unique_key="sent-by-0.5")
+    project.client.retry(delayed.job_id)
+    project.finished_jobs()
+    assert project.notes() == {
+        **{task_id: ["ran", "ran"] for task_id in shared},
+        "early": ["ran", "WorkerLostError"],
+        "late": ["ran", "redelivered", "ran"],
+        "sent-by-0.5": ["ran"],
+        "revoked-by-0.5": ["revoked"],
+    }
+
+
+def test_kills_of_workers_and_leaders_lose_no_task_and_repeat_only_those_with_acks_late(tmp_path: Path) -> None:
+    count = int(os.environ.get("SYNOD_TEST_CELERY_TASKS", "200"))
+    rounds, slots = 1 + count // 1_000, 2
+    with LocalCluster(coordinators=3, agents=0) as cluster, open_project(cluster, tmp_path) as project:
+        task_ids = project.send_backlog(["early", "late"] * count)
+        stride = len(task_ids) // (2 * rounds + 1)
+        # A worker that comes back under its id shows at once that its attempts are lost.
+        arguments = ["--celery=celery_tries_tasks:app", f"--queues={project.queue}", f"--processes={slots}", "--id=w"]
+        for number in range(rounds):
+            worker = project.spawn(*arguments)
+            project.await_notes((2 * number + 1) * stride)
+            os.kill(cluster.pids[project.client.cluster_status().leader_id], signal.SIGKILL)
+            project.await_notes((2 * number + 2) * stride)
+            worker.kill()
+            exit_status(worker)
+        project.spawn(*arguments)
+        project.await_notes(len(task_ids))
+        jobs = project.finished_jobs()
+
+    notes = project.notes()
+    failed = [job for job in jobs if job.state != "succeeded"]
+    print(f"{len(failed)} tasks failed, and {sum('redelivered' in it for it in notes.values())} were redelivered")
+    assert all(lost <= slots for lost in Counter(job.attempts[-2].worker_incarnation for job in failed).values())
+    assert all("WorkerLostError" in notes[job.spec["unique_key"]] for job in failed)
+    for early in task_ids[::2]:
+        assert notes[early] in (["ran"], ["ran", "WorkerLostError"], ["WorkerLostError"])
+    for late in task_ids[1::2]:
+        assert notes[late][0] in ("ran", "redelivered")
+        assert set(notes[late][1:]) <= {"redelivered"}
