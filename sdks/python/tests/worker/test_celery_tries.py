@@ -137,8 +137,8 @@ def test_a_task_costs_no_request_and_a_prefetched_one_no_entry_for_its_start(
     assert len(journal.entries if journal else ()) == writes
     # A worker makes a few requests when it starts.
     assert requests < 0.1 * BACKLOG
-    # As for native jobs, each sweep may report starts, and the leader sometimes prefetches in an entry of its own.
-    overhead = sweeps + prefetched / 2 + 2 * given_back + 0.1 * BACKLOG
+    # As for native jobs, each sweep may report starts, and the leader sometimes assigns in an entry of its own.
+    overhead = sweeps + 2 * given_back + 0.2 * BACKLOG
     assert entries < BACKLOG + writes * (BACKLOG - prefetched) + overhead
 
 

@@ -53,7 +53,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     propose: kernel.proposeAsLeader,
   });
   const placer = new SubmissionPlacer({ plannerLoop, planner, view, component: kernel.component });
-  const refiller = new SlotRefiller({ plannerLoop, component: kernel.component });
+  const refiller = new SlotRefiller({ plannerLoop, prefetch, component: kernel.component });
   kernel.amendProposals((commands) => refiller.amend(commands));
   kernel.amendProposals((commands) => placer.amend(commands));
   workers.onAvailable(() => plannerLoop.wake());

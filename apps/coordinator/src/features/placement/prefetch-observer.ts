@@ -62,7 +62,8 @@ export class PrefetchObserver implements PrefetchView {
     if (active !== undefined) this.active.set(jobId, { kind: kindOf(active), attempt: active.attempt });
   }
 
-  private reported(workerId: string, report: AttemptReport): void {
+  /** Counts an attempt's end only the first time that it is passed in. */
+  reported(workerId: string, report: AttemptReport): void {
     const active = this.active.get(report.jobId);
     if (report.end === undefined || active?.attempt !== report.attempt) return;
     this.active.delete(report.jobId);

@@ -5,9 +5,11 @@ import { isEncoded } from '../../kernel/commands/outgoing-command.js';
 import type { OutgoingCommand } from '../../kernel/commands/outgoing-command.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { PlannerLoop } from './planner-loop.js';
+import type { PrefetchObserver } from './prefetch-observer.js';
 
 export interface SlotRefillerModules {
   readonly plannerLoop: Pick<PlannerLoop, 'wantsRefills' | 'planRefill'>;
+  readonly prefetch?: Pick<PrefetchObserver, 'reported'>;
   readonly component: Pick<Component, 'fail'>;
 }
 
@@ -41,6 +43,8 @@ export class SlotRefiller {
       const { body } = envelope;
       if (body.type !== 'reportAttempts' || !body.reports.some(freesSlot)) continue;
       ends.push(...body.reports.filter(freesSlot));
+      // Otherwise these ends would deepen the prefetching only after the refill, which takes a log entry of its own.
+      for (const report of body.reports) this.modules.prefetch?.reported(body.workerId, report);
       last = { index, envelope, body };
     }
     if (last === undefined) return undefined;
