@@ -246,7 +246,8 @@ def test_version_0_5_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project
 def test_kills_of_workers_and_leaders_lose_no_task_and_repeat_only_those_with_acks_late(tmp_path: Path) -> None:
     count = int(os.environ.get("SYNOD_TEST_CELERY_TASKS", "200"))
     rounds, slots = 1 + count // 1_000, 2
-    with LocalCluster(coordinators=3, agents=0) as cluster, open_project(cluster, tmp_path) as project:
+    cluster = LocalCluster(coordinators=3, agents=0, args=["--restart"])
+    with cluster, open_project(cluster, tmp_path) as project:
         task_ids = project.send_backlog(["early", "late"] * count)
         stride = len(task_ids) // (2 * rounds + 1)
         # A worker that comes back under its id shows at once that its attempts are lost.

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { hasUniqueKey } from '@synod/jobs';
 import type { JobId, JobRecord, MailboxMessage } from '@synod/jobs';
 import type { CheckedEntry } from './entry-checks.js';
 import type { JobChange, LogEntry } from './job-changes.js';
@@ -39,10 +40,10 @@ function heirsOf({ jobId, spec }: JobRecord, { applied, handlerJobs }: CheckedEn
   const hasSucceeded = applied.events.some(
     (event) => event.type === 'jobFinished' && event.jobId === jobId && event.state === 'succeeded',
   );
-  if (!hasSucceeded || spec.uniqueKey === undefined) return [];
+  if (!hasSucceeded || !hasUniqueKey(spec)) return [];
   return handlerJobs
     .map(({ after }) => after)
-    .filter((job) => job.jobId !== jobId && job.spec.uniqueKey === spec.uniqueKey);
+    .filter((job) => job.jobId !== jobId && hasUniqueKey(job.spec) && job.spec.uniqueKey === spec.uniqueKey);
 }
 
 function checkReceivedOnce({ before, after, wasRetried }: JobChange, passedOn: readonly Message[]): void {

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { hasUniqueKey } from '@synod/jobs';
 import type { Command, CommandEnd, CommandReply, JobEvent, JobId, JobRecord, JobSpec } from '@synod/jobs';
 import type { LogEntry } from './job-changes.js';
 
@@ -81,7 +82,7 @@ export class ReservedKeysModel {
 
   /** Follows a submission or a send that was answered with this job. */
   private answered(spec: JobSpec, jobId: JobId, isNew: boolean): void {
-    if (spec.uniqueKey === undefined) return;
+    if (!hasUniqueKey(spec)) return;
     if (isNew) {
       this.jobs.set(jobId, { jobId, spec, hasEnded: false });
       this.uncertainKeys.delete(keyOf(spec));
@@ -159,6 +160,6 @@ export class ReservedKeysModel {
   }
 }
 
-function keyOf({ queue, uniqueKey }: JobSpec): string {
-  return JSON.stringify([queue, uniqueKey]);
+function keyOf(spec: JobSpec): string {
+  return JSON.stringify([spec.queue, hasUniqueKey(spec) ? spec.uniqueKey : undefined]);
 }

@@ -57,10 +57,10 @@ class Delivery:
                 value, info, runtime, text = trace.trace_task(self._task, request.id, args, kwargs, fields)
         except synod.Cancelled:
             raise
-        except (SystemExit, KeyboardInterrupt) as error:
-            return self.report_crash(f"the task raised {error!r}", 0)
         except BaseException as error:
             # The tracer stores no result for errors such as asyncio's CancelledError, and leaves them to the pool.
+            if isinstance(error, SystemExit | KeyboardInterrupt) or not self._can_store(error):
+                return self.report_crash(f"the task raised {error!r}", 0)
             return self._report_failure(error)
         _call_back(request.on_success, (True, value, runtime) if info else (False, text, runtime))
         return None if info is None or info.state == states.IGNORED else info.retval
@@ -95,6 +95,10 @@ class Delivery:
             # The task has handled the signal, and the outcome that it has stored stays.
             context = Context(request.request_dict)
             signals.task_revoked.send(self._task, request=context, terminated=True, signum=signal_number, expired=False)
+
+    def _can_store(self, error: BaseException) -> bool:
+        """Older versions of Celery encode only an `Exception`, and would leave the task pending after any other."""
+        return isinstance(error, Exception) or self._task.backend.encode_result(error, states.FAILURE) is not error
 
     def _report_failure(self, error: BaseException) -> BaseException:
         try:
