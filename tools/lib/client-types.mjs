@@ -50,7 +50,7 @@ const ENUMS = {
 const RESULTS = {
   AccessReport: { from: 'GetAccessReportResponse' },
   AccessToken: {},
-  Attempt: { optional: ['resultRef', 'outputs'] },
+  Attempt: { optional: ['resultRef', 'outputs', 'progressValue'] },
   AuditRecord: {},
   AwaitedRun: {},
   Backlog: { optional: ['limitedBy'] },
@@ -111,7 +111,7 @@ const RESULTS = {
     types: { spec: 'JobSpec & { readonly queue: string }' },
   },
   JobCounts: { from: 'CountJobsResponse', optional: ['notKept'] },
-  JobEvent: { from: 'Event', optional: ['parent', 'part'] },
+  JobEvent: { from: 'Event', optional: ['parent', 'part', 'job', 'waitsUntilMs'] },
   JobLines: {
     from: 'GetJobLinesResponse',
     optional: ['fromCursor', 'toCursor'],

@@ -9,7 +9,7 @@ import protobuf from 'protobufjs';
  */
 const READ =
   `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
-  Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
+  Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker RecordedOutcome
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ResetTimeResponse ShowPlacementResponse SimulatePlacementResponse
   GetDependentsResponse ListScheduleDaysResponse BackfillPlan GetCallerResponse GetAccessReportResponse SignalJobResponse SendMessageResponse AuditRecord PlanDefinitionsResponse`.split(
     /\s+/,
@@ -58,6 +58,7 @@ const ALWAYS_PRESENT = {
 const UNSET = {
   'AwaitedRun.jobState': undefined,
   'CalledJob.state': undefined,
+  'RecordedOutcome.finalState': undefined,
   'Event.jobState': undefined,
   'Event.attemptState': undefined,
   'ExecLimits.policy': 'require',

@@ -12,6 +12,8 @@ export const JOBS = [
       ['Standard input of a command', bytes(WIRE, 'PAYLOAD_MAX_BYTES')],
       ['Payload of a handler', bytes(WIRE, 'PAYLOAD_MAX_BYTES'), ...WITH_VALUE_STORE],
       ['Result of a job', bytes(WIRE, 'RESULT_MAX_BYTES'), ...WITH_VALUE_STORE],
+      ["The value in a handler's progress", bytes(WIRE, 'PROGRESS_VALUE_MAX_BYTES')],
+      ['A job that is attached to an event', bytes(WIRE, 'EVENT_JOB_MAX_BYTES'), '; a larger one is omitted'],
       ['Labels of a job', count(WIRE, 'LABELS_MAX')],
       ['Characters in the name of a label', count(WIRE, 'LABEL_NAME_MAX_CHARACTERS')],
       ['Characters in the value of a label', count(WIRE, 'LABEL_VALUE_MAX_CHARACTERS')],

@@ -127,7 +127,12 @@ export function createFeatures(
   const { memberKeys } = secretsKeys.exports;
   const secrets = kernel.createFeature('secrets', secretsFeature, { propose, keyring, memberKeys, makesPlainBackups });
   const { withSecretValues } = secrets.exports;
-  const workers = kernel.createFeature('workers', workersFeature, { propose, leaderHints, withSecretValues });
+  const workers = kernel.createFeature('workers', workersFeature, {
+    propose,
+    leaderHints,
+    withSecretValues,
+    outcomeSources: { eventLog: events.exports.log, findJob },
+  });
   const logs = kernel.createFeature('logs', logsFeature, {
     findJob,
     readChildren,

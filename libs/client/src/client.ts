@@ -644,8 +644,11 @@ export class SynodClient {
    * durable steps doesn't repeat the updates that it made before a wait: they are in the {@link logs} of its earlier
    * attempts.
    */
-  progress(jobId: string, { signal, quietBytes }: ProgressOptions = {}): AsyncIterableIterator<JobProgress> {
-    return readProgress(this.logs(jobId, { follow: true, children: false, ...(signal && { signal }) }), quietBytes);
+  progress(
+    jobId: string,
+    { signal, quietBytes, follow = true }: ProgressOptions = {},
+  ): AsyncIterableIterator<JobProgress> {
+    return readProgress(this.logs(jobId, { follow, children: false, ...(signal && { signal }) }), quietBytes);
   }
 
   /**

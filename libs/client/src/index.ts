@@ -205,7 +205,7 @@ export type {
 export type { DurableMiddleware, Middleware, MiddlewareContext } from './middleware/attempts.js';
 export { AttemptStopped, isFailure } from './middleware/outcome-errors.js';
 export type { Submission, SubmitMiddleware } from './middleware/submissions.js';
-export type { AttemptEvent, AttemptOutcome, WorkerEvents } from './worker/core/attempt-events.js';
+export type { AttemptEvent, AttemptOutcome, RecordedEvent, WorkerEvents } from './worker/core/attempt-events.js';
 export type { HandlerLogEntry, LogOutput } from './worker/core/log-output.js';
 export { readHttpResult } from './jobs/http-result.js';
 export { JobFailedError, resultOf } from './jobs/job-result.js';

@@ -34,6 +34,8 @@ export interface WatchOptions {
    * `changesOmitted` event.
    */
   readonly everyMs?: number | undefined;
+  /** If true, each event about a job has that job in `job`, with its payload and its attempts. */
+  readonly withJobs?: boolean | undefined;
   readonly signal?: AbortSignal;
 }
 

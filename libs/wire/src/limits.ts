@@ -10,6 +10,12 @@ export const PAYLOAD_MAX_BYTES = 256 * KIB;
 /** The maximum size of a result that is not in the value store. */
 export const RESULT_MAX_BYTES = 64 * KIB;
 
+/** The maximum size of the JSON value in a handler's progress. */
+export const PROGRESS_VALUE_MAX_BYTES = 4 * KIB;
+
+/** A larger job is not attached to its events. */
+export const EVENT_JOB_MAX_BYTES = MIB;
+
 /** The maximum size of a payload or a result in the value store. */
 export const VALUE_MAX_BYTES = 64 * MIB;
 /** The most data in one message of a value's upload or download. */

@@ -62,3 +62,20 @@ def test_a_test_client_counts_failures_but_not_snoozes() -> None:
     with pytest.raises(synod.JobFailedError):
         TestClient(flaky).run(flaky.job(None))
     assert seen == [(0, False), (0, False), (1, True)]
+
+
+def test_progress_carries_a_value_and_the_attempt_keeps_the_last_one() -> None:
+    @synod.task(name="count_rows")
+    def count_rows() -> None:
+        context = synod.current_context()
+        context.progress(0.1, value=0)
+        context.progress(0.5, "half", {"rows": 5})
+        context.progress(1)
+        with pytest.raises(ValueError, match="4098 bytes"):
+            context.progress(1, value="é" * 2048)
+
+    with TestClient(count_rows) as client:
+        job = client.wait(client.submit(count_rows.job()))
+        updates = [(update.text, update.value) for update in client.progress(job.job_id)]
+    assert updates == [("", 0), ("half", {"rows": 5}), ("", None)]
+    assert (job.state, job.attempts[0].progress_value) == ("succeeded", '{"rows":5}')

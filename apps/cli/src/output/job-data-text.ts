@@ -11,11 +11,12 @@ const MAX_LINES = 20;
 export function dataLines(job: Job, progress: ProgressMark | undefined): [string, string][] {
   const { jobId, spec, attempts, signal } = job;
   const { payload, payloadRef } = spec.handler ?? {};
-  const { result, resultRef } = attempts.at(-1) ?? {};
+  const { result, resultRef, progressValue } = attempts.at(-1) ?? {};
   const download = `synod job download ${jobId}`;
   const lines: [string, string][] = [
     ['payload', payloadRef ? storedText(payloadRef, `${download} --payload`) : bytesText(payload)],
     ['progress', progress === undefined ? '' : progressText(progress)],
+    ['reported', bytesText(Buffer.from(progressValue ?? JSON.stringify(progress?.value) ?? ''))],
     [
       'result',
       resultRef

@@ -164,6 +164,11 @@ export interface Attempt {
   readonly resultRef?: ValueRef | undefined;
   /** The outputs of a command that has succeeded. */
   readonly outputs?: readonly Output[];
+  /**
+   * The last value that the handler has reported with its progress, as JSON text. Unset until the attempt has
+   * finished.
+   */
+  readonly progressValue?: string | undefined;
 }
 
 /** An entry in the audit log: who did what, and from where. */
@@ -1055,6 +1060,13 @@ export interface JobEvent {
   readonly parent?: string | undefined;
   /** The step's name or the array task's index. */
   readonly part?: string | undefined;
+  /**
+   * If the watch has asked for jobs, the event's job as it is when the event is sent, which may be a later state.
+   * Unset if the job is gone or takes more than 1 MiB.
+   */
+  readonly job?: Job | undefined;
+  /** On a jobWaits event, when the wait ends, in Unix milliseconds. Unset if that is not known. */
+  readonly waitsUntilMs?: number | undefined;
 }
 
 /** A range of lines from a job's output. */

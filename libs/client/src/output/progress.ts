@@ -12,9 +12,11 @@ export interface JobProgress extends ProgressMark {
  * The longest line of output that can be a progress update. An unfinished line is no longer buffered once it exceeds
  * this length.
  */
-const MAX_LINE_CHARACTERS = 4_096;
+const MAX_LINE_CHARACTERS = 16_384;
 
 export interface ProgressOptions {
+  /** If false, the iteration ends after the updates so far. Defaults to true. */
+  readonly follow?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /**
    * Stop looking for progress updates once the job has written this many bytes of output without one. By default, there

@@ -1,4 +1,4 @@
-import type { WireAttemptEndInput, WireAttemptInput, WireJobSpec } from '@synod/wire';
+import type { WireAttemptEndInput, WireAttemptInput, WireJobSpec, WireRecordedOutcome } from '@synod/wire';
 import { reopenLastReceive } from './journals/test-mailbox.js';
 import { isCleaningUp, maxTriesOf, type FinalState, type TestJob } from './test-job.js';
 import { restartOutcome, snoozeOutcome, suspensionOutcome } from './test-snooze.js';
@@ -36,6 +36,17 @@ export function recordEnd(found: TestJob, attempt: WireAttemptInput, end: WireAt
   found.failedAttempts += 1;
   if (retryAdvice?.isFinal) return 'JOB_STATE_FAILED';
   return retryAdvice?.isRequested || isTriedAgain(spec, attempt, found.failedAttempts) ? 'start' : 'JOB_STATE_FAILED';
+}
+
+/** Returns what a cluster would tell the worker of an attempt that has just ended. */
+export function recordedOutcome({ job }: TestJob, attempt: WireAttemptInput): WireRecordedOutcome {
+  const hasEnded = job.finishedAtMs !== undefined && attempt === job.attempts.at(-1);
+  return {
+    fencingToken: String(attempt.fencingToken),
+    outcome: attempt.state,
+    finalState: hasEnded ? job.state : 'JOB_STATE_UNSPECIFIED',
+    finishedAtMs: String(hasEnded ? job.finishedAtMs : attempt.finishedAtMs),
+  } as WireRecordedOutcome;
 }
 
 function restartJob(found: TestJob, restart: WireAttemptEndInput['restart']): void {

@@ -25,7 +25,7 @@ import { AttemptEvents } from '../worker/core/attempt-events.js';
 import { AttemptRunner } from '../worker/core/runner.js';
 import type { Handler } from '../worker/handlers/context.js';
 import type { Safeguard } from '../worker/core/safeguard.js';
-import { recordEnd } from './attempt-ends.js';
+import { recordedOutcome, recordEnd } from './attempt-ends.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { clusterRules, type CheckedFilter } from './cluster-rules.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
@@ -513,12 +513,16 @@ export class TestJobs {
     const { hasReceivedInRound } = found.journal;
     const next = recordEnd(found, attempt, end);
     if (attempt.resultRef) attempt.result = this.values.get(attempt.resultRef.sha256 ?? '');
+    // The next attempt may end at once, and its event must not come first.
+    const runsAgain = next === 'start' || next === 'suspend';
+    if (runsAgain) this.events.emitRecorded(String(fencingToken), recordedOutcome(found, attempt));
     if (next === 'start' && end.restart && found.sharesKey) this.startNextRound(found, hasReceivedInRound);
     else if (next === 'start') this.start(jobId);
     else if (next === 'suspend') this.journals.suspend(found, end.suspendedOn ?? '');
     else if (next === 'JOB_STATE_FAILED') this.failAfterAttempt(found);
     else this.finish(jobId, next);
     if (next === 'suspend') this.passTurn(found);
+    if (!runsAgain) this.events.emitRecorded(String(fencingToken), recordedOutcome(found, attempt));
   }
 
   private startNextRound(restarted: TestJob, hasReceived: boolean): void {

@@ -1,6 +1,7 @@
-import { readEvent, type WireWatchEventsResponse } from '@synod/wire';
+import { readEvent, type WireEvent, type WireWatchEventsResponse } from '@synod/wire';
 import type { Calls } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
+import { jobFromWire } from '../convert/job.js';
 import { abortedError } from '../errors.js';
 import { toClientError } from '../connection/faults.js';
 import type { JobEvent } from '../generated/api-types.js';
@@ -46,7 +47,7 @@ export async function* watch(
         outage.reset();
         outdatedAt.clear();
         if (response.cursor !== '') cursor = response.cursor;
-        yield { fromNow, events: response.events.map(readEvent), cursor };
+        yield { fromNow, events: response.events.map(eventFromWire), cursor };
         fromNow = false;
       }
       calls.channels.moveOnFrom(coordinator);
@@ -69,6 +70,12 @@ export async function* watch(
   }
 }
 
+function eventFromWire(wire: WireEvent): JobEvent {
+  const job = wire.job ? jobFromWire(wire.job) : undefined;
+  const event: Omit<JobEvent, 'job'> = readEvent(job === undefined ? wire : { ...wire, job: null });
+  return job === undefined ? event : Object.assign(event, { job });
+}
+
 function openWatch(coordinator: Coordinator, options: WatchOptions): AsyncIterable<WireWatchEventsResponse> {
   const stream = coordinator.jobs.watchEvents({
     cursor: options.cursor ?? '',
@@ -78,6 +85,7 @@ function openWatch(coordinator: Coordinator, options: WatchOptions): AsyncIterab
     schedule: options.schedule,
     parent: options.parent,
     everyMs: options.everyMs,
+    withJobs: options.withJobs,
   });
   return readStream(stream, options.signal);
 }

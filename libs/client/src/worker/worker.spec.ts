@@ -604,3 +604,35 @@ describe('prefetching', () => {
     expect(started).toEqual(['j1']);
   });
 });
+
+it('a worker with a capacity of 0 gives an assignment back unstarted, and an older coordinator gets a new Hello', async () => {
+  const bench = new Bench();
+  const handler = jest.fn();
+  const worker = await start(bench, handler);
+  for (const wrong of [-1, 1.5, NaN, 10_001]) expect(() => worker.setCapacity(wrong)).toThrow('from 0 to 10000');
+  worker.setCapacity(0);
+  bench.assign(await bench.session(2), assignment(1));
+  await bench.until(() => bench.reports.length > 0);
+  expect(bench.reports[0]?.end?.errorType).toBe('notStarted');
+  expect(bench.events.slice(-2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
+  expect(handler).not.toHaveBeenCalled();
+  worker.setCapacity(20);
+  expect((await bench.session(3)).hello.capacity).toBe(20);
+});
+
+it('the recorded outcome is unknown if the coordinator names none, or the worker stops first', async () => {
+  const bench = new Bench();
+  const worker = await start(bench, () => 'done');
+  const recorded: string[] = [];
+  worker.on('recorded', ({ jobId, outcome }) => {
+    recorded.push(`${jobId} ${outcome}`);
+    bench.checkWaiters();
+  });
+  bench.assign(await bench.session(1), assignment(1));
+  await bench.until(() => recorded.length === 1);
+  bench.acknowledges = false;
+  bench.assign(await bench.session(1), assignment(2));
+  await bench.until(() => bench.reports.some(({ jobId, end }) => jobId === 'j2' && end));
+  await worker.stop({ graceMs: 0 });
+  expect(recorded).toEqual(['j1 unknown', 'j2 unknown']);
+});

@@ -144,6 +144,21 @@ export class SynodWorker {
       .catch((error: unknown) => this.session.finish(error ?? new Error('onStart threw')));
   }
 
+  /** How many attempts the worker runs concurrently. */
+  get capacity(): number {
+    return this.session.queue.usualCapacity;
+  }
+
+  /**
+   * Changes how many attempts the worker runs concurrently, from 0 to 10,000. No handler starts beyond the new capacity,
+   * and running handlers go on. With 0, the worker stays connected and takes no jobs.
+   * @throws SynodClientError `invalidArgument`
+   */
+  setCapacity(capacity: number): void {
+    checkCapacity(capacity, 0);
+    runOutsideAttempts(() => this.session.setCapacity(capacity));
+  }
+
   /** Calls `listener` whenever an attempt ends in that way. The worker doesn't wait for it, and warns if it throws. */
   on<Name extends keyof WorkerEvents>(name: Name, listener: (event: WorkerEvents[Name]) => unknown): this {
     this.events.on(name, listener);
@@ -185,11 +200,7 @@ export class SynodWorker {
 
 function checkOptions({ addresses, capacity, prefetch, handlers }: SessionOptions, maxBlockedMs: number): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
-  if (!Number.isInteger(capacity) || capacity < 1 || capacity > CAPACITY_MAX)
-    throw invalidOption(
-      'capacity',
-      `a worker's capacity is a whole number from 1 to ${CAPACITY_MAX}, not ${refusedValue(capacity)}`,
-    );
+  checkCapacity(capacity, 1);
   if (typeof prefetch !== 'boolean')
     throw invalidOption('prefetch', `prefetch is true or false, not ${refusedValue(prefetch)}`);
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
@@ -197,5 +208,13 @@ function checkOptions({ addresses, capacity, prefetch, handlers }: SessionOption
     throw invalidOption(
       'maxBlockedMs',
       `maxBlockedMs is a number of milliseconds, 0 or more, not ${refusedValue(maxBlockedMs)}`,
+    );
+}
+
+function checkCapacity(capacity: number, min: number): void {
+  if (!Number.isInteger(capacity) || capacity < min || capacity > CAPACITY_MAX)
+    throw invalidOption(
+      'capacity',
+      `a worker's capacity is a whole number from ${min} to ${CAPACITY_MAX}, not ${refusedValue(capacity)}`,
     );
 }

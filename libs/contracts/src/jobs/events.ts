@@ -71,6 +71,7 @@ function withDetails(wire: WireEventInput, event: JobEvent): WireEventInput | un
       wire.message = `lost attempts: ${event.lostAttempts}, drained: ${event.drainedAttempts}, failed: ${event.failedAttempts}`;
       return wire;
     case 'jobWaits':
+      if (event.untilMs !== 0) wire.waitsUntilMs = event.untilMs;
       wire.message = event.untilMs === 0 ? event.reason : `${event.reason}, until ${event.untilMs}`;
       return inState(wire, event.jobId, 'waiting');
     case 'jobReopened':

@@ -176,7 +176,12 @@ export function summaryOf(record: ShownJob): ShownJob {
   };
 }
 
-function endSummary({ resultRef: _resultRef, outputs: _outputs, ...end }: AttemptEnd): AttemptEnd {
+function endSummary({
+  resultRef: _resultRef,
+  outputs: _outputs,
+  progressValue: _value,
+  ...end
+}: AttemptEnd): AttemptEnd {
   return { ...end, result: '', stdoutTail: '', stderrTail: '' };
 }
 

@@ -9,7 +9,7 @@ import type {
   Journal,
   PartInput,
 } from '@synod/jobs';
-import { writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
+import { PROGRESS_VALUE_MAX_BYTES, writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
 import type {
   WireAssignment,
   WireAssignmentInput,
@@ -148,6 +148,9 @@ function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {
     // Keep the spread last: on Node 20, each property after a leading spread takes about a microsecond.
     ...(wire.errorType === '' ? {} : { errorType: wire.errorType.slice(0, ERROR_TYPE_MAX_CHARACTERS) }),
   };
+  // An invalid value is left out, because failing the attempt for it would repeat finished work.
+  const { progressValue } = wire;
+  if (progressValue && isProgressValue(progressValue)) Object.assign(end, { progressValue });
   if (problems.any) return invalidReportEnd(end, problems);
   if (outcome === 'succeeded' && (wire.resultRef || wire.outputs.length > 0)) return withStoredResults(end, wire);
   if (wire.waitsForValueStore && outcome === 'failed') return { waitsForValueStore: true, ...end };
@@ -158,6 +161,16 @@ function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {
   if (wire.snoozeMs === undefined || outcome !== 'failed') return end;
   // A snooze that is too long is shortened, because refusing the report would lose the attempt's outcome.
   return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
+}
+
+function isProgressValue(text: string): boolean {
+  if (Buffer.byteLength(text) > PROGRESS_VALUE_MAX_BYTES) return false;
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function withStoredResults(end: AttemptEnd, wire: WireAttemptEnd): AttemptEnd {

@@ -109,5 +109,5 @@ export class ReportOutbox {
 function sizeOf({ end }: WireAttemptReportInput): number {
   const tailBytes = (end?.stdoutTail?.length ?? 0) + (end?.stderrTail?.length ?? 0);
   const valueBytes = (end?.result?.length ?? 0) + (end?.restart?.payload?.length ?? 0);
-  return REPORT_FRAME_BYTES + valueBytes + (end?.message?.length ?? 0) + tailBytes;
+  return REPORT_FRAME_BYTES + valueBytes + (end?.message?.length ?? 0) + (end?.progressValue?.length ?? 0) + tailBytes;
 }

@@ -7,6 +7,7 @@ import type {
   WireHelloInput,
   WireJournalAnswers,
   WireLeaderHint,
+  WireRecordedOutcome,
   WireReportsAcknowledged,
   WireSessionRequestInput,
   WireSessionResponse,
@@ -69,6 +70,8 @@ export interface SessionOwner {
    * new session follows unless this callback calls {@link WorkerSession.stop}.
    */
   closed(cause: unknown, address: string): void;
+  /** Called before the reports on these attempts count as acknowledged. See {@link WorkerSession.wantsOutcomes}. */
+  recorded?(outcomes: readonly WireRecordedOutcome[]): void;
   /**
    * Lists the running attempts whose output the coordinator should copy: see OutputWritten in agent_service.proto. It is
    * called a few times a second. A worker without this callback doesn't wait for copies when it stops either.
@@ -97,6 +100,8 @@ const RECONNECT_JITTER_MS = 200;
  * they are acknowledged. The session's states are described in agent_service.proto.
  */
 export class WorkerSession {
+  /** While true, the session asks how the cluster has recorded the attempts whose ends it reports. */
+  wantsOutcomes = false;
   #channel: SessionChannel | undefined;
   #stream: SessionStream | undefined;
   #open = false;
@@ -129,6 +134,7 @@ export class WorkerSession {
    */
   #reportedUnhealthy = false;
   #knowsReady = false;
+  #knowsResize = false;
   #copiesOutput = false;
   #isLeaving = false;
   #announcing: CancelTimer | undefined;
@@ -179,6 +185,12 @@ export class WorkerSession {
    */
   renew(): void {
     this.#giveUp(undefined);
+  }
+
+  /** Changes the capacity of an open session. An older coordinator gets a new session, whose Hello has that capacity. */
+  resize(capacity: number): void {
+    if (this.#knowsResize) this.#stream?.write({ resize: { capacity } });
+    else this.renew();
   }
 
   /**
@@ -347,6 +359,7 @@ export class WorkerSession {
     this.#failures = 0;
     this.#slowOpenings = 0;
     this.#knowsReady = welcome.knowsReady;
+    this.#knowsResize = welcome.knowsResize;
     this.#copiesOutput = welcome.copiesOutput;
     if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);
@@ -395,7 +408,8 @@ export class WorkerSession {
     this.#reportedUnhealthy ||= this.#unhealthyReason !== undefined;
   }
 
-  #acknowledged({ sequences, leaderHint }: WireReportsAcknowledged, address: string): void {
+  #acknowledged({ sequences, leaderHint, outcomes }: WireReportsAcknowledged, address: string): void {
+    if (this.wantsOutcomes) this.owner.recorded?.(outcomes);
     if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') void this.#followHint(leaderHint, address);
     for (const sequence of sequences) {
       this.modules.outbox.acknowledged(Number(sequence));
@@ -442,7 +456,8 @@ export class WorkerSession {
   #sendReports(): void {
     if (!this.#open) return;
     for (let batch = this.modules.outbox.next(); batch !== undefined; batch = this.modules.outbox.next()) {
-      this.#stream?.write({ reports: { sequence: batch.sequence, reports: [...batch.reports] } });
+      const reports = { sequence: batch.sequence, reports: [...batch.reports] };
+      this.#stream?.write({ reports: this.wantsOutcomes ? { wantsOutcomes: true, ...reports } : reports });
     }
     this.#awaitAcknowledgement();
   }

@@ -121,6 +121,7 @@ import type {
   WireQueueSettingsInput,
   WireRateLimit,
   WireRateLimitInput,
+  WireRecordedOutcome,
   WireRefusedCaller,
   WireRefusedDelivery,
   WireRefusedDeliveryInput,
@@ -1246,6 +1247,7 @@ export interface ReadAttempt {
   readonly snoozeMs: number | undefined;
   readonly resultRef: ReadValueRef | undefined;
   readonly outputs: readonly (ReadOutput)[];
+  readonly progressValue: string | undefined;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1269,6 +1271,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     snoozeMs: wire.snoozeMs === undefined ? undefined : Number(wire.snoozeMs),
     resultRef: wire.resultRef ? readValueRef(wire.resultRef) : undefined,
     outputs: wire.outputs.map(readOutput),
+    progressValue: wire.progressValue,
   };
 }
 
@@ -1598,6 +1601,8 @@ export interface ReadEvent {
   readonly file: string;
   readonly parent: string | undefined;
   readonly part: string | undefined;
+  readonly job: ReadJob | undefined;
+  readonly waitsUntilMs: number | undefined;
 }
 
 export function readEvent(wire: WireEvent): ReadEvent {
@@ -1619,6 +1624,8 @@ export function readEvent(wire: WireEvent): ReadEvent {
     file: wire.file,
     parent: wire.parent,
     part: wire.part,
+    job: wire.job ? readJob(wire.job) : undefined,
+    waitsUntilMs: wire.waitsUntilMs === undefined ? undefined : Number(wire.waitsUntilMs),
   };
 }
 
@@ -2143,6 +2150,22 @@ export function readWorkerLoad(wire: WireWorkerLoad): ReadWorkerLoad {
     running: wire.running,
     loadPerProcessor: wire.loadPerProcessor,
     freeMemoryBytes: Number(wire.freeMemoryBytes),
+  };
+}
+
+export interface ReadRecordedOutcome {
+  readonly fencingToken: string;
+  readonly outcome: Word<'AttemptState'> | 'unknown';
+  readonly finalState: Word<'JobState'> | 'unknown' | undefined;
+  readonly finishedAtMs: number | undefined;
+}
+
+export function readRecordedOutcome(wire: WireRecordedOutcome): ReadRecordedOutcome {
+  return {
+    fencingToken: wire.fencingToken,
+    outcome: ATTEMPT_STATE[wire.outcome] ?? 'unknown',
+    finalState: wire.finalState === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.finalState] ?? 'unknown'),
+    finishedAtMs: wire.finishedAtMs === undefined ? undefined : Number(wire.finishedAtMs),
   };
 }
 
@@ -3968,6 +3991,7 @@ export interface GivenAttempt {
   readonly snoozeMs?: number | string | undefined;
   readonly resultRef?: GivenValueRef | null | undefined;
   readonly outputs?: readonly (GivenOutput)[] | undefined;
+  readonly progressValue?: string | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -3991,6 +4015,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     snoozeMs: given.snoozeMs,
     resultRef: given.resultRef && writeValueRef(given.resultRef),
     outputs: given.outputs?.map(writeOutput),
+    progressValue: given.progressValue,
   };
 }
 
@@ -4372,6 +4397,7 @@ export interface GivenAttemptEnd {
   readonly resultRef?: GivenValueRef | null | undefined;
   readonly outputs?: readonly (GivenOutput)[] | undefined;
   readonly waitsForValueStore?: boolean | undefined;
+  readonly progressValue?: string | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -4391,6 +4417,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     resultRef: given.resultRef && writeValueRef(given.resultRef),
     outputs: given.outputs?.map(writeOutput),
     waitsForValueStore: given.waitsForValueStore,
+    progressValue: given.progressValue,
   };
 }
 

@@ -2319,6 +2319,11 @@ const schema: unknown = {
                   "oneof": [
                     "snoozeMs"
                   ]
+                },
+                "_progressValue": {
+                  "oneof": [
+                    "progressValue"
+                  ]
                 }
               },
               "fields": {
@@ -2410,6 +2415,13 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Output",
                   "id": 181
+                },
+                "progressValue": {
+                  "type": "string",
+                  "id": 300,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3333,6 +3345,11 @@ const schema: unknown = {
                   "oneof": [
                     "part"
                   ]
+                },
+                "_waitsUntilMs": {
+                  "oneof": [
+                    "waitsUntilMs"
+                  ]
                 }
               },
               "fields": {
@@ -3412,6 +3429,17 @@ const schema: unknown = {
                 "part": {
                   "type": "string",
                   "id": 17,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "job": {
+                  "type": "Job",
+                  "id": 300
+                },
+                "waitsUntilMs": {
+                  "type": "int64",
+                  "id": 301,
                   "options": {
                     "proto3_optional": true
                   }
@@ -5272,7 +5300,8 @@ const schema: unknown = {
                     "draining",
                     "ready",
                     "outputWritten",
-                    "journalWrites"
+                    "journalWrites",
+                    "resize"
                   ]
                 }
               },
@@ -5304,6 +5333,10 @@ const schema: unknown = {
                 "journalWrites": {
                   "type": "JournalWrites",
                   "id": 7
+                },
+                "resize": {
+                  "type": "Resize",
+                  "id": 300
                 }
               }
             },
@@ -5417,6 +5450,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "AttemptReport",
                   "id": 2
+                },
+                "wantsOutcomes": {
+                  "type": "bool",
+                  "id": 300
                 }
               }
             },
@@ -5484,6 +5521,11 @@ const schema: unknown = {
                 "_snoozeMs": {
                   "oneof": [
                     "snoozeMs"
+                  ]
+                },
+                "_progressValue": {
+                  "oneof": [
+                    "progressValue"
                   ]
                 }
               },
@@ -5554,6 +5596,13 @@ const schema: unknown = {
                 "waitsForValueStore": {
                   "type": "bool",
                   "id": 182
+                },
+                "progressValue": {
+                  "type": "string",
+                  "id": 300,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5832,6 +5881,14 @@ const schema: unknown = {
             "Ready": {
               "fields": {}
             },
+            "Resize": {
+              "fields": {
+                "capacity": {
+                  "type": "uint32",
+                  "id": 1
+                }
+              }
+            },
             "OutputWritten": {
               "fields": {
                 "attempts": {
@@ -5944,6 +6001,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "knowsResize": {
+                  "type": "bool",
+                  "id": 300
                 }
               }
             },
@@ -6317,6 +6378,41 @@ const schema: unknown = {
                 "leaderHint": {
                   "type": "LeaderHint",
                   "id": 2
+                },
+                "outcomes": {
+                  "rule": "repeated",
+                  "type": "RecordedOutcome",
+                  "id": 300
+                }
+              }
+            },
+            "RecordedOutcome": {
+              "oneofs": {
+                "_finishedAtMs": {
+                  "oneof": [
+                    "finishedAtMs"
+                  ]
+                }
+              },
+              "fields": {
+                "fencingToken": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "outcome": {
+                  "type": "AttemptState",
+                  "id": 2
+                },
+                "finalState": {
+                  "type": "JobState",
+                  "id": 3
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -7759,6 +7855,10 @@ const schema: unknown = {
                 "parent": {
                   "type": "string",
                   "id": 7
+                },
+                "withJobs": {
+                  "type": "bool",
+                  "id": 300
                 }
               }
             },

@@ -188,6 +188,7 @@ export type { RetryAdvice as WireRetryAdviceInput, RetryAdvice__Output as WireRe
 export type { Goodbye as WireGoodbyeInput, Goodbye__Output as WireGoodbye } from './synod/v1/Goodbye.js';
 export type { Draining as WireDrainingInput, Draining__Output as WireDraining } from './synod/v1/Draining.js';
 export type { Ready as WireReadyInput, Ready__Output as WireReady } from './synod/v1/Ready.js';
+export type { Resize as WireResizeInput, Resize__Output as WireResize } from './synod/v1/Resize.js';
 export type { OutputWritten as WireOutputWrittenInput, OutputWritten__Output as WireOutputWritten } from './synod/v1/OutputWritten.js';
 export type { SessionResponse as WireSessionResponseInput, SessionResponse__Output as WireSessionResponse } from './synod/v1/SessionResponse.js';
 export type { KeysTaken as WireKeysTakenInput, KeysTaken__Output as WireKeysTaken } from './synod/v1/KeysTaken.js';
@@ -203,6 +204,7 @@ export type { StepOutputs as WireStepOutputsInput, StepOutputs__Output as WireSt
 export type { Cancellations as WireCancellationsInput, Cancellations__Output as WireCancellations } from './synod/v1/Cancellations.js';
 export type { Evictions as WireEvictionsInput, Evictions__Output as WireEvictions } from './synod/v1/Evictions.js';
 export type { ReportsAcknowledged as WireReportsAcknowledgedInput, ReportsAcknowledged__Output as WireReportsAcknowledged } from './synod/v1/ReportsAcknowledged.js';
+export type { RecordedOutcome as WireRecordedOutcomeInput, RecordedOutcome__Output as WireRecordedOutcome } from './synod/v1/RecordedOutcome.js';
 export type { TailLogs as WireTailLogsInput, TailLogs__Output as WireTailLogs } from './synod/v1/TailLogs.js';
 export type { PushLogsRequest as WirePushLogsRequestInput, PushLogsRequest__Output as WirePushLogsRequest } from './synod/v1/PushLogsRequest.js';
 export type { PushLogsResponse as WirePushLogsResponseInput, PushLogsResponse__Output as WirePushLogsResponse } from './synod/v1/PushLogsResponse.js';

@@ -272,6 +272,7 @@ export const TOKEN_FIELDS: ReadonlySet<string> = new Set([
   'Hello.servedToken',
   'AttemptReport.fencingToken',
   'Assignment.fencingToken',
+  'RecordedOutcome.fencingToken',
   'CheckFenceRequest.fencingToken',
   'CheckFenceResponse.newestToken',
 ]);

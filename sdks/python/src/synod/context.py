@@ -14,10 +14,11 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, ClassVar, Literal, NoReturn, TypeVar, cast, overload
 
+from synod._progress_values import MAX_VALUE_BYTES, VALUE_MARKER
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod._try_signal import TrySignal, current_try
 from synod.durable.message import Message
-from synod.serialization import parse_result
+from synod.serialization import encode_json, parse_result
 
 if TYPE_CHECKING:
     from synod._journal.journal import Journal
@@ -189,11 +190,22 @@ class Context:
         held_log = self._journal and self._journal.held_log
         (held_log.write if held_log else self.write_log)(str(message))
 
-    def progress(self, fraction: float, text: str = "") -> None:
-        """Reports how much of the work is done, from 0 to 1. NaN counts as 0."""
+    def progress(self, fraction: float, text: str = "", value: object = None) -> None:
+        """Reports how much of the work is done, from 0 to 1. NaN counts as 0.
+
+        `value` is sent as JSON, and the finished attempt keeps the last one in `progress_value`. Raises ValueError if
+        it can't be written as JSON, or takes more than 4 KiB.
+        """
         percent = 0 if math.isnan(fraction) else round(min(1, max(0, fraction)) * 100, 1)
         one_line = re.sub(r"[\r\n]+", " ", text)
-        self.log(f"[progress {percent:g}%] {one_line}".rstrip())
+        line = f"[progress {percent:g}%] {one_line}".rstrip()
+        if value is not None:
+            data = encode_json(value)
+            if len(data) > MAX_VALUE_BYTES:
+                problem = f"progress has a value of {len(data)} bytes, more than {MAX_VALUE_BYTES}: report a summary"
+                raise ValueError(problem)
+            line += VALUE_MARKER + data.decode()
+        self.log(line)
 
     def step(
         self,

@@ -1181,6 +1181,8 @@ class EventOptions(TypedDict, total=False):
     event replaces the rest."""
     parent: str
     """Only events for this workflow or array and its child jobs."""
+    with_jobs: bool
+    """If true, each event about a job carries that job, with its payload and its attempts."""
 
 
 class LogOptions(TypedDict, total=False):
@@ -1696,6 +1698,9 @@ class Attempt:
     """Set in place of `result` if the result is in the value store."""
     outputs: Sequence[Output] = dataclasses.field(default_factory=list)
     """The outputs of a command that has succeeded."""
+    progress_value: str | None = None
+    """The last value that the handler has reported with its progress, as JSON text. Unset until the attempt
+    has finished."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2038,6 +2043,11 @@ class JobEvent:
     """For an event about a workflow step or an array task, the id of the parent job."""
     part: str | None = None
     """The step's name or the array task's index."""
+    job: Job | None = None
+    """If the watch has asked for jobs, the event's job as it is when the event is sent, which may be a
+    later state. Unset if the job is gone or takes more than 1 MiB."""
+    waits_until: dt.datetime | None = None
+    """On a jobWaits event, when the wait ends. Unset if that is not known."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -86,11 +86,13 @@ def test_a_client_certificate_identifies_the_caller(tls_env: dict[str, str]) -> 
             tls_cert=tls_env["SYNOD_TLS_CERT"],
             tls_key=tls_env["SYNOD_TLS_KEY"],
         ) as client,
-        client.events(types=["jobSubmitted"]) as events,
+        client.events(types=["jobSubmitted"], with_jobs=True) as events,
     ):
         job_id = client.submit(LATER)
         assert "ann" in client.get(job_id).principal
-        assert next(events).job_id == job_id
+        event = next(events)
+        assert event.job is not None
+        assert event.job_id == event.job.job_id == job_id
 
 
 def test_tls_connections_survive_a_fork(tls_env: dict[str, str]) -> None:

@@ -137,6 +137,7 @@ def chatter(order: dict[str, int], context: synod.Context) -> int:
     print("printed")
     logger.info("logged")
     subprocess.run(["echo", "from a program"], check=True)
+    context.progress(0.1, value={"rows": 5})
     context.progress(0.5, "half")
     return order["missing"]
 

@@ -1,5 +1,7 @@
 import pytest
 
+from synod.worker.core.output.attempt_log import AttemptLog
+
 from . import tasks
 from .harness import Harness, exit_status
 
@@ -16,6 +18,7 @@ def test_job_logs_and_the_workers_output_show_prints_logging_progress_and_the_tr
     for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", 'return order["missing"]']:
         assert logs.count(text) == 1
     assert "executor.py" not in logs
+    assert job.attempts[0].progress_value == '{"rows":5}'
     assert job.attempts[0].message == "KeyError: 'missing'"
     lines = harness.stop_and_read(capfd).splitlines()
     for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", "KeyError: 'missing'"]:
@@ -68,3 +71,10 @@ def test_a_stopping_worker_waits_until_the_output_of_a_failed_attempt_is_copied(
     assert exit_status(worker) == 0
     stdout = b"".join(chunk.data for chunk in harness.client.logs(job_id) if chunk.stream == "stdout")
     assert stdout == b"line\n" * 5_000
+
+
+def test_a_progress_value_is_kept_although_it_came_in_pieces_and_much_output_followed() -> None:
+    log = AttemptLog()
+    for data in [b"[progress 5%] \t[val", b"ue] [1,", b"2]\n", b"x" * 300_000, b"\n"]:
+        log.append(data, is_stderr=False)
+    assert log.stdout.progress_value == "[1,2]"

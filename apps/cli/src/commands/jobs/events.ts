@@ -17,6 +17,7 @@ interface EventsFlags {
   readonly parent?: string;
   readonly every?: number;
   readonly cursor?: string;
+  readonly withJobs?: boolean;
   readonly limit?: number;
 }
 
@@ -38,6 +39,7 @@ export function addEventsCommand(root: UsageCommand, session: CliSession): void 
       'coalesce events over this interval: only the last event of each job, and at most 50',
       checked('--every', every),
     )
+    .option('--with-jobs', "add each event's job to the JSON or YAML output")
     .option('--cursor <cursor>', 'resume after the event with this cursor, from the JSON output (default: start now)')
     .option('--limit <number>', 'exit after this many events', checked('--limit', limit));
   withExamples(command, [
@@ -53,6 +55,7 @@ async function watch(session: CliSession, flags: EventsFlags): Promise<void> {
     schedule: flags.schedule,
     parent: flags.parent,
     everyMs: flags.every,
+    withJobs: flags.withJobs,
     ...(flags.job === undefined ? {} : { jobIds: flags.job }),
     ...(flags.type === undefined ? {} : { types: flags.type }),
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),

@@ -71,8 +71,8 @@ export function endOf(slot: number): EventPosition {
  */
 function withoutOutput(event: JobEvent): JobEvent {
   if (event.type !== 'attemptFinished') return event;
-  const { result, outputs, stdoutTail, stderrTail } = event.end;
-  if (result === '' && outputs === undefined && stdoutTail === '' && stderrTail === '') return event;
-  const { outputs: _, ...end } = event.end;
+  const { result, outputs, progressValue, stdoutTail, stderrTail } = event.end;
+  if (result === '' && (outputs ?? progressValue) === undefined && stdoutTail === '' && stderrTail === '') return event;
+  const { outputs: _outputs, progressValue: _value, ...end } = event.end;
   return { ...event, end: { ...end, result: '', stdoutTail: '', stderrTail: '' } };
 }

@@ -125,6 +125,11 @@ export class EventLog {
     return { events, isAll: compareEventPositions(after, this.dropped) >= 0 };
   }
 
+  /** Yields the latest events by log entry, newest entry first. Don't wait between two of them. */
+  *newestBlocks(): Generator<EventBlock> {
+    for (let at = this.blocks.length - 1; at >= this.head; at -= 1) yield this.blocks[at] as EventBlock;
+  }
+
   /** Calls `wake` after events are appended, and after `skipTo`. Returns a function that unsubscribes. */
   onAppend(wake: () => void): () => void {
     this.readers.add(wake);

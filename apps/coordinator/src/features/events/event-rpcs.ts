@@ -4,6 +4,7 @@ import { queuesOf } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { withJobs } from './event-jobs.js';
 import { eventsRoute } from './events-route.js';
 import type { EventsRouteModules } from './events-route.js';
 import { visibleEvents } from './visible-events.js';
@@ -18,11 +19,13 @@ export function eventRpcs(modules: EventsRouteModules) {
         // Wait until this coordinator has applied every write that was acknowledged before the request. A watch without
         // a cursor starts from "now", and must not receive the events of those earlier writes.
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
-        for await (const response of visibleEvents(
+        const visible = visibleEvents(
           modules.eventWatch.watch(query, call.signal, queuesOf(call)),
           call,
           modules.findJob,
-        )) {
+        );
+        const responses = request.withJobs ? withJobs(modules, visible, call) : visible;
+        for await (const response of responses) {
           await writeWithBackpressure(stream, response);
         }
       }),

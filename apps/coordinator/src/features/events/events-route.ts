@@ -10,10 +10,11 @@ import type { SseEvent } from '../../api/http/sse.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RouteTools } from '../../api/rpc.js';
+import { withJobs } from './event-jobs.js';
 import type { EventWatch } from './event-watch.js';
 import { visibleEvents } from './visible-events.js';
 
-export interface EventsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
+export interface EventsRouteModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
   readonly eventWatch: EventWatch;
   readonly timers: Timers;
 }
@@ -37,6 +38,7 @@ export function eventsRoute(modules: EventsRouteModules, { schemas, problem }: R
       queue: parameter('queue'),
       schedule: parameter('schedule'),
       parent: parameter('parent'),
+      withJobs: parameter('withJobs'),
       types: { schema: { ...parameter('types').schema, items: { type: 'string', enum: EVENT_TYPES } } },
     },
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
@@ -66,7 +68,8 @@ async function watchEvents(
   // A watch without a cursor starts at this coordinator's latest event. It must not deliver events from writes that
   // were acknowledged before the request. So first let this coordinator catch up with the leader.
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  const responses = visibleEvents(modules.eventWatch.watch(watch, signal, queuesOf(call)), call, modules.findJob);
+  const visible = visibleEvents(modules.eventWatch.watch(watch, signal, queuesOf(call)), call, modules.findJob);
+  const responses = request.withJobs ? withJobs(modules, visible, call) : visible;
   // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.
   const first = await responses.next();
   // Release the watch even if the response is never sent, because the number of watches is limited.

@@ -7,6 +7,8 @@ import { DEFAULT_MAX_EVENTS, EventLog } from './event-log.js';
 import { eventRpcs } from './event-rpcs.js';
 import { EventWatch } from './event-watch.js';
 
+export type { EventLog } from './event-log.js';
+
 export interface EventsOptions {
   readonly findJob: FindJob;
   /** How many events are kept in memory. Tests lower it. */
@@ -29,7 +31,7 @@ export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOpt
   kernel.onApplied((applied) => log.append(applied));
   kernel.onReplaced((slot) => log.skipTo(slot));
   return {
-    rpcs: eventRpcs({ eventWatch, findJob, reads: kernel.reads, timers: kernel.timers }),
+    rpcs: eventRpcs({ eventWatch, findJob, view: kernel.view, reads: kernel.reads, timers: kernel.timers }),
     exports: { log },
     metrics: (registry) =>
       addGauge(registry, 'synod_event_watches', 'Open event watches on this coordinator', () => eventWatch.count),

@@ -17,7 +17,15 @@ import {
   supportsFeature,
   UNDELIVERED_ATTEMPTS_LEVEL,
 } from '@synod/jobs';
-import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
+import type {
+  ActiveAttempt,
+  AttemptRef,
+  AttemptReport,
+  Command,
+  CommandReply,
+  JobsView,
+  WorkerDescription,
+} from '@synod/jobs';
 import {
   clusterOutdated,
   failedPrecondition,
@@ -34,12 +42,14 @@ import type {
   WireSessionRequest,
   WireSessionResponseInput,
 } from '@synod/wire';
-import { WELCOME_TIMEOUT_MAX_MS, WELCOME_TIMEOUT_MIN_MS } from '@synod/wire';
+import { CAPACITY_MAX, WELCOME_TIMEOUT_MAX_MS, WELCOME_TIMEOUT_MIN_MS } from '@synod/wire';
 import type { Adviser, LeaderHints } from '../../api/leader-hints.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { JournalWriter } from './journal-writer.js';
+import { recordedOutcomes } from './recorded-outcomes.js';
+import type { OutcomeSources } from './recorded-outcomes.js';
 import { ReportAcknowledger } from './report-acknowledger.js';
 import type { AcknowledgerTime } from './report-acknowledger.js';
 import { assignmentMessages, MAX_DECODED_BYTES, reportChunks } from './session-messages.js';
@@ -105,6 +115,10 @@ export interface AgentSessionModules {
   readonly mayWait?: (command: Command) => boolean;
   /** Whether the worker may see a queue's jobs. By default, it sees all queues. */
   readonly maySee?: (queue: string) => boolean;
+  /** Keeps a command from waiting for the next log entry. Call it before the command is proposed. */
+  readonly markAwaited?: (command: Command) => void;
+  /** Without these, no worker learns the recorded outcomes of its attempts. */
+  readonly outcomeSources?: OutcomeSources | undefined;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
   /** Without this, each batch of reports is acknowledged in a message of its own. */
   readonly time?: AcknowledgerTime;
@@ -158,6 +172,7 @@ export class AgentSession {
   watchedQueue: string | undefined;
   private state: SessionState = 'opening';
   private description: WorkerDescription | undefined;
+  private stoppedHandlers: ReturnType<typeof stoppedHandlersFromHello> = [];
   /** Set if this coordinator copies output, and the worker assists with that. */
   private copier: OutputCopier | undefined;
   /** True if the worker has the feature `values`. */
@@ -213,8 +228,9 @@ export class AgentSession {
     if (isSet(request.goodbye)) return this.goodbye();
     if (isSet(request.draining)) return this.schedule('draining', request.draining.reason);
     if (isSet(request.ready)) return this.schedule('active', '');
+    if (isSet(request.resize)) return this.resize(request.resize.capacity);
     if (isSet(request.outputWritten)) return this.outputWritten(request.outputWritten.attempts);
-    const description = 'set one of hello, reports, goodbye, draining, ready, output_written, journal_writes';
+    const description = 'set one of hello, reports, goodbye, draining, ready, resize, output_written, journal_writes';
     throw invalidArgument([{ field: 'message', description }]);
   }
 
@@ -310,6 +326,7 @@ export class AgentSession {
     const stoppedHandlers =
       this.modules.view.featureLevel >= STOPPED_HANDLERS_LEVEL ? stoppedHandlersFromHello(hello) : [];
     this.description = worker;
+    this.stoppedHandlers = stoppedHandlers;
     const { watchedQueue } = hello;
     if (watchedQueue && (this.modules.maySee?.(watchedQueue) ?? true)) this.watchedQueue = watchedQueue;
     this.readsValues = supportsFeature(worker.labels, 'values');
@@ -388,6 +405,7 @@ export class AgentSession {
         heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
         outdated: outdated.map(attemptRefToWire),
         knowsReady: true,
+        knowsResize: true,
         takesReportsWithWrites: true,
         copiesOutput: this.assistsCopies,
       },
@@ -418,15 +436,18 @@ export class AgentSession {
     const { workerId, incarnation } = worker;
     const supported = supportedReports(received, this.modules.view.featureLevel);
     const chunks = this.modules.view.memory.splitByDecodedBytes(supported, MAX_DECODED_BYTES).flatMap(reportChunks);
-    const commands = chunks.map((reports) =>
-      this.modules.propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS),
-    );
+    const commands = chunks.map((reports) => {
+      const command: Command = { type: 'reportAttempts', workerId, incarnation, reports };
+      if (message.wantsOutcomes) this.modules.markAwaited?.(command);
+      return this.modules.propose(command, REPORT_TIMEOUT_MS);
+    });
     this.reportsInFlight += 1;
     void Promise.all(commands)
       .then(
         (replies) => {
           const refused = replies.find((reply) => reply.type === 'refused');
           if (refused !== undefined) return this.end(new CommandRefusedError(refused.refusal));
+          if (message.wantsOutcomes) return this.sendOutcomes(message.sequence, workerId, chunks.flat(), replies);
           this.acknowledger.acknowledge(message.sequence, this.advise?.());
           // A worker sends an empty batch only when it waits for the answer.
           if (message.reports.length === 0) this.acknowledger.flush();
@@ -442,6 +463,18 @@ export class AgentSession {
         this.resume?.();
       });
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
+  }
+
+  /** Acknowledges a batch of reports at once, and says how the cluster has recorded their attempts. */
+  private async sendOutcomes(
+    sequence: string,
+    workerId: string,
+    reports: readonly AttemptReport[],
+    replies: readonly CommandReply[],
+  ): Promise<void> {
+    const { outcomeSources } = this.modules;
+    const outcomes = outcomeSources && (await recordedOutcomes(outcomeSources, workerId, reports, replies));
+    this.write({ reportsAcknowledged: { sequences: [sequence], leaderHint: this.advise?.(), outcomes } });
   }
 
   private async journalWrites({ writes, reports }: WireJournalWrites): Promise<void> {
@@ -566,6 +599,22 @@ export class AgentSession {
     const { workerId, incarnation } = worker;
     const change = { scheduling, evictAtMs: undefined, incarnation, reason: reason.slice(0, 200) };
     await this.modules.propose({ type: 'setWorkerScheduling', workerId, ...change }, CLOSE_TIMEOUT_MS);
+  }
+
+  /** Registers the worker again with another capacity. Its incarnation is the same, so it keeps all of its attempts. */
+  private async resize(capacity: number): Promise<void> {
+    if (capacity < 1 || capacity > CAPACITY_MAX) {
+      throw invalidArgument([{ field: 'resize.capacity', description: `must be from 1 to ${CAPACITY_MAX}` }]);
+    }
+    if (this.description === undefined) return;
+    const worker = { ...this.description, capacity };
+    this.description = worker;
+    const { stoppedHandlers } = this;
+    const reply = await this.modules.propose(
+      { type: 'openAgentSession', worker, held: [], ...(stoppedHandlers.length > 0 && { stoppedHandlers }) },
+      REPORT_TIMEOUT_MS,
+    );
+    if (reply.type === 'refused') throw new CommandRefusedError(reply.refusal);
   }
 
   private outputWritten(attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void {

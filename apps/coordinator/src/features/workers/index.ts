@@ -31,6 +31,7 @@ export interface WorkersOptions {
   readonly propose: ProposeFor;
   /** If the cluster has more workers than this, they are asked to send heartbeats less often. Tests lower it. */
   readonly manyWorkers?: number;
+  readonly outcomeSources?: AgentSessionModules['outcomeSources'];
   readonly leaderHints?: AgentSessionModules['leaderHints'];
   readonly withSecretValues?: AgentSessionModules['withSecretValues'];
 }
@@ -116,11 +117,12 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     evictor: new WorkerEvictor({ view, clock, logger, propose: proposeAsLeader }),
     onAvailable: (listener) => availableListeners.push(listener),
   };
-  const { leaderHints, withSecretValues } = options;
+  const { leaderHints, withSecretValues, outcomeSources } = options;
   const session = {
     ...sessionModules(kernel, sessions, urgency),
     leaderHints,
     withSecretValues,
+    outcomeSources,
     time: { clock, timers },
   };
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
@@ -175,6 +177,7 @@ function sessionModules(
     propose: (command, timeoutMs) =>
       propose(command, { sheddable: false, timeoutMs, mayWait: urgency.mayWait(command) }),
     mayWait: (command) => urgency.mayWait(command),
+    markAwaited: (command) => urgency.markAwaited(command),
     readPoint: () => reads.pass(READ_WAIT_MS),
     foundOutdated: (workerId, found) => {
       if (!sessions.noteOutdated(found)) return;

@@ -27,15 +27,21 @@ export class ReportUrgency {
   /** The newest lone jobs on whose end no other job depends, oldest first. */
   private readonly loneJobs = new Set<JobId>();
   private mayHaveWaitingEnd = false;
+  private readonly awaitedCommands = new WeakSet<Command>();
 
   constructor(private readonly modules: ReportUrgencyModules) {
     modules.jobChanges.onWait(modules.sendWaiting);
   }
 
+  /** Notes that a worker waits for the outcomes of this command's reports. */
+  markAwaited(command: Command): void {
+    this.awaitedCommands.add(command);
+  }
+
   mayWait(command: Command): boolean {
     if (command.type !== 'reportAttempts') return false;
     if (command.reports.every(({ end }) => end === undefined)) return true;
-    if (this.hasReadyJobs()) return false;
+    if (this.hasReadyJobs() || this.awaitedCommands.has(command)) return false;
     this.mayHaveWaitingEnd = true;
     return command.reports.every((report) => report.end === undefined || this.isUnawaitedSuccess(report));
   }

@@ -154,5 +154,5 @@ function reportBytesBound({ end, retryAdvice, restartPayload = '', restartPayloa
   const advice = retryAdvice === undefined ? 0 : RETRY_ADVICE_BYTES;
   let references = (end.resultRef ?? restartPayloadRef) === undefined ? 0 : REFERENCE_BYTES;
   for (const { path } of end.outputs ?? []) references += REFERENCE_BYTES + ESCAPED_BYTES * path.length;
-  return REPORT_FRAME_BYTES + advice + base64 + references + ESCAPED_BYTES * text;
+  return REPORT_FRAME_BYTES + advice + base64 + references + ESCAPED_BYTES * (text + (end.progressValue?.length ?? 0));
 }

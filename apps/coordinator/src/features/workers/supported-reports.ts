@@ -2,6 +2,7 @@ import {
   DURABLE_STEPS_LEVEL,
   HOST_LOSSES_LEVEL,
   JOURNALS_V2_LEVEL,
+  PROGRESS_VALUES_LEVEL,
   RESULT_COPIES_LEVEL,
   RETRY_ADVICE_LEVEL,
   SHARING_LEVEL,
@@ -15,6 +16,7 @@ import type { AttemptReport } from '@synod/jobs';
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
+  if (featureLevel < PROGRESS_VALUES_LEVEL) supported = supported.map(withoutProgressValue);
   if (featureLevel < VALUES_LEVEL) supported = supported.map(withoutValues);
   if (featureLevel < RESULT_COPIES_LEVEL) supported = supported.map(withoutResultCopy);
   if (featureLevel < JOURNALS_V2_LEVEL) supported = supported.map(withoutRestart);
@@ -23,6 +25,12 @@ export function supportedReports(reports: AttemptReport[], featureLevel: number)
   if (featureLevel < HOST_LOSSES_LEVEL) supported = supported.map(withoutCause);
   if (featureLevel < SHARING_LEVEL) supported = supported.map(withoutSnooze);
   return supported;
+}
+
+function withoutProgressValue(report: AttemptReport): AttemptReport {
+  if (report.end?.progressValue === undefined) return report;
+  const { progressValue: _, ...end } = report.end;
+  return { ...report, end };
 }
 
 function withoutValues(report: AttemptReport): AttemptReport {

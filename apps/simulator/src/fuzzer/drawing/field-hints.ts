@@ -258,6 +258,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
     chance: (place) => 0.7 - chanceOfValues(place),
     values: RESULTS.map((result) => Buffer.from(result).toString('base64')),
   },
+  'AttemptEnd.progressValue': { chance: 0.2, values: ['40', '{"done":3}'] },
   'AttemptEnd.resultRef': STORED_VALUE,
   'AttemptEnd.outputs': { chance: chanceOfValues },
   'AttemptEnd.waitsForValueStore': RARELY,

@@ -1,6 +1,8 @@
 import { types } from 'node:util';
 import type { Clock } from '@synod/base';
-import type { WireAttemptEndInput } from '@synod/wire';
+import { readRecordedOutcome } from '@synod/wire';
+import type { WireAttemptEndInput, WireRecordedOutcome } from '@synod/wire';
+import type { Job } from '../../generated/api-types.js';
 import { callGuarded } from '../../callbacks.js';
 import { parseResult } from '../../jobs/job-result.js';
 import type { HeldAttempt } from './attempt.js';
@@ -34,21 +36,37 @@ export interface AttemptEvent<Outcome extends AttemptOutcome = AttemptOutcome> {
   readonly durationMs: number;
 }
 
-/** The events of a worker, by name. Every attempt whose handler was called is `finished` exactly once. */
+/** How the cluster has recorded an attempt. For example, a success that came too late is `lost`. */
+export interface RecordedEvent {
+  readonly jobId: string;
+  readonly attempt: number;
+  readonly fencingToken: string;
+  /** `unknown` if the worker has stopped first, its coordinator is older than 0.6, or the attempt is no longer kept. */
+  readonly outcome: AttemptOutcome | 'unknown';
+  /** The job's state, if the job has ended together with this attempt. */
+  readonly finalState: Job['state'] | undefined;
+  /** When the end was recorded, in Unix milliseconds. Undefined if that is not known. */
+  readonly finishedAtMs: number | undefined;
+}
+
+/** The events of a worker, by name. Every attempt whose handler was called is `finished` once, and then `recorded` once. */
 export interface WorkerEvents {
   readonly succeeded: AttemptEvent<'succeeded'>;
   readonly failed: AttemptEvent<'failed' | 'timedOut'>;
   /** The worker gave the attempt up, for example because it lost contact with the cluster. */
   readonly lost: AttemptEvent<'lost'>;
   readonly finished: AttemptEvent;
+  readonly recorded: RecordedEvent;
 }
 
 type Listener = (event: never) => unknown;
 
-const EVENT_NAMES: readonly string[] = ['succeeded', 'failed', 'lost', 'finished'];
+const EVENT_NAMES: readonly string[] = ['succeeded', 'failed', 'lost', 'finished', 'recorded'];
 
 /** @internal The listeners of a worker or a test client. An error of one listener affects nothing else. */
 export class AttemptEvents {
+  /** The finished attempts whose event `recorded` is still due, by fencing token. Empty unless that has a listener. */
+  readonly unrecorded = new Map<string, Pick<RecordedEvent, 'jobId' | 'attempt'>>();
   private listeners: readonly { readonly name: string; readonly listener: Listener }[] = [];
   private readonly announced = new WeakSet<HeldAttempt>();
 
@@ -75,9 +93,29 @@ export class AttemptEvents {
     const ownName = outcome === 'timedOut' ? 'failed' : outcome;
     let event: AttemptEvent | undefined;
     for (const { name, listener } of this.listeners) {
+      if (name === 'recorded') this.unrecorded.set(attempt.fencingToken, attempt);
       if (name !== ownName && name !== 'finished') continue;
       event ??= eventOf(attempt, end, outcome, this.clock.monotonicMs());
       callGuarded(`a listener for ${name}`, () => listener(event as never));
+    }
+  }
+
+  /** Announces how the cluster has recorded an attempt, if that is still due. Without `wire`, the outcome is unknown. */
+  emitRecorded(fencingToken: string, wire?: WireRecordedOutcome): void {
+    const due = this.unrecorded.get(fencingToken);
+    if (due === undefined) return;
+    this.unrecorded.delete(fencingToken);
+    const recorded = wire && readRecordedOutcome(wire);
+    const event: RecordedEvent = {
+      jobId: due.jobId,
+      attempt: due.attempt,
+      fencingToken,
+      outcome: (recorded?.outcome ?? 'unknown') as RecordedEvent['outcome'],
+      finalState: recorded?.finalState,
+      finishedAtMs: recorded?.finishedAtMs,
+    };
+    for (const { name, listener } of this.listeners) {
+      if (name === 'recorded') callGuarded('a listener for recorded', () => listener(event as never));
     }
   }
 }

@@ -4,7 +4,7 @@ import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireParameterValue } from '@synod/wire';
 import { specFromWire } from '../../convert/spec.js';
-import { checkFraction, progressLine } from '../../output/progress-line.js';
+import { checkFraction, progressLine, progressValueText } from '../../output/progress-line.js';
 import type { WebhookDelivery } from '../../schedules/schedule-types.js';
 import type { JobSpec } from '../../types.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
@@ -124,6 +124,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   uncaughtErrorEnd: WireAttemptEndInput | undefined;
   /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
   error: unknown;
+  /** The last value that the handler has reported with its progress, as JSON text. */
+  progressValue: string | undefined;
   /** Set once the handler has called `snooze`, or was suspended. */
   snoozeMs: number | undefined;
   /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
@@ -322,11 +324,16 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   }
 
   get progress(): HandlerContext['progress'] {
-    return (fraction, text) => {
+    return (fraction, text, value) => {
       checkFraction(fraction, this.handlerName);
-      const line = progressLine(fraction, textOf(text ?? ''));
-      if (this.replayLog === undefined) this.appendToLog(line);
-      else this.replayLog.add(line, () => this.appendToLog(line));
+      const valueText = value === undefined ? undefined : progressValueText(value, this.handlerName);
+      const line = progressLine(fraction, textOf(text ?? ''), valueText);
+      const write = (): void => {
+        this.progressValue = valueText ?? this.progressValue;
+        this.appendToLog(line);
+      };
+      if (this.replayLog === undefined) write();
+      else this.replayLog.add(line, write);
     };
   }
 

@@ -7,9 +7,9 @@ import type { StoppedHandlers } from './stopped-handlers.js';
 
 export interface AvailabilityModules {
   readonly clock: Clock;
-  readonly queue: Pick<StartQueue, 'hasBacklog' | 'usableCapacity'>;
+  readonly queue: Pick<StartQueue, 'hasBacklog' | 'usableCapacity' | 'usualCapacity'>;
   readonly stoppedHandlers: Pick<StoppedHandlers, 'current'>;
-  readonly session: Pick<WorkerSession, 'isOpen' | 'renew' | 'reportUnhealthy'>;
+  readonly session: Pick<WorkerSession, 'isOpen' | 'renew' | 'reportUnhealthy' | 'resize'>;
 }
 
 /** How long the worker stays closed after it has given an attempt back, so that another worker gets the job. */
@@ -37,7 +37,7 @@ export class Availability {
 
   constructor(private readonly modules: AvailabilityModules) {}
 
-  /** Returns the capacity for a Hello message, and remembers it. */
+  /** Returns the capacity for a Hello or Resize message, and remembers it. */
   advertiseCapacity(): number {
     this.advertisedCapacity = this.capacity;
     return this.advertisedCapacity;
@@ -78,12 +78,9 @@ export class Availability {
     if (mustRepeat) this.repeatAtMs = Infinity;
     if (reason !== this.reportedReason || mustRepeat) session.reportUnhealthy(reason);
     this.reportedReason = reason;
-    if (session.isOpen && this.isHelloOutdated) session.renew();
-  }
-
-  private get isHelloOutdated(): boolean {
-    if (this.capacity !== this.advertisedCapacity) return true;
-    return !isDeepStrictEqual(this.modules.stoppedHandlers.current(), this.advertisedHandlers);
+    if (!session.isOpen) return;
+    if (!isDeepStrictEqual(this.modules.stoppedHandlers.current(), this.advertisedHandlers)) session.renew();
+    else if (this.capacity !== this.advertisedCapacity) session.resize(this.advertiseCapacity());
   }
 
   /** The capacity to advertise. The protocol needs at least 1, so a worker without a usable slot drains instead. */
@@ -94,7 +91,8 @@ export class Availability {
   /** Returns why the worker takes no jobs, or undefined if it takes them. */
   private reasonAt(nowMs: number): string | undefined {
     if (this.blockedReason !== undefined) return this.blockedReason;
-    if (this.modules.queue.usableCapacity === 0) return 'handlers that ignore their signals occupy all of its slots';
+    if (this.modules.queue.usualCapacity === 0) return 'its capacity is set to 0';
+    if (this.modules.queue.usableCapacity <= 0) return 'handlers that ignore their signals occupy all of its slots';
     if (this.givenBack.size > 0 || nowMs < this.closedUntilMs) return 'it is handing jobs over to other workers';
     return undefined;
   }

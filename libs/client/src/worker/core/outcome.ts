@@ -155,6 +155,7 @@ export function endReport(
   const { jobId, attempt: number, fencingToken, writtenLog } = attempt;
   const startedAtMs = attempt.handlerState === 'waiting' ? undefined : attempt.startedAtMs;
   if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
+  if (attempt.progressValue !== undefined) end.progressValue = attempt.progressValue;
   // A step or an item keeps a result that it has stored only for its workflow.
   if (end.resultRef && (attempt.parentId === undefined || Number(end.resultRef.sizeBytes) > RESULT_MAX_BYTES)) {
     delete end.result;

@@ -48,7 +48,7 @@ export interface RunnerModules {
   readonly stoppedHandlers?: Pick<StoppedHandlers, 'add'>;
   readonly safeguards?: readonly Safeguard[];
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
-  readonly events?: Pick<AttemptEvents, 'emit'>;
+  readonly events?: Pick<AttemptEvents, 'emit' | 'unrecorded'>;
   readonly logOutput?: LogOutput | undefined;
   /** Without a journal, a handler that uses durable steps fails. */
   readonly journal?: JournalWriter;
@@ -296,7 +296,9 @@ export class AttemptRunner {
     else attempt.writtenLog?.close();
     // The event comes first, because a test client starts the job's next attempt as soon as it has the report.
     this.modules.events?.emit(attempt, end);
-    if (attempt.endCause === 'outdated') this.drop(attempt);
+    // The cluster refuses the report on an outdated attempt, but its answer says what it has recorded instead.
+    if (attempt.endCause === 'outdated' && !this.modules.events?.unrecorded.has(attempt.fencingToken))
+      this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
   }
 

@@ -151,6 +151,9 @@ export class Session {
         welcomed: (welcome, address) => this.welcomed(welcome, address),
         received: (message, address) => this.receive(message, address),
         closed: (cause, address) => this.sessionClosed(cause, address),
+        recorded: (outcomes) => {
+          for (const outcome of outcomes) modules.events.emitRecorded(outcome.fencingToken, outcome);
+        },
         outputToCopy: () => this.runner.outputToCopy(),
       },
     );
@@ -221,6 +224,13 @@ export class Session {
     }
   }
 
+  setCapacity(capacity: number): void {
+    this.queue.usualCapacity = capacity;
+    this.queue.wake();
+    // Several changes in a row become one message, because each message costs the cluster a log entry.
+    setImmediate(() => this.availability.update());
+  }
+
   /** Offers the cluster these slots beyond the worker's capacity, or none. */
   offerExtraSlots(extraSlots: ExtraSlots | undefined): void {
     this.extraSlots = extraSlots;
@@ -261,12 +271,14 @@ export class Session {
     if (wouldCount && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
       this.availability.givingBack(fencingToken);
     }
+    this.stream.wantsOutcomes = this.modules.events.unrecorded.size > 0;
     this.outbox.add(fencingToken, report);
     this.stream.flush();
   }
 
   private acknowledged(fencingToken: string): void {
     this.runner.acknowledged(fencingToken);
+    if (this.stream.wantsOutcomes) this.modules.events.emitRecorded(fencingToken);
     this.availability.acknowledged(fencingToken);
     if (this.hasDelayedReports) this.queue.wake();
   }
@@ -395,6 +407,8 @@ export class Session {
     this.logs.stop();
     if (error !== undefined) this.runner.endAll('stopped');
     this.runner.announceUnfinished();
+    const { events } = this.modules;
+    for (const fencingToken of events.unrecorded.keys()) events.emitRecorded(fencingToken);
     this.values.close();
     this.modules.onStopped(error);
   }

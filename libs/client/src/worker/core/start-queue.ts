@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { MAX_PREFETCH_WAIT_MS } from '@synod/wire';
+import { CAPACITY_MAX, MAX_PREFETCH_WAIT_MS } from '@synod/wire';
 import { overtakingKey, type HeldAttempt } from './attempt.js';
 
 export interface StartQueueModules {
@@ -56,7 +56,8 @@ export class StartQueue {
   private justStarted: HeldAttempt | undefined;
 
   constructor(
-    private readonly usualCapacity: number,
+    /** Call {@link wake} after raising this. */
+    public usualCapacity: number,
     private readonly modules: StartQueueModules,
   ) {}
 
@@ -77,7 +78,7 @@ export class StartQueue {
   }
 
   private get capacity(): number {
-    return this.usualCapacity + this.extraSlots;
+    return this.usualCapacity === 0 ? 0 : Math.min(this.usualCapacity + this.extraSlots, CAPACITY_MAX);
   }
 
   /** Whether the attempt's handler has been called and has not returned. */
@@ -224,6 +225,7 @@ export class StartQueue {
   private whyNoRoomFor({ exclusionKey }: HeldAttempt): string {
     if (this.running.has(exclusionKey))
       return "the handler of the job's previous attempt is still running on this worker";
+    if (this.usualCapacity === 0) return "the worker's capacity was set to 0";
     return this.overdue.size > 0 ? 'handlers that ignore their signals have filled this worker' : STAYED_FULL;
   }
 

@@ -117,3 +117,29 @@ it.each(['cancelled', 'timedOut', 'ended'])("an aborted signal's reason has the 
   client.close();
   expect(reason.code).toBe(code);
 });
+
+it('progress carries a JSON value, and the finished attempt keeps the last one', async () => {
+  const values = [0, null, { note: ' \t[value] 1\n\u2028' }, { rows: 5 }, undefined];
+  const handler = work.handler(({ progress }) => {
+    for (const value of values) progress(0.5, 'half', value);
+    expect(() => progress(1, '', 'é'.repeat(2_048))).toThrow('4098 bytes');
+  });
+  const client = new TestClient({ handlers: [handler] });
+  const { jobId, attempts } = await client.wait((await client.submit(work.job(7))).jobId);
+  expect(attempts).toMatchObject([{ state: 'succeeded', progressValue: '{"rows":5}' }]);
+  const updates = [];
+  for await (const { text, value } of client.progress(jobId)) updates.push([text, value]);
+  expect(updates).toEqual(values.map((value) => ['half', value]));
+});
+
+it('a test client announces the recorded outcome of each attempt', async () => {
+  const handler = work.handler(({ attempt, snooze }) => (attempt === 1 ? snooze(0) : undefined));
+  const client = new TestClient({ handlers: [handler] });
+  const recorded: unknown[] = [];
+  client.on('recorded', ({ outcome, finalState }) => recorded.push([outcome, finalState]));
+  await client.run(work.job(7));
+  expect(recorded).toEqual([
+    ['snoozed', undefined],
+    ['succeeded', 'succeeded'],
+  ]);
+});

@@ -85,8 +85,11 @@ export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMe
    * the worker's own output: see the worker's option `log`.
    */
   readonly log: (text: string) => void;
-  /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
-  readonly progress: (fraction: number, text?: string) => void;
+  /**
+   * Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. `value` is any JSON
+   * value of at most 4 KiB, and the finished attempt keeps the last one in `progressValue`. A larger value is an error.
+   */
+  readonly progress: (fraction: number, text?: string, value?: unknown) => void;
   /**
    * Ends the attempt, and runs the job again after `delayMs` (at most 366 days) without using up a try. It throws
    * {@link Snoozed} to leave the handler. The job snoozes even if the handler catches that error. A job in the mode

@@ -1,12 +1,13 @@
 import { inspect } from 'node:util';
 import type { Clock } from '@synod/base';
+import { CAPACITY_MAX } from '@synod/wire';
 import { invalidOption } from '../../errors.js';
 import { systemTime } from '../../system-time.js';
 import type { Safeguard } from '../core/safeguard.js';
 import type { Session } from '../core/session.js';
 import { abortListeners } from './abort-listeners/abort-listeners.js';
 import { errorClasses } from './error-classes/error-classes.js';
-import { MAX_EXTRA_SLOTS, WaitingHandlers } from './extra-slots/waiting-handlers.js';
+import { WaitingHandlers } from './extra-slots/waiting-handlers.js';
 import { HeldUpWaits } from './held-up-waits/held-up-waits.js';
 import { Interruptions } from './interruptions/interruptions.js';
 import { Leftovers } from './leftovers/leftovers.js';
@@ -59,19 +60,21 @@ export function testClientSafeguards(clock: Clock, disabled: Disabled): Safeguar
  * @throws SynodClientError `invalidArgument`
  */
 export function workerSafeguards(session: Session, maxBlockedMs: number, disabled: Disabled): Safeguard[] {
-  const { workerId, incarnation, capacity, addresses, security, handlers } = session.options;
+  const { workerId, incarnation, addresses, security, handlers } = session.options;
   const standbyOptions = {
     workerId,
     incarnation,
-    capacity: capacity + MAX_EXTRA_SLOTS,
+    // The capacity can be raised later. Pages of shared memory that no handler has used take no room.
+    capacity: CAPACITY_MAX,
     maxBlockedMs,
     addresses,
     security,
   };
-  const waitingHandlers: WaitingHandlers = new WaitingHandlers(handlers, capacity, {
+  const waitingHandlers: WaitingHandlers = new WaitingHandlers(handlers, {
+    capacity: () => session.queue.usualCapacity,
     clock: systemTime,
     isRunning: (attempt) => session.queue.isRunning(attempt),
-    takesJobs: () => session.takesJobs,
+    takesJobs: () => session.takesJobs && session.queue.usualCapacity > 0,
     onChange: () => session.offerExtraSlots(waitingHandlers.extraSlots),
   });
   const all = {

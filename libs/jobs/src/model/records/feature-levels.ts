@@ -171,6 +171,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 16,
     starts: [
       'new values are encrypted in the value store',
+      'a finished attempt keeps the last value of its progress',
       'unique keys that stay taken after their job has ended',
       'unique keys that serve only to find their jobs',
       'a declared consumer always passes on the messages for its key',
@@ -341,6 +342,9 @@ export const FULL_CLEAN_UPS_LEVEL = 15;
 
 /** The feature level from which workers list their stopped handlers, and waiting costs a clean-up none of its time. */
 export const STOPPED_HANDLERS_LEVEL = 16;
+
+/** The feature level from which a finished attempt keeps the last value of its progress. */
+export const PROGRESS_VALUES_LEVEL = 16;
 
 /** The feature level from which payloads, results and outputs may be in a value store. */
 export const VALUES_LEVEL = 14;

@@ -140,9 +140,11 @@ function signalCharge(signal: Signal | undefined): number {
   return signal === undefined ? 0 : JOURNAL_ITEM_BYTES + senderBytes(signal);
 }
 
-export function attemptCharge({ message, result, resultRef, outputs, stdoutTail, stderrTail }: AttemptEnd): number {
+export function attemptCharge(end: AttemptEnd): number {
+  const { message, result, resultRef, outputs, stdoutTail, stderrTail, progressValue = '' } = end;
   const storedBytes = (resultRef ? VALUE_REF_BYTES : 0) + (outputs ? valueBytes(outputs) : 0);
-  return ATTEMPT_BYTES + message.length + result.length + storedBytes + stdoutTail.length + stderrTail.length;
+  const outputBytes = stdoutTail.length + stderrTail.length + progressValue.length;
+  return ATTEMPT_BYTES + message.length + result.length + storedBytes + outputBytes;
 }
 
 /** Returns the charge of the results that a workflow keeps for later steps, from their size in UTF-16 code units. */

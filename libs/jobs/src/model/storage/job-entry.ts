@@ -253,7 +253,7 @@ export class JobEntry implements Summed {
   get leavesNoRecord(): boolean {
     if (this.part?.quiet === undefined || hasEntries(this.journal) || this.journal?.mailbox) return false;
     const end = this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
-    if (end?.outcome !== 'succeeded' || (end.resultRef ?? end.outputs) !== undefined) return false;
+    if (end?.outcome !== 'succeeded' || (end.resultRef ?? end.outputs ?? end.progressValue) !== undefined) return false;
     return end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
 

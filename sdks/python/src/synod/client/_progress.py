@@ -1,14 +1,18 @@
 """Finds the progress updates in a job's output."""
 
+import json
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
+from synod._progress_values import VALUE_MARKER
 from synod.models import LogChunk
 
 _LINE = re.compile(rb"\[progress (\d{1,3}(?:\.\d+)?)%\](?: (.*))?")
-_MAX_LINE_BYTES = 4096
+_MAX_LINE_BYTES = 16_384
 """An unfinished line is no longer buffered once it exceeds this length."""
 
 
@@ -24,6 +28,8 @@ class Progress:
     """When the progress was reported. None if the time is no longer known."""
     part: str | None = None
     """In a workflow or an array, the child job that reported it."""
+    value: Any = None
+    """The JSON value that was reported with this update, if any."""
 
 
 class ProgressReader:
@@ -45,15 +51,25 @@ class ProgressReader:
 
         position = chunk.position - len(start)
         for line in lines:
-            if (match := _LINE.fullmatch(line)) and float(match[1]) <= 100:
+            head, value = _split_value(line)
+            if (match := _LINE.fullmatch(head)) and float(match[1]) <= 100:
                 yield Progress(
                     fraction=float(match[1]) / 100,
                     text=(match[2] or b"").decode(errors="replace"),
                     attempt=chunk.attempt,
                     time=_time_at(chunk, position),
                     part=chunk.part,
+                    value=value,
                 )
             position += len(line) + 1
+
+
+def _split_value(line: bytes) -> tuple[bytes, Any]:
+    head, marker, text = line.rpartition(VALUE_MARKER.encode())
+    if marker:
+        with suppress(ValueError, RecursionError):
+            return head, json.loads(text)
+    return line, None
 
 
 def _time_at(chunk: LogChunk, position: int) -> datetime | None:

@@ -366,6 +366,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "schedule": Field("schedule", "string"),
         "every": Field("everyMs", "duration"),
         "parent": Field("parent", "string"),
+        "with_jobs": Field("withJobs", "bool"),
     },
     "LogOptions": {
         "attempt": Field("attempt", "int32"),
@@ -580,6 +581,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "snooze": Field("snoozeMs", "duration", has_presence=True),
         "result_ref": Field("resultRef", "ValueRef", has_presence=True),
         "outputs": Field("outputs", "Output", is_list=True),
+        "progress_value": Field("progressValue", "string", has_presence=True),
     },
     "Output": {
         "path": Field("path", "string"),
@@ -732,6 +734,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "file": Field("file", "string"),
         "parent": Field("parent", "string", has_presence=True),
         "part": Field("part", "string", has_presence=True),
+        "job": Field("job", "Job", has_presence=True),
+        "waits_until": Field("waitsUntilMs", "time", has_presence=True),
     },
     "JobCounts": {
         "total": Field("total", "int64"),

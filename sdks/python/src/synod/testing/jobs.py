@@ -11,6 +11,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 from synod._invocation.options import snapshot
+from synod._progress_values import last_progress_value
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
 from synod.client._encode import encode
@@ -176,7 +177,7 @@ class InMemoryJobs:
             )
         finally:
             output = "".join(f"{line}\n" for line in log).encode(errors="replace")
-            record = replace(record, stdout_tail=output, finished_at=_now())
+            record = replace(record, stdout_tail=output, progress_value=last_progress_value(output), finished_at=_now())
             record = self._end(job_id, record, is_retried=is_retried)
             notify_listeners(running.context, record, is_retried=is_retried)
 

@@ -11,7 +11,8 @@ class Bench {
   private nowMs = 0;
 
   constructor(capacity: number) {
-    this.waiting = new WaitingHandlers(new Set(['book', 'chapter', 'page']), capacity, {
+    this.waiting = new WaitingHandlers(new Set(['book', 'chapter', 'page']), {
+      capacity: () => capacity,
       clock: { monotonicMs: () => this.nowMs },
       isRunning: ({ jobId }) => this.running.has(jobId),
       takesJobs: () => true,

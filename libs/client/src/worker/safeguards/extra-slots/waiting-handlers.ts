@@ -36,6 +36,8 @@ export interface WaitingHandlersModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** Whether the handler of this attempt has been called and has not returned. */
   isRunning(attempt: Pick<GuardedAttempt, 'jobId' | 'fencingToken'>): boolean;
+  /** The worker's capacity without extra slots. */
+  capacity(): number;
   /** Whether the worker still takes jobs. */
   takesJobs(): boolean;
   /** Called when {@link WaitingHandlers.extraSlots} has changed. */
@@ -56,7 +58,6 @@ export class WaitingHandlers implements Safeguard {
 
   constructor(
     private readonly handlers: Pick<ReadonlySet<string>, 'has'>,
-    private readonly capacity: number,
     private readonly modules: WaitingHandlersModules,
   ) {}
 
@@ -82,7 +83,7 @@ export class WaitingHandlers implements Safeguard {
       else if (firstLongWait(waiter, nowMs) !== undefined) waiter.seenWaitingAtMs = nowMs;
     }
     const waiting = [...this.waiters.values()].filter(({ seenWaitingAtMs }) => nowMs - seenWaitingAtMs < MEMORY_MS);
-    const isFull = waiting.length >= this.capacity;
+    const isFull = waiting.length >= this.modules.capacity();
     this.offer(isFull && this.modules.takesJobs() ? this.slotsFor(waiting, nowMs) : undefined);
     if (!this.isLookingUp) this.lookUpNext(waiting, isFull ? LONG_WAIT_MS : STALLED_MS, nowMs);
   }
@@ -107,8 +108,9 @@ export class WaitingHandlers implements Safeguard {
     if (needed.length === 0) return undefined;
     // Another job of a handler that is waiting would probably wait too, so the other handlers go first.
     const others = needed.filter((name) => !waiting.some(({ attempt }) => attempt.handlerName === name));
+    const capacity = this.modules.capacity();
     return {
-      count: Math.min(waiting.length + 1 - this.capacity, MAX_EXTRA_SLOTS, CAPACITY_MAX - this.capacity),
+      count: Math.min(waiting.length + 1 - capacity, MAX_EXTRA_SLOTS, CAPACITY_MAX - capacity),
       handlers: (others.length > 0 ? others : needed).sort(),
     };
   }
@@ -124,7 +126,7 @@ export class WaitingHandlers implements Safeguard {
       'SYNOD_HANDLERS_WAIT',
       names,
       `All slots of the worker hold handlers that wait for other jobs, so it runs jobs of ${names} beyond its ` +
-        `capacity of ${this.capacity}. This is slow: run those jobs on a worker of their own, or use a workflow.`,
+        `capacity of ${this.modules.capacity()}. This is slow: run those jobs on a worker of their own, or use a workflow.`,
     );
   }
 

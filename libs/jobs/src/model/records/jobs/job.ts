@@ -446,6 +446,8 @@ export const attemptEnd = record({
   outputs: added(since(14, list(output)), 'outputs'),
   /** Set if the value store was unavailable or full when the attempt needed it. Workers report this like `snoozeMs`. */
   waitsForValueStore: added(since(14, only(true)), 'waitsForValueStore'),
+  /** The last value that the handler has reported with its progress, as JSON text. */
+  progressValue: added(since(16, text), 'progressValue'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

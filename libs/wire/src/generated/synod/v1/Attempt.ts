@@ -25,10 +25,12 @@ export interface Attempt {
   'snoozeMs'?: (number | string | Long) | undefined;
   'resultRef'?: (_synod_v1_ValueRef | null) | undefined;
   'outputs'?: readonly (_synod_v1_Output)[] | undefined;
+  'progressValue'?: (string) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
+  '_progressValue'?: "progressValue" | undefined;
 }
 
 export interface Attempt__Output {
@@ -51,8 +53,10 @@ export interface Attempt__Output {
   'snoozeMs'?: (string);
   'resultRef': (_synod_v1_ValueRef__Output | null);
   'outputs': (_synod_v1_Output__Output)[];
+  'progressValue'?: (string);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
+  '_progressValue'?: "progressValue";
 }

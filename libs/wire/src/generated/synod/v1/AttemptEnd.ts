@@ -23,8 +23,10 @@ export interface AttemptEnd {
   'resultRef'?: (_synod_v1_ValueRef | null) | undefined;
   'outputs'?: readonly (_synod_v1_Output)[] | undefined;
   'waitsForValueStore'?: (boolean) | undefined;
+  'progressValue'?: (string) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
+  '_progressValue'?: "progressValue" | undefined;
 }
 
 export interface AttemptEnd__Output {
@@ -43,6 +45,8 @@ export interface AttemptEnd__Output {
   'resultRef': (_synod_v1_ValueRef__Output | null);
   'outputs': (_synod_v1_Output__Output)[];
   'waitsForValueStore': (boolean);
+  'progressValue'?: (string);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
+  '_progressValue'?: "progressValue";
 }

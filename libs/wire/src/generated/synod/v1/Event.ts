@@ -2,6 +2,7 @@
 
 import type { JobState as _synod_v1_JobState, JobState__Output as _synod_v1_JobState__Output } from '../../synod/v1/JobState.js';
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
+import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from '../../synod/v1/Job.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Event {
@@ -22,10 +23,13 @@ export interface Event {
   'file'?: (string) | undefined;
   'parent'?: (string) | undefined;
   'part'?: (string) | undefined;
+  'job'?: (_synod_v1_Job | null) | undefined;
+  'waitsUntilMs'?: (number | string | Long) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_nominalMs'?: "nominalMs" | undefined;
   '_parent'?: "parent" | undefined;
   '_part'?: "part" | undefined;
+  '_waitsUntilMs'?: "waitsUntilMs" | undefined;
 }
 
 export interface Event__Output {
@@ -46,8 +50,11 @@ export interface Event__Output {
   'file': (string);
   'parent'?: (string);
   'part'?: (string);
+  'job': (_synod_v1_Job__Output | null);
+  'waitsUntilMs'?: (string);
   '_exitCode'?: "exitCode";
   '_nominalMs'?: "nominalMs";
   '_parent'?: "parent";
   '_part'?: "part";
+  '_waitsUntilMs'?: "waitsUntilMs";
 }

@@ -6,9 +6,11 @@ import type { Long } from '@grpc/proto-loader';
 export interface Reports {
   'sequence'?: (number | string | Long) | undefined;
   'reports'?: readonly (_synod_v1_AttemptReport)[] | undefined;
+  'wantsOutcomes'?: (boolean) | undefined;
 }
 
 export interface Reports__Output {
   'sequence': (string);
   'reports': (_synod_v1_AttemptReport__Output)[];
+  'wantsOutcomes': (boolean);
 }

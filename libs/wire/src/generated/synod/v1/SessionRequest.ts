@@ -7,6 +7,7 @@ import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Drai
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from '../../synod/v1/Ready.js';
 import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from '../../synod/v1/OutputWritten.js';
 import type { JournalWrites as _synod_v1_JournalWrites, JournalWrites__Output as _synod_v1_JournalWrites__Output } from '../../synod/v1/JournalWrites.js';
+import type { Resize as _synod_v1_Resize, Resize__Output as _synod_v1_Resize__Output } from '../../synod/v1/Resize.js';
 
 export interface SessionRequest {
   'hello'?: (_synod_v1_Hello | null) | undefined;
@@ -16,7 +17,8 @@ export interface SessionRequest {
   'ready'?: (_synod_v1_Ready | null) | undefined;
   'outputWritten'?: (_synod_v1_OutputWritten | null) | undefined;
   'journalWrites'?: (_synod_v1_JournalWrites | null) | undefined;
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites" | undefined;
+  'resize'?: (_synod_v1_Resize | null) | undefined;
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites"|"resize" | undefined;
 }
 
 export interface SessionRequest__Output {
@@ -27,5 +29,6 @@ export interface SessionRequest__Output {
   'ready'?: (_synod_v1_Ready__Output | null);
   'outputWritten'?: (_synod_v1_OutputWritten__Output | null);
   'journalWrites'?: (_synod_v1_JournalWrites__Output | null);
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites";
+  'resize'?: (_synod_v1_Resize__Output | null);
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites"|"resize";
 }

@@ -9,6 +9,7 @@ export interface WatchEventsRequest {
   'schedule'?: (string) | undefined;
   'everyMs'?: (number) | undefined;
   'parent'?: (string) | undefined;
+  'withJobs'?: (boolean) | undefined;
 }
 
 export interface WatchEventsRequest__Output {
@@ -19,4 +20,5 @@ export interface WatchEventsRequest__Output {
   'schedule': (string);
   'everyMs': (number);
   'parent': (string);
+  'withJobs': (boolean);
 }

@@ -12,6 +12,7 @@ export interface Welcome {
   'knowsReady'?: (boolean) | undefined;
   'copiesOutput'?: (boolean) | undefined;
   'takesReportsWithWrites'?: (boolean) | undefined;
+  'knowsResize'?: (boolean) | undefined;
   '_takesReportsWithWrites'?: "takesReportsWithWrites" | undefined;
 }
 
@@ -24,5 +25,6 @@ export interface Welcome__Output {
   'knowsReady': (boolean);
   'copiesOutput': (boolean);
   'takesReportsWithWrites'?: (boolean);
+  'knowsResize': (boolean);
   '_takesReportsWithWrites'?: "takesReportsWithWrites";
 }

@@ -63,7 +63,8 @@ class AttemptEnd(Message):
     result_ref: ValueRef
     outputs: Sequence[Output]
     waits_for_value_store: bool
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ...) -> None: ...
+    progress_value: str
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ..., progress_value: str | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -428,6 +429,13 @@ class Receive(Message):
     timeout_ms: int
     def __init__(self, *, topics: Sequence[str] | None = ..., max: int | None = ..., timeout_ms: int | None = ...) -> None: ...
 
+class RecordedOutcome(Message):
+    fencing_token: int
+    outcome: int
+    final_state: int
+    finished_at_ms: int
+    def __init__(self, *, fencing_token: int | None = ..., outcome: int | None = ..., final_state: int | None = ..., finished_at_ms: int | None = ...) -> None: ...
+
 class RemoteFile(Message):
     url: str
     sha256: str
@@ -446,12 +454,18 @@ class ReportGuardEndedResponse(Message): ...
 class Reports(Message):
     sequence: int
     reports: Sequence[AttemptReport]
-    def __init__(self, *, sequence: int | None = ..., reports: Sequence[AttemptReport] | None = ...) -> None: ...
+    wants_outcomes: bool
+    def __init__(self, *, sequence: int | None = ..., reports: Sequence[AttemptReport] | None = ..., wants_outcomes: bool | None = ...) -> None: ...
 
 class ReportsAcknowledged(Message):
     sequences: Sequence[int]
     leader_hint: int
-    def __init__(self, *, sequences: Sequence[int] | None = ..., leader_hint: int | None = ...) -> None: ...
+    outcomes: Sequence[RecordedOutcome]
+    def __init__(self, *, sequences: Sequence[int] | None = ..., leader_hint: int | None = ..., outcomes: Sequence[RecordedOutcome] | None = ...) -> None: ...
+
+class Resize(Message):
+    capacity: int
+    def __init__(self, *, capacity: int | None = ...) -> None: ...
 
 class Restart(Message):
     payload: bytes
@@ -491,7 +505,8 @@ class SessionRequest(Message):
     ready: Ready
     output_written: OutputWritten
     journal_writes: JournalWrites
-    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ..., output_written: OutputWritten | None = ..., journal_writes: JournalWrites | None = ...) -> None: ...
+    resize: Resize
+    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ..., output_written: OutputWritten | None = ..., journal_writes: JournalWrites | None = ..., resize: Resize | None = ...) -> None: ...
 
 class SessionResponse(Message):
     welcome: Welcome
@@ -626,7 +641,8 @@ class Welcome(Message):
     knows_ready: bool
     copies_output: bool
     takes_reports_with_writes: bool
-    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ..., copies_output: bool | None = ..., takes_reports_with_writes: bool | None = ...) -> None: ...
+    knows_resize: bool
+    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ..., copies_output: bool | None = ..., takes_reports_with_writes: bool | None = ..., knows_resize: bool | None = ...) -> None: ...
 
 class WorkerLoad(Message):
     running: int

@@ -5,6 +5,7 @@ import time
 from collections import OrderedDict, deque
 from collections.abc import AsyncIterator
 
+from synod._progress_values import last_progress_value
 from synod.worker.generated import wire
 
 _MAX_STREAM_BYTES = 256 * 1024
@@ -24,6 +25,8 @@ class StreamBuffer:
         self._end = 0
         self._times: deque[tuple[int, int]] = deque(maxlen=_MAX_TIMES)
         """The position and the time in Unix milliseconds of each write."""
+        self.progress_value: str | None = None
+        """The JSON text of the last progress value in this stream, even if its line has been dropped."""
 
     def __len__(self) -> int:
         return len(self._data)
@@ -32,6 +35,7 @@ class StreamBuffer:
         self._times.append((self._end, time.time_ns() // 1_000_000))
         self._end += len(data)
         self._data += data
+        self.progress_value = last_progress_value(self._data, len(self._data) - len(data)) or self.progress_value
         del self._data[:-_MAX_STREAM_BYTES]
 
     def tail(self) -> bytes:
