@@ -322,7 +322,7 @@ describe('events', () => {
     ],
     [
       { type: 'jobWaits', jobId: 'j1', reason: 'backOff', untilMs: 77 },
-      { jobState: 'JOB_STATE_WAITING', message: 'backOff, until 77', waitsUntilMs: 77 },
+      { jobState: 'JOB_STATE_WAITING', message: 'backOff, until 77', waitsUntilMs: '77' },
     ],
     [{ type: 'jobReady', jobId: 'j1' }, { jobState: 'JOB_STATE_READY' }],
     [{ type: 'jobReopened', jobId: 'j1' }, { jobState: 'JOB_STATE_READY' }],
