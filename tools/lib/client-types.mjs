@@ -92,6 +92,7 @@ const RESULTS = {
   Invitation: { from: 'InviteMemberResponse' },
   Job: {
     optional: [
+      'removed',
       'parent',
       'part',
       'skipped',
@@ -207,6 +208,8 @@ const INPUTS = {
     omit: ['exec', 'handler', 'http', 'workflow', 'wait'],
     types: { array: 'ArraySpec | number', resources: 'Resources', paramValues: 'ParameterValues' },
   },
+  KeepPolicy: {},
+  KeepRule: {},
   LinesQuery: { from: 'GetJobLinesRequest', omit: ['jobId'], allowUndefined: true },
   Mount: { required: ['source', 'target'] },
   Parameter: { required: ['name'], types: { default: 'ParameterValue', enum: 'readonly ParameterValue[]' } },
@@ -221,6 +224,8 @@ const INPUTS = {
       maxPriority: 'number | undefined',
       keepSucceededMs: 'number | undefined',
       keepFailedMs: 'number | undefined',
+      keepSucceededJobs: 'number | undefined',
+      keepFailedJobs: 'number | undefined',
       placement: 'PlacementPolicy | undefined',
       placementOptions: 'PlacementOptions | undefined',
     },

@@ -45,6 +45,8 @@ const ALWAYS_PRESENT = {
   Parameter: ['name'],
   PlacementOptions: [],
   PollPolicy: [],
+  KeepPolicy: [],
+  KeepRule: [],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],
   WebhookSpec: ['verify'],
   ScheduleSpec: ['timing', 'job', 'overlap', 'catchUp'],

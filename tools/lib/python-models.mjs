@@ -81,6 +81,7 @@ const EXTRA_ENUMS = ['JobGrouping'];
 
 /** Python names that don't follow from the field's name. */
 const FIELD_NAMES = {
+  'KeepRule.forMs': 'duration',
   'JobSpec.startToCloseTimeoutMs': 'timeout',
   'BackfillScheduleRequest.fromMs': 'from_time',
   'BackfillScheduleRequest.toMs': 'to_time',

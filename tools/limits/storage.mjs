@@ -18,6 +18,11 @@ export const STORAGE = [
     title: 'What a cluster keeps',
     rows: [
       ['`--keep-succeeded` and `--keep-failed`', duration(WIRE, 'DELAY_MAX_MS')],
+      [
+        'Finished jobs under keep policies',
+        count('libs/jobs/src/model/key-capacity.ts', 'MAX_KEPT_JOBS'),
+        ', and at most a quarter of the room for idempotency keys',
+      ],
       ['Attempts in a job’s record. The oldest are dropped.', count(OPTIONS, 'MAX_KEPT_ATTEMPTS')],
       [
         'Dead letters that a redrive reaches. Older ones move to the history.',

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { SynodClient } from '@synod/client';
+import { SynodClient, SynodWorker } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { LocalCluster, Receivers, until, untilPasses } from '../index.js';
 
@@ -166,5 +166,40 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
     for (const id of cluster.coordinatorIds()) await expectOnlyHarmlessData(id, deletedIds);
     const audited = await all(client.access.audit({ subject: 'job', target: failed }));
     expect(audited).toMatchObject([{ action: 'deleted' }]);
+  });
+
+  it('keep policies remove jobs from lists and counts, free their keys, and still answer waiting callers', async () => {
+    const { client } = cluster;
+    const queue = 'kept';
+    const job = (uniqueKey: string, keep: JobSpec['keep'] = {}): JobSpec => ({
+      queue,
+      handler: { handler: 'kept' },
+      uniqueKey,
+      uniqueForMs: 3_600_000,
+      waitForWorker: true,
+      keep: { cancelled: { forMs: 0 }, freesKey: true, ...keep },
+    });
+    const cancelled = await client.submit({ ...job('a'), priority: -1 });
+    expect(await client.queues.get(queue)).toMatchObject({ ready: 1, readyWithPriority: 1 });
+    await client.cancel(cancelled.jobId);
+
+    const keep = { succeeded: { maxJobs: 1 } };
+    const worker = new SynodWorker({ addresses: cluster.addresses, handlers: { kept: () => undefined }, keep });
+    await worker.start();
+    try {
+      const first = await finished(job('a'));
+      expect(await finished(job('a'))).toBe(first);
+      const second = await finished(job('b'));
+      const notKept = await finished(job('a', { succeeded: { forMs: 0 } }));
+      expect(new Set([cancelled.jobId, first, notKept]).size).toBe(3);
+      expect(await client.wait(notKept)).toMatchObject({ state: 'succeeded', removed: true });
+      expect(await all(client.list({ queue }))).toMatchObject([{ jobId: second }]);
+      expect(await client.queues.get(queue)).toMatchObject({ ready: 0, keptSucceeded: 1 });
+
+      await client.delete(second, { immediate: true });
+      expect(await finished(job('b'))).not.toBe(second);
+    } finally {
+      await worker.stop();
+    }
   });
 });

@@ -520,15 +520,20 @@ export class SynodClient {
   /**
    * Deletes a finished job with its payload, its output and its child jobs. The job's idempotency key stays in force.
    * For a job that has only just finished, the call takes up to two seconds, so that waiting callers get the result.
+   * With `immediate`, it doesn't wait for them.
    * Rejects with `failedPrecondition` if the job or its parent has not finished, and with `notFound` if there is no such
    * job. If a response is lost and the call is resent, it may reject with `notFound` even though it took effect.
    */
   async delete(
     jobId: string,
-    { ifRevision = 0, ...options }: CallOptions & { readonly ifRevision?: number } = {},
+    {
+      ifRevision = 0,
+      immediate,
+      ...options
+    }: CallOptions & { readonly ifRevision?: number; readonly immediate?: boolean } = {},
   ): Promise<DeleteResult> {
     const { parent } = await this.calls.change(
-      ({ jobs }, once) => callUnary(jobs, 'deleteJob', { jobId, ifRevision }, once),
+      ({ jobs }, once) => callUnary(jobs, 'deleteJob', { jobId, ifRevision, ...(immediate && { immediate }) }, once),
       options,
     );
     return parent === undefined ? {} : { parent };

@@ -100,6 +100,8 @@ export type {
   PlacementSimulation,
   PlacementVerdict,
   PlannedJob,
+  KeepPolicy,
+  KeepRule,
   PollPolicy,
   PreferredWorker,
   Queue,

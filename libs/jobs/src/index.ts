@@ -182,7 +182,9 @@ export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables
 export { NO_QUEUE_SETTINGS } from './model/records/queues/queue.js';
 export type { QueueRecord, QueueSettings, RateLimit } from './model/records/queues/queue.js';
 export { countAllowedFailures } from './model/records/workflows/allowed-failures.js';
-export { retainedAs, retainedUntilMs, retentionMs } from './model/records/queues/retention.js';
+export { keptOutcomeOf } from './model/records/jobs/keep.js';
+export type { KeepPolicy, KeepRule, KeptOutcome } from './model/records/jobs/keep.js';
+export { MIN_RETENTION_MS, retainedAs, retainedUntilMs, retentionMs } from './model/records/queues/retention.js';
 export type { QueueRetention } from './model/records/queues/retention.js';
 export { isCoveredBy } from './model/records/jobs/deletion.js';
 export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/records/jobs/deletion.js';
@@ -238,7 +240,7 @@ export type { SetValueStore, StoreTraces } from './model/records/values/value-st
 export type { StoredValue, ValueStoreSettings, ValuesView } from './features/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/workers/worker-hold.js';
-export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';
+export { USER_KEYS_SHARE } from './model/key-capacity.js';
 export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
 export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/jobs/idempotency-key.js';
 export type { KeyDrops, KeyKind } from './model/records/jobs/idempotency-key.js';

@@ -370,3 +370,6 @@ export const STOPPED_STEPS_MAX = 3;
 
 /** The longest that a clean-up waits for stopped handlers. The state machine has the same constant. */
 export const STOPPED_HANDLER_WAIT_MAX_MS = 300_000;
+
+/** The highest limit on a queue's finished jobs that can be given. The cluster may keep fewer. */
+export const KEEP_JOBS_MAX = 1_000_000_000;

@@ -22,6 +22,7 @@ import { timeFlag } from '../flags/time-flags.js';
 import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
 import { addContainerFlags, type ContainerFlags } from './container-options.js';
+import { addKeepFlag } from './keep-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
 import { addPollFlags, pollOptions, type PollFlags } from './poll-options.js';
 import type { SecretFlags } from './secret-options.js';
@@ -147,6 +148,7 @@ export function addJobFlags(command: Command): Command {
     'how long the key is remembered: 1s to 7d (default 24h)',
     checked('--idempotency-key-lifetime', keyLifetime),
   );
+  addKeepFlag(command);
   addPollFlags(command);
   addDemandFlags(command);
   addContainerFlags(command);
@@ -286,7 +288,7 @@ export function retryPolicy(retry: Partial<RetryPolicy>): RetryPolicy | undefine
 
 /** Pairs each job field with the name of its flag: `timeout` for `startToCloseTimeoutMs`, `label` for `labels`. */
 const FLAG_OF = messageShape('JobSpec')
-  .fields.filter(({ kind, name }) => kind !== 'message' || name === 'onFailure')
+  .fields.filter(({ kind, name }) => kind !== 'message' || name === 'onFailure' || name === 'keep')
   .map(({ name, isMap }) => [name, isMap ? plainName(name).replace(/s$/, '') : plainName(name)] as const);
 
 /** Converts the flags to job options, which are everything in a job except its task. */

@@ -105,6 +105,8 @@ export function jobText(
   if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.uniqueForMs) lines.push(['unique for', `${formatDuration(spec.uniqueForMs)} after the job's end`]);
+  if (spec.keep) lines.push(['keep', JSON.stringify(spec.keep)]);
+  if (job.removed) lines.push(['removed', 'the job is no longer kept, and will soon be unknown']);
   if (spec.consumer) lines.push(['consumer', 'passes on the unread messages for its key']);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);

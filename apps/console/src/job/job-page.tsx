@@ -220,6 +220,8 @@ function Origin({ job }: { job: Job }) {
           'Limit key': spec?.limitKey,
           'Unique key': spec?.uniqueKey,
           'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,
+          Keep: spec?.keep && JSON.stringify(spec.keep),
+          Removed: job.removed && 'The job is no longer kept, and will soon be unknown.',
           Consumer: spec?.consumer && 'passes on the unread messages for its key',
           'A duplicate': spec?.uniqueKey && duplicateText(spec.onDuplicate),
           'Longest delay': Number(spec?.maxDelayMs) > 0 && exactly(Number(spec?.maxDelayMs)),

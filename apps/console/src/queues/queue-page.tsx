@@ -80,6 +80,8 @@ function Standing({ settings, ...it }: Queue) {
           'Priority cap': settings?.maxPriority?.toString(),
           'Keep succeeded': settings?.keepSucceededMs && exactly(settings.keepSucceededMs),
           'Keep failed': settings?.keepFailedMs && exactly(settings.keepFailedMs),
+          'Succeeded jobs to keep': settings?.keepSucceededJobs?.toString(),
+          'Failed jobs to keep': settings?.keepFailedJobs?.toString(),
           Unfinished:
             settings?.maxUnfinished && `${number(it.unfinished ?? 0)} of at most ${number(settings.maxUnfinished)}`,
           Placement: POLICIES[settings?.placement ?? 'leastLoaded'],

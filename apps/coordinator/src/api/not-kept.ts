@@ -59,6 +59,8 @@ export function reasonOf(setting: HistoryHorizon['setting'], queue?: string): st
       return `${queue === undefined ? 'a queue' : `queue ${queue}`} has a limit on their age (${setting})`;
     case 'keepRuns':
       return 'a schedule keeps only its last runs (keepRuns)';
+    case 'keep':
+      return "a job's keep policy or a queue's limit on finished jobs has removed some";
     case 'keptRunsBudget':
       return 'the runs that schedules keep exceed their budget (keepRuns)';
     default:

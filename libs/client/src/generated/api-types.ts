@@ -66,6 +66,8 @@ export type {
   HttpTaskSpec,
   JobFilter,
   JobOptions,
+  KeepPolicy,
+  KeepRule,
   LinesQuery,
   Mount,
   Parameter,
@@ -995,6 +997,11 @@ export interface Job {
    * result.
    */
   readonly markedSucceeded?: boolean | undefined;
+  /**
+   * Set if the job is no longer kept. It is in no list or count and can't be retried, but it can be fetched for
+   * at least 30 seconds after its end, so that waiting callers get its outcome.
+   */
+  readonly removed?: boolean | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1273,8 +1280,8 @@ export interface NotKept {
   readonly beforeMs: number;
   /**
    * The setting that dropped the latest of them: `historyJobs` or `historyFor` of the coordinator,
-   * `keepSucceeded` or `keepFailed` of a queue, `keepRuns` of a schedule, or `keptRunsBudget`. New values may be
-   * added.
+   * `keepSucceeded` or `keepFailed` of a queue, `keep` of a job, `keepRuns` of a schedule, or `keptRunsBudget`.
+   * New values may be added.
    */
   readonly setting: string;
   /** Why they were dropped, as a human-readable clause that names the setting. */
@@ -1459,6 +1466,18 @@ export interface Queue {
   readonly jobsToReindex: number | undefined;
   /** The set that the queue was applied under (see DefinitionService). Unset if it is in no set. */
   readonly set: string | undefined;
+  /**
+   * The number of succeeded jobs that are kept under a keep policy or `keepSucceededJobs`. Unset if there are
+   * none.
+   */
+  readonly keptSucceeded: number | undefined;
+  /**
+   * The number of failed or expired jobs that are kept under a keep policy or `keepFailedJobs`. Unset if there
+   * are none.
+   */
+  readonly keptFailed: number | undefined;
+  /** The number of ready jobs whose priority is not 0. Unset if there are none. */
+  readonly readyWithPriority: number | undefined;
 }
 
 /**

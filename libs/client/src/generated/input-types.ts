@@ -710,6 +710,42 @@ export interface JobOptions {
    * crash.
    */
   readonly cleanUpTimeoutMs?: number;
+  /**
+   * How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs feature level
+   * 16.
+   */
+  readonly keep?: KeepPolicy;
+}
+
+/** Says when a finished job is removed. Its queue counts it until then, even if the policy is empty. */
+export interface KeepPolicy {
+  /** The rule for a job that has succeeded. */
+  readonly succeeded?: KeepRule;
+  /** The rule for a job that has failed or expired. */
+  readonly failed?: KeepRule;
+  /** The rule for a job that was cancelled. */
+  readonly cancelled?: KeepRule;
+  /**
+   * If true, the job's removal also frees the key that `uniqueForMs` has reserved. By default, the key stays
+   * reserved.
+   */
+  readonly freesKey?: boolean;
+}
+
+/**
+ * What is kept when a job ends. The limits on its queue reach only the jobs that have the same outcome, and
+ * that have ended with a keep policy or under a queue's limit on their number.
+ */
+export interface KeepRule {
+  /**
+   * How long this job is kept, from 0 (not at all) to 366 days. Defaults to its queue's retention, or else 30
+   * days.
+   */
+  readonly forMs?: number;
+  /** The queue keeps only this many jobs, including this one, and removes the oldest. */
+  readonly maxJobs?: number;
+  /** The queue removes the jobs that ended at least this long before this one. At most 366 days. */
+  readonly maxAgeMs?: number;
 }
 
 /** Selects a range of lines from a job's output. */
@@ -883,6 +919,13 @@ export interface QueueSettings {
    * also applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13.
    */
   readonly keepFailedMs?: number | undefined;
+  /** How many succeeded jobs the queue keeps, of those that end while this is set. Needs feature level 16. */
+  readonly keepSucceededJobs?: number | undefined;
+  /**
+   * How many failed or expired jobs the queue keeps, of those that end while this is set. It keeps as many
+   * cancelled jobs besides. Needs feature level 16.
+   */
+  readonly keepFailedJobs?: number | undefined;
 }
 
 /**

@@ -9,6 +9,7 @@ import { withMiddleware, type DurableMiddleware } from '../middleware/attempts.j
 import { checkedMiddleware } from '../middleware/chain.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
+import type { KeepPolicy } from '../generated/input-types.js';
 import type { Resources } from '../types.js';
 import { refusedValue } from '../values/text-of.js';
 import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
@@ -18,6 +19,7 @@ import { ProcessHooks } from './core/process-hooks.js';
 import { Session, type SessionOptions } from './core/session.js';
 import { handlersByName, type WorkerHandlers } from './handlers/handlers.js';
 import { workerSafeguards, type SafeguardName } from './safeguards/all.js';
+import { checked } from '../convert/checks.js';
 
 const DEFAULT_CAPACITY = 10;
 const DEFAULT_MAX_BLOCKED_MS = 300_000;
@@ -43,6 +45,8 @@ export interface SynodWorkerOptions {
   readonly labels?: Readonly<Record<string, string>>;
   /** The resources that jobs can reserve on this worker. Defaults to none. */
   readonly resources?: Resources;
+  /** The rules for jobs whose own `keep` has none for their outcome. Jobs without `keep` are not affected. */
+  readonly keep?: Omit<KeepPolicy, 'freesKey'> | undefined;
   readonly handlers: WorkerHandlers;
   /** Functions that run around each attempt. The first is the outermost. */
   readonly middleware?: readonly DurableMiddleware[] | undefined;
@@ -100,6 +104,7 @@ export class SynodWorker {
       prefetch: options.prefetch ?? false,
       labels: options.labels ?? {},
       resources: options.resources,
+      keep: options.keep && checked('KeepPolicy', options.keep, 'keep.'),
       handlers: withMiddleware(handlersByName(options.handlers), options.middleware),
       submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),
       logOutput: logOutputOf(options.log),

@@ -22,6 +22,7 @@ import type {
 } from '@synod/wire';
 import {
   DELAY_MAX_MS,
+  KEEP_JOBS_MAX,
   LOST_AFTER_MAX_MS,
   LOST_AFTER_MIN_MS,
   MAX_RUNNING_MAX,
@@ -93,7 +94,7 @@ function readSharingSettings(wire: WireQueueSettings, violations: Violations): P
   };
 }
 
-/** Reads the settings that need feature level 13. Unused settings are left out, so that older clusters accept the rest. */
+/** Reads the settings of retention. Unused settings are left out, so that older clusters accept the rest. */
 function readRetention(wire: WireQueueSettings, violations: Violations): Partial<QueueSettings> {
   const duration = (field: string, value: unknown) => {
     if (value === undefined || value === null) return undefined;
@@ -103,9 +104,17 @@ function readRetention(wire: WireQueueSettings, violations: Violations): Partial
   };
   const keepSucceededMs = duration('keep_succeeded_ms', wire.keepSucceededMs);
   const keepFailedMs = duration('keep_failed_ms', wire.keepFailedMs);
+  const jobs = (field: string, value: unknown) =>
+    value === undefined || value === null
+      ? undefined
+      : violations.integer('settings', field, value, { min: 0, max: KEEP_JOBS_MAX });
+  const keepSucceededJobs = jobs('keep_succeeded_jobs', wire.keepSucceededJobs);
+  const keepFailedJobs = jobs('keep_failed_jobs', wire.keepFailedJobs);
   return {
     ...(keepSucceededMs !== undefined && { keepSucceededMs }),
     ...(keepFailedMs !== undefined && { keepFailedMs }),
+    ...(keepSucceededJobs !== undefined && { keepSucceededJobs }),
+    ...(keepFailedJobs !== undefined && { keepFailedJobs }),
   };
 }
 

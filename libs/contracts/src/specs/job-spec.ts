@@ -68,6 +68,7 @@ import {
   readWorkflowTask,
 } from '../workflows/workflow-task.js';
 import type { StepJobReader } from '../workflows/workflow-task.js';
+import { readKeepPolicy } from './keep-policy.js';
 
 /**
  * Validates a job spec from a request and fills in its defaults. Throws `invalidRequest`, listing every invalid field.
@@ -120,6 +121,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     scheduleToStartTimeoutMs: orNone(span(DELAY_MAX_MS)),
     retry: inside(readRetryPolicy),
     poll: inside(readPollPolicy),
+    keep: inside(readKeepPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),

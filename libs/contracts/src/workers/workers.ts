@@ -47,6 +47,7 @@ import {
   JOB_ID_RULE,
 } from '../validation/rules.js';
 import { Violations } from '../validation/violations.js';
+import { readKeepPolicy } from '../specs/keep-policy.js';
 
 /**
  * Reads a worker's description from its Hello message. Handlers are sorted and deduplicated. Throws `invalidRequest`.
@@ -73,7 +74,9 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
     handlers: [...new Set(handlers as readonly string[])].sort(compareCodeUnits),
     version: violations.text('hello', 'version', hello.version, VERSION_RULE),
     host: violations.text('hello', 'host', hello.host, HOST_RULE),
+    ...(hello.keep && { keep: readKeepPolicy(hello.keep, 'hello.keep', violations) }),
   };
+  if (description.keep?.freesKey) violations.add('hello.keep', 'frees_key', 'is not for a worker: give it to the jobs');
   violations.throwIfAny();
   return description;
 }

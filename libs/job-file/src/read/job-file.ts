@@ -26,6 +26,7 @@ import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseParameters, withParameters, withPlainValues } from './parameters.js';
 import { withPlainConditions } from './plain-conditions.js';
+import { parseKeep } from './keep.js';
 import { parsePoll } from './poll.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
@@ -232,6 +233,7 @@ function parseOptions(job: Fields, place: FilePlace): JobOptions {
     onFailure: parseOnFailure,
     params: parseParameters,
     poll: parsePoll,
+    keep: parseKeep,
     ...DEMAND_READERS,
   };
   const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };

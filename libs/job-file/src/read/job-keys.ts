@@ -38,6 +38,7 @@ export const RUN_KEYS: readonly string[] = [
   'delay',
   'onFailure',
   'waitForWorker',
+  'keep',
 ];
 
 /**

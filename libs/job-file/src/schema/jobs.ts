@@ -48,6 +48,11 @@ const OWN_PROPERTIES: Properties = {
     maximum: RETRY_ATTEMPTS_MAX - 1,
   }),
   retry: { anyOf: [{ type: 'integer', minimum: 0 }, messageSchema('RetryPolicy')] },
+  keep: messageSchema('KeepPolicy', {
+    succeeded: messageSchema('KeepRule', {}),
+    failed: messageSchema('KeepRule', {}),
+    cancelled: messageSchema('KeepRule', {}),
+  }),
   poll: { ...messageSchema('PollPolicy', { notYet: oneOrListOf(WHOLE_NUMBER) }), type: ['object', 'null'] },
   onFailure: ref('job'),
   array: described('Runs the job once for each index: a size, indexes such as `0-99%10`, or a mapping.', {

@@ -104,6 +104,8 @@ export function jobFields(job: JobSpec): Fields {
   const own = {
     placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
     retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
+    keep: (value: unknown) =>
+      fieldsOf('KeepPolicy', value as object, { succeeded: keepRule, failed: keepRule, cancelled: keepRule }),
     poll: (value: unknown) => fieldsOf('PollPolicy', value as object),
     onFailure: (value: unknown) => jobFields(value as JobSpec),
   };
@@ -159,4 +161,8 @@ export function parameterFields(params: readonly Parameter[]): Fields {
   return Object.fromEntries(
     params.map(({ name, type = 'string', ...others }) => [name, type === 'string' ? others : { type, ...others }]),
   );
+}
+
+function keepRule(rule: unknown) {
+  return fieldsOf('KeepRule', rule as object);
 }

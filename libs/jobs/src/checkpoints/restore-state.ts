@@ -82,6 +82,7 @@ export class StateRestore {
     yield* this.finishChildren();
     yield* state.keys.finishRestore();
     yield* state.keyReservations.finishRestore();
+    yield* state.keptJobs.finishRestore();
     state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
     state.secrets.finishRestore();
@@ -124,6 +125,8 @@ export class StateRestore {
           return rows.keyBlocks.restore(number, value, (row) => requireRestored(keys.pools[row.kind].restore(row)));
         case 'kd':
           return rows.keyDrops.restore(number, value, (row) => requireRestored(this.state.keyDrops.restore(row)));
+        case 'kj':
+          return rows.keptJobs.restore(number, value, (row) => requireRestored(this.state.keptJobs.restore(row)));
         case 'kr':
           return rows.keyReservations.restore(number, value, (row) => requireRestored(keyReservations.restore(row)));
         case 'h':

@@ -67,6 +67,7 @@ import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
 import { noteOvertaking } from './stopped-handlers.js';
+import { keepFinishedJob } from './keep-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -199,6 +200,7 @@ export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: Key
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   const awaitsTurn = mustAwaitTurn(state, job);
   job.renewRepairSlot(entry.slot);
+  state.keptJobs.delete(job);
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
   if (job.terms.uniqueKey !== undefined) renewReservations(state, job);
@@ -487,6 +489,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.terms.uniqueKey !== undefined) startExpiryOfKeys(state, job);
   keepValuesOfFinishedJob(state, job);
+  if (job.terms.keep !== undefined || state.queues.limitsKeptJobs) keepFinishedJob(state, entry, job);
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
   // The caller learns of the outcome after the command. Loading it now makes the current loop's budget pay for that.

@@ -70,6 +70,8 @@ export interface EntryContext {
   droppedObjects?: string[];
   /** True once a command of this log entry has deleted a job. */
   hasDeleted?: boolean;
+  /** How many kept jobs this log entry has removed, apart from the one that each job's end may displace. */
+  removedJobs?: number;
   /**
    * What the current command has last worked on: a job, or a text such as `schedule nightly`. It is only reported if the
    * command throws, because a command such as `advanceTime` doesn't name what it acts on.

@@ -75,6 +75,7 @@ import { RUN_VALUES_ROWS, RunValues } from './tables/values/run-values.js';
 import { VALUE_STORE_ROWS, ValueStoreRow } from './tables/values/value-store-row.js';
 import { VALUE_BLOCK_ROWS, ValueTable } from './tables/values/value-table.js';
 import { VALUE_UPLOAD_ROWS, ValueUploads } from './tables/values/value-uploads.js';
+import { KEPT_JOB_ROWS, KeptJobs } from './tables/jobs/kept-jobs.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
@@ -112,6 +113,7 @@ export class JobsState {
     keys: new RowTable(KEY_ROWS, this.hash),
     keyBlocks: new RowTable(KEY_BLOCK_ROWS, this.hash),
     keyReservations: new RowTable(KEY_RESERVATION_ROWS, this.hash),
+    keptJobs: new RowTable(KEPT_JOB_ROWS, this.hash),
     keyDrops: new RowTable(keyedRowKind('kd', keyDrops), this.hash),
     keyBuckets: new RowTable(KEY_BUCKET_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
@@ -161,6 +163,7 @@ export class JobsState {
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
   readonly keyReservations = new KeyReservations(this.rows.keyReservations);
+  readonly keptJobs = new KeptJobs(this.rows.keptJobs);
   readonly keyDrops = new KeyedRows(this.rows.keyDrops, (drops) => keyDropsId(drops));
   readonly activeByQueue = new ActiveByQueue();
   readonly parents = new Parents();
@@ -266,6 +269,7 @@ export class JobsState {
       bundles.nextDueMs,
       this.valuesDueMs,
       this.jobs.retentionEnds.nextDueMs,
+      this.keptJobs.nextDueMs,
     );
     return dueMs === Infinity ? undefined : dueMs;
   }

@@ -7,6 +7,7 @@ import { endSlice } from '../features/jobs/staged-jobs.js';
 import { endRetention } from '../features/deletion/end-retention.js';
 import { advanceSweep } from './advance-sweep.js';
 import { expireValues } from '../features/values/expire-values.js';
+import { expireKeptJobs } from '../life-cycle/keep-jobs.js';
 
 /**
  * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a
@@ -22,6 +23,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   state.keys.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
   state.keyReservations.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
   fitSpareBundles(state);
+  expireKeptJobs(state, entry);
   endRetention(state, entry);
   advanceSweep(state, entry);
   const fired = fireTimers(state, entry);
@@ -29,7 +31,12 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   // these commands, so that other commands can run. If many jobs are waiting to be created, ask the leader to skip that
   // pause.
   const areSlicesPilingUp = state.staged.acceptedJobCount > state.options.maxJobsPerCommand;
-  const nextDueMs = Math.min(state.nextTimerMs, state.jobs.retentionEnds.nextDueMs, state.valuesDueMs);
+  const nextDueMs = Math.min(
+    state.nextTimerMs,
+    state.jobs.retentionEnds.nextDueMs,
+    state.keptJobs.nextDueMs,
+    state.valuesDueMs,
+  );
   return {
     type: 'timeAdvanced',
     fired,

@@ -22,6 +22,7 @@ import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 import { checkJournals } from '../features/durable-steps/journal-invariants.js';
 import { pendingLossOf } from '../features/workers/abandoned-attempts.js';
 import { checkValues } from '../features/values/value-invariants.js';
+import { checkKeptJobs } from '../features/deletion/keep-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -63,6 +64,7 @@ export function checkInvariants(state: JobsState): void {
   checkJournals(state);
   checkCalls(state);
   checkUniqueJobs(state);
+  checkKeptJobs(state);
   checkBundles(state);
   checkValues(state);
   checkBacklog(state);

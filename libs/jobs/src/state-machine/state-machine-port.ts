@@ -42,6 +42,7 @@ import type { OpenWaits } from '../features/run-waits/open-waits.js';
 import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
 import type { ValuesView } from '../features/values/values-view.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import type { KeptJobsView } from '../features/deletion/kept-jobs-view.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -86,6 +87,7 @@ export interface JobsView {
   readonly hold: Hold | undefined;
   readonly definitions: DefinitionsView;
   readonly deletions: DeletionsView;
+  readonly keptJobs: KeptJobsView;
   readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;

@@ -79,6 +79,7 @@ import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../featu
 import { valuesView } from '../features/values/values-view.js';
 import { handlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -168,6 +169,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly bundles = bundlesView(() => this.state);
   readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
+  readonly keptJobs = keptJobsView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);
   readonly idempotencyKeys = keysView(() => this.state);
   readonly memory = memoryView(() => this.state);

@@ -78,6 +78,10 @@ import type {
   WireJournalErrorInput,
   WireJournalInput,
   WireJournalRetry,
+  WireKeepPolicy,
+  WireKeepPolicyInput,
+  WireKeepRule,
+  WireKeepRuleInput,
   WireKeyMove,
   WireListAuditRequestInput,
   WireListJobsRequestInput,
@@ -770,6 +774,7 @@ export interface ReadJob {
   readonly outdated: ReadOutdated | undefined;
   readonly notCounted: string | undefined;
   readonly markedSucceeded: boolean | undefined;
+  readonly removed: boolean | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -813,6 +818,7 @@ export function readJob(wire: WireJob): ReadJob {
     outdated: wire.outdated ? readOutdated(wire.outdated) : undefined,
     notCounted: wire.notCounted,
     markedSucceeded: wire.markedSucceeded,
+    removed: wire.removed,
   };
 }
 
@@ -855,6 +861,7 @@ export interface ReadJobSpec {
   readonly consumer?: boolean;
   readonly poll?: ReadPollPolicy;
   readonly cleanUpTimeoutMs?: number;
+  readonly keep?: ReadKeepPolicy;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -899,6 +906,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.consumer) read.consumer = wire.consumer;
   if (wire.poll) read.poll = readPollPolicy(wire.poll);
   if (wire.cleanUpTimeoutMs !== '0') read.cleanUpTimeoutMs = Number(wire.cleanUpTimeoutMs);
+  if (wire.keep) read.keep = readKeepPolicy(wire.keep);
   return read;
 }
 
@@ -1224,6 +1232,36 @@ export function readPollPolicy(wire: WirePollPolicy): ReadPollPolicy {
   if (wire.everyMs !== undefined) read.everyMs = Number(wire.everyMs);
   if (wire.timeoutMs !== undefined) read.timeoutMs = Number(wire.timeoutMs);
   if (wire.notYet.length > 0) read.notYet = wire.notYet;
+  return read;
+}
+
+export interface ReadKeepPolicy {
+  readonly succeeded?: ReadKeepRule;
+  readonly failed?: ReadKeepRule;
+  readonly cancelled?: ReadKeepRule;
+  readonly freesKey?: boolean;
+}
+
+export function readKeepPolicy(wire: WireKeepPolicy): ReadKeepPolicy {
+  const read: Writable<ReadKeepPolicy> = {  };
+  if (wire.succeeded) read.succeeded = readKeepRule(wire.succeeded);
+  if (wire.failed) read.failed = readKeepRule(wire.failed);
+  if (wire.cancelled) read.cancelled = readKeepRule(wire.cancelled);
+  if (wire.freesKey) read.freesKey = wire.freesKey;
+  return read;
+}
+
+export interface ReadKeepRule {
+  readonly forMs?: number;
+  readonly maxJobs?: number;
+  readonly maxAgeMs?: number;
+}
+
+export function readKeepRule(wire: WireKeepRule): ReadKeepRule {
+  const read: Writable<ReadKeepRule> = {  };
+  if (wire.forMs !== undefined) read.forMs = Number(wire.forMs);
+  if (wire.maxJobs !== undefined) read.maxJobs = wire.maxJobs;
+  if (wire.maxAgeMs !== undefined) read.maxAgeMs = Number(wire.maxAgeMs);
   return read;
 }
 
@@ -1766,6 +1804,9 @@ export interface ReadQueue {
   readonly fairShare: number | undefined;
   readonly jobsToReindex: number | undefined;
   readonly set: string | undefined;
+  readonly keptSucceeded: number | undefined;
+  readonly keptFailed: number | undefined;
+  readonly readyWithPriority: number | undefined;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1788,6 +1829,9 @@ export function readQueue(wire: WireQueue): ReadQueue {
     fairShare: wire.fairShare,
     jobsToReindex: wire.jobsToReindex,
     set: wire.set,
+    keptSucceeded: wire.keptSucceeded,
+    keptFailed: wire.keptFailed,
+    readyWithPriority: wire.readyWithPriority,
   };
 }
 
@@ -1805,6 +1849,8 @@ export interface ReadQueueSettings {
   readonly maxPriority?: number;
   readonly keepSucceededMs?: number;
   readonly keepFailedMs?: number;
+  readonly keepSucceededJobs?: number;
+  readonly keepFailedJobs?: number;
 }
 
 export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
@@ -1820,6 +1866,8 @@ export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
   if (wire.maxPriority !== undefined) read.maxPriority = wire.maxPriority;
   if (wire.keepSucceededMs !== undefined) read.keepSucceededMs = Number(wire.keepSucceededMs);
   if (wire.keepFailedMs !== undefined) read.keepFailedMs = Number(wire.keepFailedMs);
+  if (wire.keepSucceededJobs !== undefined) read.keepSucceededJobs = wire.keepSucceededJobs;
+  if (wire.keepFailedJobs !== undefined) read.keepFailedJobs = wire.keepFailedJobs;
   return read;
 }
 
@@ -3092,6 +3140,7 @@ export interface GivenJobSpec {
   readonly consumer?: boolean | undefined;
   readonly poll?: GivenPollPolicy | null | undefined;
   readonly cleanUpTimeoutMs?: number | string | undefined;
+  readonly keep?: GivenKeepPolicy | null | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -3134,6 +3183,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     consumer: given.consumer,
     poll: given.poll && writePollPolicy(given.poll),
     cleanUpTimeoutMs: given.cleanUpTimeoutMs,
+    keep: given.keep && writeKeepPolicy(given.keep),
   };
 }
 
@@ -3496,6 +3546,38 @@ export function writePollPolicy(given: GivenPollPolicy): WirePollPolicyInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenKeepPolicy {
+  readonly succeeded?: GivenKeepRule | null | undefined;
+  readonly failed?: GivenKeepRule | null | undefined;
+  readonly cancelled?: GivenKeepRule | null | undefined;
+  readonly freesKey?: boolean | undefined;
+}
+
+export function writeKeepPolicy(given: GivenKeepPolicy): WireKeepPolicyInput {
+  return {
+    succeeded: given.succeeded && writeKeepRule(given.succeeded),
+    failed: given.failed && writeKeepRule(given.failed),
+    cancelled: given.cancelled && writeKeepRule(given.cancelled),
+    freesKey: given.freesKey,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenKeepRule {
+  readonly forMs?: number | string | undefined;
+  readonly maxJobs?: number | undefined;
+  readonly maxAgeMs?: number | string | undefined;
+}
+
+export function writeKeepRule(given: GivenKeepRule): WireKeepRuleInput {
+  return {
+    forMs: given.forMs,
+    maxJobs: given.maxJobs,
+    maxAgeMs: given.maxAgeMs,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenListJobsRequest {
   readonly pageSize?: number | undefined;
   readonly pageToken?: string | undefined;
@@ -3848,6 +3930,8 @@ export interface GivenQueueSettings {
   readonly maxPriority?: number | undefined;
   readonly keepSucceededMs?: number | string | undefined;
   readonly keepFailedMs?: number | string | undefined;
+  readonly keepSucceededJobs?: number | undefined;
+  readonly keepFailedJobs?: number | undefined;
 }
 
 export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettingsInput {
@@ -3865,6 +3949,8 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
     maxPriority: given.maxPriority,
     keepSucceededMs: given.keepSucceededMs,
     keepFailedMs: given.keepFailedMs,
+    keepSucceededJobs: given.keepSucceededJobs,
+    keepFailedJobs: given.keepFailedJobs,
   };
 }
 
@@ -3924,6 +4010,7 @@ export interface GivenJob {
   readonly outdated?: GivenOutdated | null | undefined;
   readonly notCounted?: string | undefined;
   readonly markedSucceeded?: boolean | undefined;
+  readonly removed?: boolean | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3967,6 +4054,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     outdated: given.outdated && writeOutdated(given.outdated),
     notCounted: given.notCounted,
     markedSucceeded: given.markedSucceeded,
+    removed: given.removed,
   };
 }
 
@@ -4543,6 +4631,9 @@ export interface GivenQueue {
   readonly fairShare?: number | undefined;
   readonly jobsToReindex?: number | undefined;
   readonly set?: string | undefined;
+  readonly keptSucceeded?: number | undefined;
+  readonly keptFailed?: number | undefined;
+  readonly readyWithPriority?: number | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -4565,6 +4656,9 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     fairShare: given.fairShare,
     jobsToReindex: given.jobsToReindex,
     set: given.set,
+    keptSucceeded: given.keptSucceeded,
+    keptFailed: given.keptFailed,
+    readyWithPriority: given.readyWithPriority,
   };
 }
 

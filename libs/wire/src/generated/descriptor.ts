@@ -791,6 +791,16 @@ const schema: unknown = {
                   "oneof": [
                     "keepFailedMs"
                   ]
+                },
+                "_keepSucceededJobs": {
+                  "oneof": [
+                    "keepSucceededJobs"
+                  ]
+                },
+                "_keepFailedJobs": {
+                  "oneof": [
+                    "keepFailedJobs"
+                  ]
                 }
               },
               "fields": {
@@ -857,6 +867,20 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "keepSucceededJobs": {
+                  "type": "uint32",
+                  "id": 320,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "keepFailedJobs": {
+                  "type": "uint32",
+                  "id": 321,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -900,6 +924,21 @@ const schema: unknown = {
                 "_set": {
                   "oneof": [
                     "set"
+                  ]
+                },
+                "_keptSucceeded": {
+                  "oneof": [
+                    "keptSucceeded"
+                  ]
+                },
+                "_keptFailed": {
+                  "oneof": [
+                    "keptFailed"
+                  ]
+                },
+                "_readyWithPriority": {
+                  "oneof": [
+                    "readyWithPriority"
                   ]
                 }
               },
@@ -996,6 +1035,27 @@ const schema: unknown = {
                 "set": {
                   "type": "string",
                   "id": 90,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "keptSucceeded": {
+                  "type": "uint32",
+                  "id": 320,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "keptFailed": {
+                  "type": "uint32",
+                  "id": 321,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "readyWithPriority": {
+                  "type": "uint32",
+                  "id": 322,
                   "options": {
                     "proto3_optional": true
                   }
@@ -2242,6 +2302,10 @@ const schema: unknown = {
                 "cleanUpTimeoutMs": {
                   "type": "uint64",
                   "id": 170
+                },
+                "keep": {
+                  "type": "KeepPolicy",
+                  "id": 320
                 }
               }
             },
@@ -2506,6 +2570,11 @@ const schema: unknown = {
                   "oneof": [
                     "markedSucceeded"
                   ]
+                },
+                "_removed": {
+                  "oneof": [
+                    "removed"
+                  ]
                 }
               },
               "fields": {
@@ -2710,6 +2779,13 @@ const schema: unknown = {
                 "markedSucceeded": {
                   "type": "bool",
                   "id": 195,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "removed": {
+                  "type": "bool",
+                  "id": 320,
                   "options": {
                     "proto3_optional": true
                   }
@@ -3440,6 +3516,68 @@ const schema: unknown = {
                 "waitsUntilMs": {
                   "type": "int64",
                   "id": 301,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "KeepPolicy": {
+              "fields": {
+                "succeeded": {
+                  "type": "KeepRule",
+                  "id": 1
+                },
+                "failed": {
+                  "type": "KeepRule",
+                  "id": 2
+                },
+                "cancelled": {
+                  "type": "KeepRule",
+                  "id": 3
+                },
+                "freesKey": {
+                  "type": "bool",
+                  "id": 4
+                }
+              }
+            },
+            "KeepRule": {
+              "oneofs": {
+                "_forMs": {
+                  "oneof": [
+                    "forMs"
+                  ]
+                },
+                "_maxJobs": {
+                  "oneof": [
+                    "maxJobs"
+                  ]
+                },
+                "_maxAgeMs": {
+                  "oneof": [
+                    "maxAgeMs"
+                  ]
+                }
+              },
+              "fields": {
+                "forMs": {
+                  "type": "uint64",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "maxJobs": {
+                  "type": "uint32",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "maxAgeMs": {
+                  "type": "uint64",
+                  "id": 3,
                   "options": {
                     "proto3_optional": true
                   }
@@ -5437,6 +5575,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "keep": {
+                  "type": "KeepPolicy",
+                  "id": 320
                 }
               }
             },
@@ -7457,6 +7599,10 @@ const schema: unknown = {
                 "ifRevision": {
                   "type": "uint64",
                   "id": 2
+                },
+                "immediate": {
+                  "type": "bool",
+                  "id": 320
                 }
               }
             },

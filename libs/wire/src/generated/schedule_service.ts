@@ -40,6 +40,8 @@ import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec
 import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
 import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
+import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from './synod/v1/KeepPolicy.js';
+import type { KeepRule as _synod_v1_KeepRule, KeepRule__Output as _synod_v1_KeepRule__Output } from './synod/v1/KeepRule.js';
 import type { ListScheduleDaysRequest as _synod_v1_ListScheduleDaysRequest, ListScheduleDaysRequest__Output as _synod_v1_ListScheduleDaysRequest__Output } from './synod/v1/ListScheduleDaysRequest.js';
 import type { ListScheduleDaysResponse as _synod_v1_ListScheduleDaysResponse, ListScheduleDaysResponse__Output as _synod_v1_ListScheduleDaysResponse__Output } from './synod/v1/ListScheduleDaysResponse.js';
 import type { ListScheduleRunsRequest as _synod_v1_ListScheduleRunsRequest, ListScheduleRunsRequest__Output as _synod_v1_ListScheduleRunsRequest__Output } from './synod/v1/ListScheduleRunsRequest.js';
@@ -159,6 +161,8 @@ export interface ProtoGrpcType {
       JournalEntryKind: EnumTypeDefinition
       JournalEntryState: EnumTypeDefinition
       JournalError: MessageTypeDefinition<_synod_v1_JournalError, _synod_v1_JournalError__Output>
+      KeepPolicy: MessageTypeDefinition<_synod_v1_KeepPolicy, _synod_v1_KeepPolicy__Output>
+      KeepRule: MessageTypeDefinition<_synod_v1_KeepRule, _synod_v1_KeepRule__Output>
       LimitsPolicy: EnumTypeDefinition
       ListScheduleDaysRequest: MessageTypeDefinition<_synod_v1_ListScheduleDaysRequest, _synod_v1_ListScheduleDaysRequest__Output>
       ListScheduleDaysResponse: MessageTypeDefinition<_synod_v1_ListScheduleDaysResponse, _synod_v1_ListScheduleDaysResponse__Output>

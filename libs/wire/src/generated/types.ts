@@ -98,6 +98,8 @@ export type { Parts as WirePartsInput, Parts__Output as WireParts } from './syno
 export type { PartState as WirePartStateInput, PartState__Output as WirePartState } from './synod/v1/PartState.js';
 export type { StepStatus as WireStepStatusInput, StepStatus__Output as WireStepStatus } from './synod/v1/StepStatus.js';
 export type { Event as WireEventInput, Event__Output as WireEvent } from './synod/v1/Event.js';
+export type { KeepPolicy as WireKeepPolicyInput, KeepPolicy__Output as WireKeepPolicy } from './synod/v1/KeepPolicy.js';
+export type { KeepRule as WireKeepRuleInput, KeepRule__Output as WireKeepRule } from './synod/v1/KeepRule.js';
 export type { ScheduleServiceClient, ScheduleServiceDefinition } from './synod/v1/ScheduleService.js';
 export type { DstRule as WireDstRuleInput, DstRule__Output as WireDstRule } from './synod/v1/DstRule.js';
 export type { OverlapPolicy as WireOverlapPolicyInput, OverlapPolicy__Output as WireOverlapPolicy } from './synod/v1/OverlapPolicy.js';

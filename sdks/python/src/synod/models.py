@@ -400,6 +400,9 @@ class JobSpec(TypedDict, total=False):
     default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
     level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
     timeout or a crash."""
+    keep: KeepPolicy
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
+    feature level 16."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -763,6 +766,33 @@ class PollPolicy(TypedDict, total=False):
     256. Defaults to 1 for a command, and to 404 for a request."""
 
 
+class KeepPolicy(TypedDict, total=False):
+    """Says when a finished job is removed. Its queue counts it until then, even if the policy is empty."""
+
+    succeeded: KeepRule
+    """The rule for a job that has succeeded."""
+    failed: KeepRule
+    """The rule for a job that has failed or expired."""
+    cancelled: KeepRule
+    """The rule for a job that was cancelled."""
+    frees_key: bool
+    """If true, the job's removal also frees the key that `unique_for` has reserved. By default, the key
+    stays reserved."""
+
+
+class KeepRule(TypedDict, total=False):
+    """What is kept when a job ends. The limits on its queue reach only the jobs that have the same outcome,
+    and that have ended with a keep policy or under a queue's limit on their number."""
+
+    duration: dt.timedelta
+    """How long this job is kept, from 0 (not at all) to 366 days. Defaults to its queue's retention, or
+    else 30 days."""
+    max_jobs: int
+    """The queue keeps only this many jobs, including this one, and removes the oldest."""
+    max_age: dt.timedelta
+    """The queue removes the jobs that ended at least this long before this one. At most 366 days."""
+
+
 class JobOptions(TypedDict, total=False):
     """Describes how, where and when a job runs."""
 
@@ -866,6 +896,9 @@ class JobOptions(TypedDict, total=False):
     default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
     level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
     timeout or a crash."""
+    keep: KeepPolicy
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
+    feature level 16."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -991,6 +1024,9 @@ class WorkflowOptions(TypedDict, total=False):
     default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14. From
     level 15, the job also cleans up before it fails for a cause that its handler can't catch, such as a
     timeout or a crash."""
+    keep: KeepPolicy
+    """How long the job is kept after its end, and how many finished jobs its queue then keeps. Needs
+    feature level 16."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1144,6 +1180,9 @@ class DeleteOptions(TypedDict, total=False):
 
     if_revision: int
     """If not 0, the call fails with ABORTED unless the job has this revision."""
+    immediate: bool
+    """If true, a job that has only just finished is deleted at once. A caller that waits for it may miss
+    its result."""
 
 
 class SignalOptions(TypedDict, total=False):
@@ -1267,6 +1306,11 @@ class QueueSettings(TypedDict, total=False):
     keep_failed: dt.timedelta
     """How long a job is kept after it has failed, expired or been cancelled, at most 366 days. It also
     applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13."""
+    keep_succeeded_jobs: int
+    """How many succeeded jobs the queue keeps, of those that end while this is set. Needs feature level 16."""
+    keep_failed_jobs: int
+    """How many failed or expired jobs the queue keeps, of those that end while this is set. It keeps as
+    many cancelled jobs besides. Needs feature level 16."""
 
 
 class RateLimit(TypedDict, total=False):
@@ -1651,6 +1695,9 @@ class Job:
     marked_succeeded: bool | None = None
     """True for a step that a retry has marked as succeeded. Its attempts are those from before, and it has
     no result."""
+    removed: bool | None = None
+    """Set if the job is no longer kept. It is in no list or count and can't be retried, but it can be
+    fetched for at least 30 seconds after its end, so that waiting callers get its outcome."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2084,8 +2131,8 @@ class NotKept:
     """Jobs that finished before this time may be missing. All later ones are kept."""
     setting: str = ""
     """The setting that dropped the latest of them: `historyJobs` or `historyFor` of the coordinator,
-    `keepSucceeded` or `keepFailed` of a queue, `keepRuns` of a schedule, or `keptRunsBudget`. New values
-    may be added."""
+    `keepSucceeded` or `keepFailed` of a queue, `keep` of a job, `keepRuns` of a schedule, or
+    `keptRunsBudget`. New values may be added."""
     reason: str = ""
     """Why they were dropped, as a human-readable clause that names the setting."""
 
@@ -2504,6 +2551,14 @@ class Queue:
     no jobs."""
     set: str | None = None
     """The set that the queue was applied under (see DefinitionService). Unset if it is in no set."""
+    kept_succeeded: int | None = None
+    """The number of succeeded jobs that are kept under a keep policy or keep_succeeded_jobs. Unset if there
+    are none."""
+    kept_failed: int | None = None
+    """The number of failed or expired jobs that are kept under a keep policy or keep_failed_jobs. Unset if
+    there are none."""
+    ready_with_priority: int | None = None
+    """The number of ready jobs whose priority is not 0. Unset if there are none."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

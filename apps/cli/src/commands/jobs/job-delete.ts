@@ -12,13 +12,17 @@ export function addDelete(job: UsageCommand, session: CliSession): void {
         'idempotency key stays in force, but a key that --unique-for has reserved becomes free. ' +
         'With several ids, unknown jobs are skipped, and --output json prints a list.',
     )
-    .argument('<id...>', 'ids of the jobs');
+    .argument('<id...>', 'ids of the jobs')
+    .option(
+      '--immediate',
+      "don't give waiting callers two seconds to fetch the result of a job that has just finished",
+    );
   withExamples(command, [['synod job delete ID', 'remove a job from all coordinators and from later backups']]);
-  command.action(async (jobIds: string[]) => {
+  command.action(async (jobIds: string[], flags: { readonly immediate?: boolean }) => {
     const deleted: { readonly jobId: string }[] = [];
     for (const jobId of jobIds) {
       try {
-        const result = await session.client.delete(jobId);
+        const result = await session.client.delete(jobId, flags);
         deleted.push({ jobId, ...result });
         if (result.parent !== undefined) session.note(definitionNote(jobId, result.parent));
       } catch (error) {

@@ -3,6 +3,7 @@ import { option, UsageError, type UsageCommand } from '@synod/config';
 import { anyDelay, InvalidValue } from '@synod/job-file';
 import {
   ENUM_NAMES,
+  KEEP_JOBS_MAX,
   MAX_RUNNING_MAX,
   MAX_RUNNING_PER_KEY_MAX,
   MAX_UNFINISHED_MAX,
@@ -36,6 +37,8 @@ interface SetFlags {
   readonly maxPriority?: number | 'none';
   readonly keepSucceeded?: number | 'none';
   readonly keepFailed?: number | 'none';
+  readonly keepSucceededJobs?: number | 'none';
+  readonly keepFailedJobs?: number | 'none';
 }
 
 export function addQueueSet(queue: UsageCommand, session: CliSession): void {
@@ -95,6 +98,16 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
       durationOrNone('--keep-failed'),
     )
     .option(
+      '--keep-succeeded-jobs <count>',
+      'how many succeeded jobs are kept, of those that end from now on; none removes it',
+      integerOrNone('--keep-succeeded-jobs', 0, KEEP_JOBS_MAX),
+    )
+    .option(
+      '--keep-failed-jobs <count>',
+      'how many failed jobs are kept, of those that end from now on; none removes it',
+      integerOrNone('--keep-failed-jobs', 0, KEEP_JOBS_MAX),
+    )
+    .option(
       '--lost-after <duration>',
       "default --lost-after for the queue's jobs: 3s to 24h",
       checked('--lost-after', lostAfter),
@@ -134,6 +147,7 @@ async function current(session: CliSession, name: string): Promise<Pick<Queue, '
 function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
   const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
+  const { keepSucceededJobs, keepFailedJobs } = flags;
   return {
     ...settings,
     ...(most === undefined ? {} : { maxRunning: most }),
@@ -150,6 +164,8 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(maxPriority === undefined ? {} : { maxPriority: unlessNone(maxPriority) }),
     ...(keepSucceeded === undefined ? {} : { keepSucceededMs: unlessNone(keepSucceeded) }),
     ...(keepFailed === undefined ? {} : { keepFailedMs: unlessNone(keepFailed) }),
+    ...(keepSucceededJobs === undefined ? {} : { keepSucceededJobs: unlessNone(keepSucceededJobs) }),
+    ...(keepFailedJobs === undefined ? {} : { keepFailedJobs: unlessNone(keepFailedJobs) }),
   };
 }
 

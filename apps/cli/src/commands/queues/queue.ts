@@ -53,6 +53,7 @@ function runningText({ running, settings }: Queue): string {
 function limitsText(settings: QueueSettings): string {
   const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
   const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
+  const { keepSucceededJobs, keepFailedJobs } = settings;
   const parts = [
     ...(weight === undefined ? [] : [`weight ${weight}`]),
     ...(fair ? ['keys take turns'] : []),
@@ -65,6 +66,8 @@ function limitsText(settings: QueueSettings): string {
     ...(lostAfterMs === 0 ? [] : [`lost after ${formatDuration(lostAfterMs)}`]),
     ...(keepSucceededMs === undefined ? [] : [`succeeded kept ${formatDuration(keepSucceededMs)}`]),
     ...(keepFailedMs === undefined ? [] : [`failed kept ${formatDuration(keepFailedMs)}`]),
+    ...(keepSucceededJobs === undefined ? [] : [`last ${keepSucceededJobs} succeeded kept`]),
+    ...(keepFailedJobs === undefined ? [] : [`last ${keepFailedJobs} failed kept`]),
   ];
   return parts.join('; ') || '-';
 }
@@ -105,6 +108,8 @@ function queueText(queue: Queue): string {
     ['dead letters', String(queue.deadLetters)],
     ['limits', limitsText(queue.settings)],
   ];
+  const { keptSucceeded = 0, keptFailed = 0 } = queue;
+  if (keptSucceeded + keptFailed > 0) lines.push(['kept', `${keptSucceeded} succeeded, ${keptFailed} failed`]);
   if (queue.jobsToReindex !== undefined) lines.push(['to reindex', `${queue.jobsToReindex}; no job starts until then`]);
   if (queue.unfinished !== undefined) lines.push(['unfinished', `${queue.unfinished}/${queue.settings.maxUnfinished}`]);
   if (queue.share !== undefined) lines.push(['share', shareText(queue)]);

@@ -37,7 +37,7 @@ export function deleteRpcs(modules: DeleteModules) {
         tag: 'jobs',
         summary: 'Delete a finished job with its payload, its output and its child jobs',
         inPath: ['jobId'],
-        inQuery: ['ifRevision'],
+        inQuery: ['ifRevision', 'immediate'],
         problems: [404, 409],
       },
       handler: unary(async (request, call) => {
@@ -50,7 +50,7 @@ export function deleteRpcs(modules: DeleteModules) {
         }
         if (ifRevision !== undefined && ifRevision !== job.revision)
           throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
-        const { ancestorIds } = await deleteJob(modules, job, call);
+        const { ancestorIds } = await deleteJob(modules, job, call, request);
         return { parent: ancestorIds.at(-1) };
       }),
     },
@@ -78,7 +78,12 @@ async function freeKeyOfPrunedJob(modules: DeleteModules, jobId: JobId, call: Ca
 }
 
 /** Deletes a job that the caller may see, and returns the command that did it. Throws if the deletion is refused. */
-export async function deleteJob(modules: DeleteModules, job: JobRecord, call: CallContext): Promise<DeleteJob> {
+export async function deleteJob(
+  modules: DeleteModules,
+  job: JobRecord,
+  call: CallContext,
+  { immediate = false } = {},
+): Promise<DeleteJob> {
   const { findJob } = modules;
   const ancestors = await ancestorsOf(findJob, job);
   const refusal = refusalOfDeletion(job, ancestors);
@@ -100,7 +105,7 @@ export async function deleteJob(modules: DeleteModules, job: JobRecord, call: Ca
     related: await relatedJobs(findJob, job),
     ...(firing && { scheduleId: firing.scheduleId }),
   };
-  await letCallersFetchResult(modules, ancestors.at(-1) ?? job);
+  if (!immediate) await letCallersFetchResult(modules, ancestors.at(-1) ?? job);
   expectReply(await changingFor(modules, call).propose(command), 'jobDeleted');
   return command;
 }

@@ -141,6 +141,7 @@ export function jobRpcs(modules: JobRpcModules) {
         const record = await withRunInputs(known, modules.findJob, (spec) => maySeeSpec(call, spec));
         await memory.count(estimateShownJob(record));
         const converted = jobToWire(withNotCounted(modules.view, withOutdated(modules.view, call, record)));
+        if (known.keptForMs !== undefined && modules.view.keptJobs.isRemoved(known)) converted.removed = true;
         showValuesOfJob(modules.view, converted, call);
         const [job] = await withPendingReasons(explainingViewOfCaller(modules.view, call, modules.wallMs()), [
           converted,

@@ -39,6 +39,10 @@ export function queueRpcs(modules: QueueRpcModules) {
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
+  const keptCounts = (queue: string) => ({
+    keptSucceeded: view.keptJobs.count(queue, 'succeeded') || undefined,
+    keptFailed: view.keptJobs.count(queue, 'failed') || undefined,
+  });
   const queuesToWire = async (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
     // Find how long each queue's oldest ready job has waited. `oldestReady` examines only a limited number of jobs, so
@@ -49,6 +53,7 @@ export function queueRpcs(modules: QueueRpcModules) {
     const shares = view.sharing.isWeighted ? queueShares(view) : undefined;
     const toWire = (record: QueueRecord) => ({
       ...queueToWire(record),
+      ...keptCounts(record.queue),
       set: view.definitions.setOf({ kind: 'queue', name: record.queue }),
       oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
       share: shares?.get(record.queue)?.share,
@@ -92,8 +97,10 @@ export function queueRpcs(modules: QueueRpcModules) {
         checkQueue(call, queue);
         await reads.pass(leaderWaitMs(call.remainingMs));
         const record = view.queue(queue);
-        if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
-        return { queue: (await queuesToWire([record]))[0] };
+        if (record !== undefined) return { queue: (await queuesToWire([record]))[0] };
+        const kept = keptCounts(queue);
+        if (!kept.keptSucceeded && !kept.keptFailed) throw new RequestRefusedError({ code: 'queueUnknown', queue });
+        return { queue: { queue, settings: {}, ...kept } };
       }),
     },
 

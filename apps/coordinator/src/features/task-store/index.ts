@@ -85,7 +85,7 @@ export function taskStoreFeature(
   });
 
   const isKept = async (job: JobRecord): Promise<boolean> => {
-    if (isDeleted(job)) return false;
+    if (isDeleted(job) || view.keptJobs.isRemoved(job)) return false;
     // A parent finishes after its children, so it is the last to expire. If it is gone, it has taken them along.
     if (job.part !== undefined) return (await findJob(job.part.parent)) !== undefined;
     return (retentionEndMs(job, view) ?? Infinity) > clock.aging.wallMs();

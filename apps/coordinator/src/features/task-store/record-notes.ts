@@ -4,11 +4,13 @@ import type { RecordNote } from '@synod/task-store';
 import type { RecordLifetimes } from './record-lifetimes.js';
 
 /**
- * Returns when the retention of a job's queue ends. Undefined if the queue has none, and for a child job, whose record
+ * Returns when a job's own time or its queue's retention ends. Undefined without either, and for a child job, whose record
  * the store deletes with its parent's.
  */
 export function retentionEndMs(job: JobRecord, { retentions }: Pick<JobsView, 'retentions'>): number | undefined {
-  return job.part === undefined ? retainedUntilMs(job, retentions, () => undefined) : undefined;
+  if (job.part !== undefined) return undefined;
+  const untilMs = retainedUntilMs(job, retentions, () => undefined);
+  return job.keptForMs === undefined ? untilMs : Math.min(untilMs ?? Infinity, (job.finishedAtMs ?? 0) + job.keptForMs);
 }
 
 /** Tells the task store when to delete a job's record. */

@@ -1,5 +1,5 @@
-import { FAILED_JOB_LABEL, retainedAs } from '@synod/jobs';
-import type { JobRecord } from '@synod/jobs';
+import { FAILED_JOB_LABEL, keptOutcomeOf, retainedAs } from '@synod/jobs';
+import type { JobRecord, KeptOutcome } from '@synod/jobs';
 import type { BlockShare } from '@synod/storage';
 
 // The store counts finished jobs by group, and finds each group's oldest jobs. All jobs of a group fall under the same
@@ -17,6 +17,14 @@ export interface Group {
   readonly kind: 'plain' | 'linked' | 'child';
   /** The schedule that keeps these jobs, after a limit would have dropped them. */
   readonly keptBy?: string | undefined;
+  readonly keep?: KeepClass | undefined;
+}
+
+/** What the jobs of a group share if the replicated state decides how long they are kept (ADR 0099). */
+export interface KeepClass {
+  readonly outcome: KeptOutcome;
+  /** No job of the group is kept for longer. It is 0 or a power of two, so that a queue has few groups. */
+  readonly forMs: number;
 }
 
 /** A job's group, and the time that orders it there. A child job takes the time at which its parent finished. */
@@ -34,25 +42,35 @@ export const MAX_GROUPS = 50_000;
 export const OTHER_QUEUES = '*';
 export const OTHER_GROUP = nameOfGroup({ queue: OTHER_QUEUES, outcome: 'failed', kind: 'linked' });
 
-export function nameOfGroup({ queue, outcome, kind, keptBy }: Group): string {
+export function nameOfGroup({ queue, outcome, kind, keptBy, keep }: Group): string {
   const name = queue + SEPARATOR + outcome + SEPARATOR + kind;
+  if (keep !== undefined) return [name, keptBy ?? '', keep.outcome, keep.forMs].join(SEPARATOR);
   return keptBy === undefined ? name : name + SEPARATOR + keptBy;
 }
 
 export function parseGroup(name: string): Group {
-  const [queue, outcome, kind, keptBy] = name.split(SEPARATOR);
-  return { queue, outcome, kind, keptBy } as Group;
+  const [queue, outcome, kind, keptBy, keptOutcome, forMs] = name.split(SEPARATOR);
+  const keep = keptOutcome === undefined ? undefined : { outcome: keptOutcome, forMs: Number(forMs) };
+  return { queue, outcome, kind, keptBy: keptBy || undefined, keep } as Group;
 }
 
-export function kindOf({ part, firing, retriedAtMs, spec }: JobRecord): Group['kind'] {
+/** A child job has no class of its own, because its record stays as long as its parent's. */
+export function keepClassOf({ state, part, keptForMs }: JobRecord): KeepClass | undefined {
+  if (keptForMs === undefined || part !== undefined) return undefined;
+  return { outcome: keptOutcomeOf(state), forMs: keptForMs === 0 ? 0 : 2 ** Math.ceil(Math.log2(keptForMs)) };
+}
+
+export function kindOf({ part, parts, keptForMs, firing, retriedAtMs, spec }: JobRecord): Group['kind'] {
   if (part !== undefined) return 'child';
+  if (parts !== undefined && keptForMs !== undefined) return 'linked';
   const isLinked = firing !== undefined || retriedAtMs !== undefined || spec.labels[FAILED_JOB_LABEL] !== undefined;
   return isLinked ? 'linked' : 'plain';
 }
 
 /** Returns where a job is placed when it enters the history. */
 export function firstPlacement(record: JobRecord): Placement {
-  const group = nameOfGroup({ queue: record.spec.queue, outcome: retainedAs(record), kind: kindOf(record) });
+  const keep = record.keptForMs === undefined ? undefined : keepClassOf(record);
+  const group = nameOfGroup({ queue: record.spec.queue, outcome: retainedAs(record), kind: kindOf(record), keep });
   return { group, atMs: record.finishedAtMs ?? 0 };
 }
 

@@ -10,6 +10,7 @@ export type RetentionSetting =
   | 'keepSucceeded'
   | 'keepFailed'
   | 'keepRuns'
+  | 'keep'
   | 'keptRunsBudget';
 
 /** How far back the history is complete. A job that a user has deleted doesn't count. */

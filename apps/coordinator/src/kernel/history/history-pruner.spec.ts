@@ -27,6 +27,7 @@ class Harness {
   readonly inState = new Map<JobId, JobRecord>();
   readonly retiredCounts = { succeeded: 0, cancelled: 0 };
   readonly history: History;
+  removedBeforeMs = 0;
   private slot = 0;
 
   constructor(
@@ -42,6 +43,7 @@ class Harness {
       job: (jobId) => this.inState.get(jobId),
       retentions: this.retentions,
       retiredCounts: this.retiredCounts,
+      keptJobs: { count: () => 0, isRemoved: () => false, removedBeforeMs: () => this.removedBeforeMs },
       keptRuns: {
         includes: (run) => run !== undefined && run.runId >= (oldestKept.get(run.scheduleId) ?? 'none'),
         oldestId: (scheduleId) => oldestKept.get(scheduleId),
@@ -392,5 +394,34 @@ describe('the horizons of the history', () => {
     await harness.history.inheritRemovals(undefined);
     const horizon = { completeFromMs: first.finishedAtMs, setting: 'historyJobs' };
     expect(harness.history.horizon({ queue: 'any' })).toEqual(horizon);
+  });
+});
+
+describe('jobs with a keep policy', () => {
+  it('are dropped unread once the state has removed them, but not before waiting callers have had their time', async () => {
+    const harness = new Harness();
+    const plain = harness.job('web');
+    const displaced = harness.job('web', { keptForMs: DAY_MS });
+    const kept = harness.job('web', { keptForMs: DAY_MS });
+    const jobs = [plain, displaced, kept, harness.job('web', { keptForMs: 0 })];
+    await harness.write(...jobs.map((job) => [job]));
+    harness.removedBeforeMs = kept.finishedAtMs ?? 0;
+    const read = jest.spyOn(harness.store, 'records');
+    await harness.pruneAfter(29_000);
+    expect(harness.store.jobCount).toBe(4);
+    await harness.pruneAfter(2_000);
+    expect(read).not.toHaveBeenCalled();
+    expect(harness.left(jobs)).toEqual(ids([plain, kept]));
+  });
+
+  it('take their steps along, while a removed step stays with its workflow', async () => {
+    const harness = new Harness();
+    const removed = harness.run('nightly', { keptForMs: 0 });
+    const kept = harness.run('nightly');
+    const keptStep = harness.step(kept, 'web', { keptForMs: 0 });
+    const steps = [harness.step(removed, 'web'), keptStep];
+    await harness.write(steps, [removed, kept]);
+    await harness.pruneAfter(MINUTE_MS);
+    expect(harness.left([removed, kept, ...steps])).toEqual(ids([kept, keptStep]));
   });
 });

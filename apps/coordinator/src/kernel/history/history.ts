@@ -209,13 +209,18 @@ export class History {
     const checkDamage = this.damageCheck();
     const page = await searchHistory(this.searched(), filter, beforeJobId, limit, countLoaded);
     checkDamage();
-    return { ...page, records: page.records.filter((record) => !this.isDeleted(record)) };
+    return { ...page, records: page.records.filter((record) => this.isListed(record, filter)) };
   }
 
   /** Yields all jobs that match the filter and have ids below `beforeJobId`, newest first, in small batches. */
   async *scan(filter: JobFilter, beforeJobId?: JobId): AsyncGenerator<readonly JobRecord[]> {
     for await (const jobs of this.scanWithDeleted(filter, beforeJobId))
-      yield jobs.filter((job) => !this.isDeleted(job));
+      yield jobs.filter((job) => this.isListed(job, filter));
+  }
+
+  /** A workflow still shows a step that its queue no longer keeps. */
+  private isListed(job: JobRecord, { parent }: JobFilter): boolean {
+    return !this.isDeleted(job) && (parent !== undefined || !this.view?.keptJobs?.isRemoved(job));
   }
 
   /** Like `scan`, but includes the deleted jobs that have not been removed yet. */

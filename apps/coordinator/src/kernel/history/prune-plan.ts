@@ -35,11 +35,15 @@ export async function* ageCuts(
   rules: RetentionRules,
   { withGeneralLimit, withReview }: AgeScope,
 ): AsyncGenerator<PlannedCut> {
-  const strictestBeforeMs = rules.strictestBeforeMs();
   const groups = [...sources.store.groups.keys()].map((name) => ({ name, group: parseGroup(name) }));
+  // A parent with a keep policy goes only in a review. That pass reads all of its child jobs, which then go with it.
+  const needsReview = ({ keep, kind }: Group): boolean => keep !== undefined && kind === 'linked';
+  const mayDropParents = withReview && groups.some(({ group }) => needsReview(group));
+  const strictestBeforeMs = Math.max(rules.strictestBeforeMs(), mayDropParents ? rules.recentFromMs : -Infinity);
   // Child jobs come first, so that they still find their parents.
   groups.sort((left, right) => Number(right.group.kind === 'child') - Number(left.group.kind === 'child'));
   for (const { name, group } of groups) {
+    if (needsReview(group) && !withReview) continue;
     const limit = rules.ageLimit(group);
     const { setting } = limit;
     const applies = (withGeneralLimit || setting !== 'historyFor') && (limit.isFirm || group.keptBy === undefined);

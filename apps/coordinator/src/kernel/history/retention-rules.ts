@@ -1,7 +1,15 @@
-import { FAILED_JOB_LABEL, FINAL_JOB_STATES, retainedAs, retentionMs, runRefOf } from '@synod/jobs';
+import { FAILED_JOB_LABEL, FINAL_JOB_STATES, MIN_RETENTION_MS, retainedAs, retentionMs, runRefOf } from '@synod/jobs';
 import type { JobId, JobRecord, JobsView, RunRef } from '@synod/jobs';
 import type { HistoryStore } from '@synod/storage';
-import { kindOf, MAX_GROUPS, nameOfGroup, OTHER_GROUP, OTHER_QUEUES, parseGroup } from './history-groups.js';
+import {
+  keepClassOf,
+  kindOf,
+  MAX_GROUPS,
+  nameOfGroup,
+  OTHER_GROUP,
+  OTHER_QUEUES,
+  parseGroup,
+} from './history-groups.js';
 import type { Group, Placement } from './history-groups.js';
 import type { RetentionSetting } from './history-horizons.js';
 import type { HistoryLimits } from './history-limits.js';
@@ -10,7 +18,8 @@ import type { HistoryLimits } from './history-limits.js';
 export type RetentionView = Pick<
   JobsView,
   'appliedSlot' | 'job' | 'retentions' | 'keptRuns' | 'retiredCounts' | 'timeResetSlot'
->;
+> &
+  Partial<Pick<JobsView, 'keptJobs'>>;
 
 export interface RetentionSources {
   readonly store: Pick<HistoryStore, 'groups'>;
@@ -62,6 +71,7 @@ export interface Drop {
 interface Root {
   readonly queue: string;
   readonly outcome: Group['outcome'];
+  readonly keep: Group['keep'];
   readonly finishedAtMs: number;
   /** True if this job has a parent that is gone. */
   readonly isOrphan: boolean;
@@ -87,7 +97,21 @@ export class RetentionRules {
     private readonly nowMs: number,
   ) {}
 
-  ageLimit({ queue, outcome }: Pick<Group, 'queue' | 'outcome'>): AgeLimit {
+  /** No retention or keep policy drops a job that finished at this time or later. */
+  get recentFromMs(): number {
+    return this.nowMs - MIN_RETENTION_MS;
+  }
+
+  ageLimit({ queue, outcome, keep }: Pick<Group, 'queue' | 'outcome' | 'keep'>): AgeLimit {
+    const limit = this.ageLimitOfQueue({ queue, outcome });
+    if (keep === undefined) return limit;
+    const removedBeforeMs = this.sources.view()?.keptJobs?.removedBeforeMs(queue, keep.outcome) ?? 0;
+    const beforeMs = Math.min(this.recentFromMs, Math.max(removedBeforeMs, this.nowMs - keep.forMs));
+    if (limit.isFirm && limit.beforeMs > beforeMs) return limit;
+    return { beforeMs, setting: 'keep', isFirm: true };
+  }
+
+  private ageLimitOfQueue({ queue, outcome }: Pick<Group, 'queue' | 'outcome'>): AgeLimit {
     const { keptForMs, isAgeExplicit = false } = this.sources.limits;
     const general: AgeLimit = { beforeMs: this.nowMs - keptForMs, setting: 'historyFor', isFirm: isAgeExplicit };
     if (outcome === 'pending') return isAgeExplicit ? general : { ...general, beforeMs: -Infinity };
@@ -123,17 +147,18 @@ export class RetentionRules {
     const followsGroup = root.isOrphan && group.queue !== OTHER_QUEUES;
     const queue = followsGroup ? group.queue : root.queue;
     const outcome = followsGroup && group.outcome !== 'pending' ? group.outcome : root.outcome;
+    const { keep } = followsGroup ? group : root;
     const atMs = outcome === 'pending' ? (record.finishedAtMs ?? 0) : root.finishedAtMs;
     const kind = kindOf(record) === 'plain' ? 'plain' : 'linked';
     const stay = (keptBy?: string): Placement => {
-      return { group: admitGroup(nameOfGroup({ queue, outcome, kind, keptBy }), this.sources), atMs };
+      return { group: admitGroup(nameOfGroup({ queue, outcome, kind, keptBy, keep }), this.sources), atMs };
     };
     const keeper = this.sources.view()?.keptRuns.includes(root.run) === true ? root.run?.scheduleId : undefined;
     const dropUnlessKept = (setting: RetentionSetting, isFirm: boolean): Drop | Placement =>
       keeper === undefined || isFirm ? this.drop(queue, root.run, setting, isFirm) : stay(keeper);
 
     if (cut.setting === 'keptRunsBudget') return dropUnlessKept(cut.setting, true);
-    const limit = this.ageLimit({ queue, outcome });
+    const limit = this.ageLimit({ queue, outcome, keep });
     if (atMs < limit.beforeMs) return dropUnlessKept(limit.setting, limit.isFirm);
     if (cut.kind === 'age') return stay(keeper === undefined ? undefined : group.keptBy);
     // A child job waits for the turn of its parent, which may be in another queue or have finished later.
@@ -162,6 +187,7 @@ export class RetentionRules {
     return {
       queue: job.spec.queue,
       outcome: FINAL_JOB_STATES.has(job.state) ? retainedAs(job) : 'pending',
+      keep: keepClassOf(job),
       finishedAtMs: job.finishedAtMs ?? 0,
       isOrphan: part !== undefined,
       run: runRefOf(job) ?? (failed && runRefOf(failed)),

@@ -11,6 +11,13 @@ import type { ActionTypes } from './action-type.js';
 export const ORDER_ACTIONS: ActionTypes = {
   submitOrderAgain: rpcAction('submitJob', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
 
+  submitOrderThatFreesKey: rpcAction('submitJob', ifAnyJob(isEndedOrder, 1), (situation) => {
+    const job = someJob(situation, isEndedOrder);
+    const rule = situation.dice.pick([{ forMs: 0 }, { forMs: 1_000 }, { maxJobs: 1 }]);
+    const keep = { succeeded: rule, failed: rule, freesKey: true };
+    return job === undefined ? {} : { spec: { ...jobSpecToWire(job.spec), keep } };
+  }),
+
   sendToEndedOrder: rpcAction('sendMessage', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
 
   deleteOrder: rpcAction('deleteJob', ifAnyJob(isEndedOrder, 1), (situation) => ({

@@ -38,6 +38,7 @@ export const WORKER_ACTIONS: ActionTypes = {
         capacity: isCrowded ? dice.integer(10, 60) : dice.integer(1, 4),
         version: dice.pick(['0.3.0', '0.4.0']),
         host: 'host',
+        ...(dice.chance(0.15) && { keep: { succeeded: { maxJobs: 2 }, failed: { forMs: 0 } } }),
       };
       const held: AttemptName[] = dice.subset(view.activeAttempts(workerId)).map(({ jobId }) => ({ jobId }));
       const stopped = dice.chance(0.3) ? dice.subset(held) : undefined;

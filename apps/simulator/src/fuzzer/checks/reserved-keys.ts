@@ -132,10 +132,20 @@ export class ReservedKeysModel {
   private ended(job: KeyedJob): void {
     job.hasEnded = true;
     for (const reservation of this.reservationsOf(job)) reservation.freeAtMs = this.nowMs + reservation.durationMs;
+    if (job.spec.keep?.freesKey) this.stopChecking(job);
     const hasOthers = [...this.jobs.values()].some(
       ({ spec, hasEnded }) => !hasEnded && keyOf(spec) === keyOf(job.spec),
     );
     if (!hasOthers && this.isFree(job.spec)) this.leftKeyFree.add(job.jobId);
+  }
+
+  /** No event says when a job is removed, so the keys that its removal frees are uncertain from its end. */
+  private stopChecking(job: KeyedJob): void {
+    for (const [key, { jobId }] of this.reservations) {
+      if (jobId !== job.jobId) continue;
+      this.reservations.delete(key);
+      this.uncertainKeys.add(key);
+    }
   }
 
   private takeKey(jobId: JobId, spec: JobSpec): void {

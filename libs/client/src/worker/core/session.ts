@@ -25,6 +25,7 @@ import { toClientError } from '../../connection/faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';
+import type { KeepPolicy } from '../../generated/input-types.js';
 import type { Resources } from '../../types.js';
 import { withoutUnset } from '../../values/plain.js';
 import type { Handler } from '../handlers/context.js';
@@ -52,6 +53,7 @@ export interface SessionOptions {
   readonly prefetch: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly resources: Resources | undefined;
+  readonly keep?: KeepPolicy | undefined;
   readonly handlers: ReadonlyMap<string, Handler>;
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   readonly logOutput: LogOutput | undefined;
@@ -329,6 +331,7 @@ export class Session {
       ],
       resources: this.options.resources && withoutUnset(this.options.resources),
       handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.options.handlers.keys()].sort()),
+      ...(this.options.keep && { keep: this.options.keep }),
       version: VERSION,
       host: hostname(),
       held: this.runner.refs(),

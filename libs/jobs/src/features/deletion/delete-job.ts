@@ -7,6 +7,7 @@ import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { forgetRun } from '../schedules/keep-runs.js';
 import { forgetFailedRun } from '../run-days/record-days.js';
 import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
+import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 
 /**
  * Deletes a finished job and its child jobs. What is in the state goes at once. For the rest, the deletion is recorded,
@@ -23,6 +24,7 @@ export function deleteJob(state: JobsState, entry: EntryContext, command: Delete
     const job = state.jobs.find(deleted.jobId);
     if (job !== undefined) state.jobs.delete(job);
   }
+  forgetKeptJob(state, entry, jobId);
   for (const reservation of reservationsOfJob(state, jobId)) state.keyReservations.delete(reservation);
   state.deletions.add({ order: state.nextOrder(), atMs: entry.timeMs, jobs });
   if (scheduleId !== undefined) {

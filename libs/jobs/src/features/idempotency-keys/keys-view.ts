@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { KeyDrops, KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
-import { keyCapacity, reservationCapacity } from './key-capacity.js';
+import { keyCapacity, reservationCapacity } from '../../model/key-capacity.js';
 import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 

@@ -2,7 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { NewKey } from '../../model/tables/keys/idempotency-keys.js';
 import { noteDroppedKey } from './dropped-keys.js';
-import { keyCapacity } from './key-capacity.js';
+import { keyCapacity } from '../../model/key-capacity.js';
 
 /** Stores an idempotency key that `state.keys.find` doesn't know, and reports the keys that have to make room for it. */
 export function rememberKey(state: JobsState, newKey: NewKey): void {

@@ -38,6 +38,7 @@ import { refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 import { reserveKey } from '../../life-cycle/reserved-keys.js';
+import { isRemoved } from '../../life-cycle/keep-jobs.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -51,6 +52,7 @@ export function retryJob(
     return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
+  if (isRemoved(state, job)) return jobUnknown(job.jobId);
   if (cutsJournal(command) && !FINAL_JOB_STATES.has(job.state)) {
     return { type: 'refused', refusal: retryRefusal(job.jobId, 'unfinished') };
   }
@@ -97,7 +99,7 @@ function runAgain(
 ): StoredReply {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
-  if (state.deletions.covers(ended)) return jobUnknown(jobId);
+  if (state.deletions.covers(ended) || isRemoved(state, ended)) return jobUnknown(jobId);
   const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
   if (mayBeDeleted || (ifRevision !== undefined && ifRevision !== ended.revision))
     return revisionMismatch(ended.revision);

@@ -68,6 +68,7 @@ function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply
 function copyOf(settings: QueueSettings): QueueSettings {
   const { maxRunning, maxRunningPerKey, rate, placement, lostAfterMs } = settings;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceededMs, keepFailedMs } = settings;
+  const { keepSucceededJobs, keepFailedJobs } = settings;
   return {
     maxRunning,
     maxRunningPerKey,
@@ -81,6 +82,8 @@ function copyOf(settings: QueueSettings): QueueSettings {
     ...(maxPriority !== undefined && { maxPriority }),
     ...(keepSucceededMs !== undefined && { keepSucceededMs }),
     ...(keepFailedMs !== undefined && { keepFailedMs }),
+    ...(keepSucceededJobs !== undefined && { keepSucceededJobs }),
+    ...(keepFailedJobs !== undefined && { keepFailedJobs }),
   };
 }
 

@@ -4,7 +4,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobTerms } from '../../model/storage/job-entry.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
-import { reservationCapacity } from '../idempotency-keys/key-capacity.js';
+import { reservationCapacity } from '../../model/key-capacity.js';
 
 /** Makes room for the keys that these specs would reserve, by removing expired reservations, or returns a refusal. */
 export function makeRoomForReservations(state: JobsState, specs: readonly JobTerms[]): StoredReply | undefined {

@@ -32,6 +32,7 @@ import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
 import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { StepGate } from '../used-days/step-gate.js';
+import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.
@@ -241,6 +242,7 @@ function createChild(
 ): JobEntry {
   const { parts, submittedBy } = parent;
   const { lastRun: previous } = parts.noteOf(place.index);
+  if (previous !== undefined) forgetKeptJob(state, entry, previous.jobId);
   const scheduleId = state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL ? scheduleIdOf(parent) : undefined;
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;

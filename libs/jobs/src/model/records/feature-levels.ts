@@ -173,6 +173,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'new values are encrypted in the value store',
       'a finished attempt keeps the last value of its progress',
       'unique keys that stay taken after their job has ended',
+      'keep policies of jobs, and limits on how many finished jobs a queue keeps',
       'unique keys that serve only to find their jobs',
       'a declared consumer always passes on the messages for its key',
       'retries and clean-ups wait for handlers that are still running',

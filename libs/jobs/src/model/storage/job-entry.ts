@@ -28,7 +28,7 @@ import type { AwaitedRun } from '../records/schedules/awaited-run.js';
 import { NO_VALUES } from '../records/values/named-values.js';
 import type { ValueRef } from '../records/values/value-ref.js';
 
-const { source, part, parts, signal, snoozedAttempts, polling, journal, calledBy, ...releasedFields } =
+const { source, part, parts, signal, snoozedAttempts, polling, journal, calledBy, keptForMs, ...releasedFields } =
   jobRecord.fields;
 // The order of these fields is the order on disk.
 const jobRow = record({
@@ -42,6 +42,7 @@ const jobRow = record({
   polling,
   journal,
   calledBy,
+  keptForMs,
 });
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
@@ -69,6 +70,7 @@ export class JobEntry implements Summed {
   failedAttempts = 0;
   snoozedAttempts = 0;
   polling: PollProgress | undefined = undefined;
+  keptForMs: number | undefined = undefined;
   /** When the job was last retried manually, or 0 if never. */
   retriedAtMs = 0;
   cancelRequested = false;
@@ -165,6 +167,7 @@ export class JobEntry implements Summed {
     job.signal = row.signal;
     job.snoozedAttempts = row.snoozedAttempts ?? 0;
     job.polling = row.polling;
+    job.keptForMs = row.keptForMs;
     job.journal = row.journal;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
@@ -380,6 +383,7 @@ export class JobEntry implements Summed {
     if (this.polling !== undefined) record.polling = this.polling;
     if (this.journal !== undefined) record.journal = this.journal;
     if (this.calledBy !== undefined) record.calledBy = this.calledBy;
+    if (this.keptForMs !== undefined) record.keptForMs = this.keptForMs;
     return record;
   }
 

@@ -79,6 +79,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "consumer": Field("consumer", "bool"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
+        "keep": Field("keep", "KeepPolicy", has_presence=True),
     },
     "ExecTask": {
         "command": Field("command", "string"),
@@ -214,6 +215,17 @@ FIELDS: dict[str, dict[str, Field]] = {
         "timeout": Field("timeoutMs", "duration", has_presence=True),
         "not_yet": Field("notYet", "int32", is_list=True),
     },
+    "KeepPolicy": {
+        "succeeded": Field("succeeded", "KeepRule", has_presence=True),
+        "failed": Field("failed", "KeepRule", has_presence=True),
+        "cancelled": Field("cancelled", "KeepRule", has_presence=True),
+        "frees_key": Field("freesKey", "bool"),
+    },
+    "KeepRule": {
+        "duration": Field("forMs", "duration", has_presence=True),
+        "max_jobs": Field("maxJobs", "int32", has_presence=True),
+        "max_age": Field("maxAgeMs", "duration", has_presence=True),
+    },
     "JobOptions": {
         "queue": Field("queue", "string"),
         "labels": Field("labels", "string", is_map=True),
@@ -248,6 +260,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "consumer": Field("consumer", "bool"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
+        "keep": Field("keep", "KeepPolicy", has_presence=True),
     },
     "WorkflowOptions": {
         "env": Field("env", "string", is_map=True),
@@ -289,6 +302,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "consumer": Field("consumer", "bool"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
         "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
+        "keep": Field("keep", "KeepPolicy", has_presence=True),
     },
     "JobFilter": {
         "states": Field("states", "JobState", is_list=True),
@@ -351,6 +365,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "DeleteOptions": {
         "if_revision": Field("ifRevision", "int64"),
+        "immediate": Field("immediate", "bool"),
     },
     "SignalOptions": {
         "reject": Field("reject", "bool"),
@@ -400,6 +415,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "max_priority": Field("maxPriority", "int32", has_presence=True),
         "keep_succeeded": Field("keepSucceededMs", "duration", has_presence=True),
         "keep_failed": Field("keepFailedMs", "duration", has_presence=True),
+        "keep_succeeded_jobs": Field("keepSucceededJobs", "int32", has_presence=True),
+        "keep_failed_jobs": Field("keepFailedJobs", "int32", has_presence=True),
     },
     "RateLimit": {
         "tokens": Field("tokens", "int32"),
@@ -560,6 +577,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "outdated": Field("outdated", "Outdated", has_presence=True),
         "not_counted": Field("notCounted", "string", has_presence=True),
         "marked_succeeded": Field("markedSucceeded", "bool", has_presence=True),
+        "removed": Field("removed", "bool", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -923,6 +941,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "fair_share": Field("fairShare", "float", has_presence=True),
         "jobs_to_reindex": Field("jobsToReindex", "int32", has_presence=True),
         "set": Field("set", "string", has_presence=True),
+        "kept_succeeded": Field("keptSucceeded", "int32", has_presence=True),
+        "kept_failed": Field("keptFailed", "int32", has_presence=True),
+        "ready_with_priority": Field("readyWithPriority", "int32", has_presence=True),
     },
     "RedriveResult": {
         "redriven": Field("redriven", "int32"),

@@ -43,6 +43,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "uniqueForMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "poll": {"message": "PollPolicy"},
         "cleanUpTimeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
+        "keep": {"message": "KeepPolicy"},
     },
     "ExecTask": {
         "command": {"maxCharacters": 9007199254740991},
@@ -100,6 +101,16 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "everyMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "timeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "notYet": {"maxItems": 256, "min": 0, "max": 4294967295},
+    },
+    "KeepPolicy": {
+        "succeeded": {"message": "KeepRule"},
+        "failed": {"message": "KeepRule"},
+        "cancelled": {"message": "KeepRule"},
+    },
+    "KeepRule": {
+        "forMs": {"min": 0, "max": 31622400000, "unit": "ms"},
+        "maxJobs": {"min": 0, "max": 1000000000},
+        "maxAgeMs": {"min": 0, "max": 31622400000, "unit": "ms"},
     },
     "HandlerTask": {
         "handler": {"maxCharacters": 128, "pattern": "^[A-Za-z0-9][A-Za-z0-9._:/-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\", \"-\", \":\" or \"/\"", "required": True, "mustBeSet": True},
@@ -208,6 +219,7 @@ OPTION_RULES: dict[str, list[dict[str, Any]]] = {
         {"option": "maxDelayMs", "when": [["onDuplicate", "isNot", "replace"]], "problem": "limits a debounce: give a unique key, and the duplicate policy replace"},
         {"option": "maxDelayMs", "when": [["onDuplicate", "is", "replace"], ["maxDelayMs", "isBelow", "delayMs"]], "problem": "is shorter than the delay: raise it, or shorten the delay"},
         {"option": "uniqueForMs", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, which it reserves"},
+        {"option": "keep", "when": [["keep.freesKey", "isNot", None], ["uniqueForMs", "is", None]], "field": "keep.freesKey", "problem": "frees a reserved key: give unique_for_ms too, or remove it"},
         {"option": "uniqueForMs", "when": [["onDuplicate", "is", "allow"]], "problem": "reserves the key, which the duplicate policy allow leaves free: keep one of the two"},
         {"option": "consumer", "when": [["onDuplicate", "is", "allow"]], "problem": "must hold its key, which the duplicate policy allow leaves free: keep one of the two"},
         {"option": "consumer", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, to which its messages are sent"},

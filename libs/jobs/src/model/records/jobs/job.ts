@@ -27,6 +27,7 @@ import { secretNamesIn } from '../secrets/secret-references.js';
 import { duplicatePolicy } from './unique-job.js';
 import { output, valueRef } from '../values/value-ref.js';
 import { waitReason } from './wait-reasons.js';
+import { keepPolicy } from './keep.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
@@ -335,7 +336,10 @@ const poll = added(since(13, pollPolicy), 'poll');
 /** How long a handler may clean up after its job is cancelled. If absent, a cancelled job doesn't run again. */
 const cleanUpTimeoutMs = added(since(14, count), 'cleanUpTimeoutMs');
 
-const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll, cleanUpTimeoutMs });
+/** Says when the finished job is removed. */
+const keep = added(since(16, keepPolicy), 'keep');
+
+const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll, cleanUpTimeoutMs, keep });
 /** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
@@ -397,6 +401,7 @@ export const jobSpec = record({
   uniqueForMs: added(since(16, count), 'uniqueForMs'),
   /** Set if the job always passes on the unread messages for its unique key. */
   consumer: added(since(16, only(true)), 'consumer'),
+  keep,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -590,6 +595,11 @@ export const jobRecord = record({
   journal: added(journal, 'journal'),
   /** Set if the handler of another job has created this job. Available since feature level 13. */
   calledBy: added(calledBy, 'calledBy'),
+  /**
+   * Set if the job has ended under a keep policy or a queue's limit on jobs: how long it is kept at most. Such a job is
+   * removed once `KeptJobs` no longer has it. Available since feature level 16.
+   */
+  keptForMs: added(count, 'keptForMs'),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

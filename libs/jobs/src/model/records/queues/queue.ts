@@ -52,6 +52,9 @@ export const queueSettings = record({
   keepSucceededMs: added(since(13, count), 'keepSucceededMs'),
   /** How long a job is kept after it has failed, expired or been cancelled. */
   keepFailedMs: added(since(13, count), 'keepFailedMs'),
+  /** How many finished jobs the queue keeps, of those that end while the limit is set. */
+  keepSucceededJobs: added(since(16, count), 'keepSucceededJobs'),
+  keepFailedJobs: added(since(16, count), 'keepFailedJobs'),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
@@ -80,6 +83,8 @@ export interface QueueRecord {
   readonly counts: Readonly<Record<JobState, number>>;
   /** The number of ready jobs whose `limitKey` has reached the queue's `maxRunningPerKey` or `ratePerKey`. */
   readonly waitingForKey: number;
+  /** The number of ready jobs whose priority is not 0. Absent if there are none. */
+  readonly readyWithPriority?: number;
   /** How many more jobs the queue's rate limit allows to start right now. Undefined if the queue has no rate limit. */
   readonly tokens: number | undefined;
   /**

@@ -2,6 +2,8 @@ import { added, count, flag, labels, optional, text, texts, word } from '../../.
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import type { Resources } from './resources.js';
+import { keepPolicy } from '../jobs/keep.js';
+import { since } from '../../../record-declarations/since.js';
 
 export const workerDescription = record({
   workerId: text,
@@ -26,6 +28,8 @@ export const workerDescription = record({
    * allows. The coordinator fills in this field. Available since feature level 7.
    */
   token: added(record({ tokenId: text, queues: texts })),
+  /** Supplies the rules that the keep policies of the worker's jobs leave out. */
+  keep: added(since(16, keepPolicy), 'keep'),
 });
 /** What a worker tells the coordinator about itself when it connects, such as its labels and capacity. */
 export type WorkerDescription = ValueOf<typeof workerDescription>;

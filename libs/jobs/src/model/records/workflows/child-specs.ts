@@ -31,6 +31,7 @@ export function arrayTaskSpec(parent: JobSpec): JobSpec {
     onDuplicate: _onDuplicate,
     maxDelayMs: _maxDelay,
     uniqueForMs: _uniqueFor,
+    keep: _keep,
     ...spec
   } = parent;
   return { ...spec, workerLabels: { ...spec.workerLabels, [CHILD_JOBS_LABEL]: '' } };

@@ -225,6 +225,7 @@ export class JobTable {
     job.failedAttempts = 0;
     job.snoozedAttempts = 0;
     job.polling = undefined;
+    job.keptForMs = undefined;
     job.lostAttempts = 0;
     job.drainedAttempts = 0;
     job.cancelRequested = false;
@@ -348,6 +349,14 @@ export class JobTable {
     this.move(job, state);
     if (this.settledLeave && isSettled(job)) this.leaving.push(job);
     else this.keepFinished(job);
+  }
+
+  /** Sets `keptForMs` of a job that has just finished. That changes its size, which its list of finished jobs counts. */
+  setKeptFor(job: JobEntry, keptForMs: number): void {
+    const list = this.retentionEnds.has(job) ? this.finishedOf(job) : undefined;
+    list?.remove(job);
+    job.keptForMs = keptForMs;
+    list?.add(job);
   }
 
   /** Makes a finished job move to the history at the end of the current log entry. */

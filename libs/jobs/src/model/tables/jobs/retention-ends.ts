@@ -35,6 +35,10 @@ export class RetentionEnds {
     return first !== undefined && first.atMs <= timeMs ? first.job : undefined;
   }
 
+  has(job: JobEntry): boolean {
+    return this.ends.has(job);
+  }
+
   /** Adds a job, or moves it after a change of its queue's settings. */
   add(job: JobEntry): void {
     const outcome = job.parts?.allowedFailures ? 'failed' : job.state;

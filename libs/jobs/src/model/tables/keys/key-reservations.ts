@@ -1,9 +1,7 @@
 import { Column } from '../../../collections/column.js';
 import { HandleHeap } from '../../../collections/handle-heap.js';
-import { HandleIndex } from '../../../collections/handle-index.js';
-import { Handles, NO_HANDLE } from '../../../collections/handles.js';
+import { Handles } from '../../../collections/handles.js';
 import { count } from '../../../record-declarations/cells.js';
-import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import type { Fingerprint } from '../../records/jobs/idempotency-key.js';
@@ -13,6 +11,7 @@ import { Blocks } from '../../rows/blocks.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import { Fingerprints } from './fingerprints.js';
+import { JobIdColumn } from '../jobs/job-id-column.js';
 
 const reservationsRow = record({ order: count, reservations: list(keyReservation) });
 type ReservationsRow = ValueOf<typeof reservationsRow>;
@@ -32,14 +31,11 @@ export const KEY_RESERVATION_ROWS: RowKind<Block<ReservationsRow>, ReservationsR
 export class KeyReservations {
   private readonly handles = new Handles();
   private readonly fingerprints = new Fingerprints();
-  private readonly slot = new Column(Float64Array);
-  private readonly index = new Column(Int32Array);
+  private readonly jobs = new JobIdColumn();
   private readonly handlerHash = new Column(Int32Array);
   private readonly uniqueForMs = new Column(Float64Array);
   /** Infinity while the job is unfinished. */
   private readonly expiresAtMs = new Column(Float64Array);
-  private readonly lanes = new HashLanes();
-  private readonly byJob = new HandleIndex((handle) => this.hashOfJob(this.slot.get(handle), this.index.get(handle)));
   private readonly expiry = new HandleHeap((left, right) => this.expiresBefore(left, right));
   private readonly blocks: Blocks<ReservationsRow>;
 
@@ -66,13 +62,8 @@ export class KeyReservations {
   }
 
   /** Returns a job's unexpired reservations. A job has several if its queue or its key has changed. */
-  ofJob({ slot, index }: Pick<KeyReservation, 'slot' | 'index'>, nowMs: number): readonly KeyReservation[] {
-    const found: number[] = [];
-    const hash = this.hashOfJob(slot, index);
-    for (let handle = this.byJob.first(hash); handle !== NO_HANDLE; handle = this.byJob.next(handle)) {
-      const isOfJob = this.slot.get(handle) === slot && this.index.get(handle) === index;
-      if (isOfJob && this.expiresAtMs.get(handle) > nowMs) found.push(handle);
-    }
+  ofJob(job: Pick<KeyReservation, 'slot' | 'index'>, nowMs: number): readonly KeyReservation[] {
+    const found = this.jobs.handlesOf(job).filter((handle) => this.expiresAtMs.get(handle) > nowMs);
     return found.sort((left, right) => this.fingerprints.compare(left, right)).map((handle) => this.read(handle));
   }
 
@@ -113,21 +104,20 @@ export class KeyReservations {
   private store(reservation: KeyReservation): number {
     const handle = this.handles.take();
     this.fingerprints.add(handle, reservation.fingerprint);
-    this.slot.set(handle, reservation.slot);
-    this.index.set(handle, reservation.index);
+    this.jobs.set(handle, reservation);
     this.handlerHash.set(handle, reservation.handlerHash);
     this.uniqueForMs.set(handle, reservation.uniqueForMs);
     this.expiresAtMs.set(handle, reservation.expiresAtMs ?? Infinity);
-    this.byJob.add(handle);
     this.expiry.add(handle);
     return handle;
   }
 
   private read(handle: number): KeyReservation {
+    const { slot, index } = this.jobs.get(handle);
     const reservation = {
       fingerprint: this.fingerprints.get(handle),
-      slot: this.slot.get(handle),
-      index: this.index.get(handle),
+      slot,
+      index,
       handlerHash: this.handlerHash.get(handle),
       uniqueForMs: this.uniqueForMs.get(handle),
     };
@@ -138,7 +128,7 @@ export class KeyReservations {
   private remove(handle: number): void {
     this.blocks.remove(handle);
     this.expiry.remove(handle);
-    this.byJob.remove(handle);
+    this.jobs.clear(handle);
     this.fingerprints.remove(handle);
     this.handles.release(handle);
   }
@@ -147,13 +137,5 @@ export class KeyReservations {
     const leftMs = this.expiresAtMs.get(left);
     const rightMs = this.expiresAtMs.get(right);
     return leftMs === rightMs ? this.fingerprints.compare(left, right) < 0 : leftMs < rightMs;
-  }
-
-  private hashOfJob(slot: number, index: number): number {
-    return this.lanes
-      .begin(0)
-      .word(slot | 0)
-      .word(index)
-      .finish().a;
   }
 }

@@ -46,6 +46,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
 
   /** How many of the jobs in `counts.waiting` are running workflows and arrays. */
   private runningParents = 0;
+  private readyWithPriority = 0;
 
   constructor(
     readonly queue: string,
@@ -98,7 +99,8 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
-    const { resources } = job.terms;
+    const { resources, priority } = job.terms;
+    if (priority) this.readyWithPriority += Number(to === 'ready') - Number(from === 'ready');
     if (resources !== undefined && isActive(from) !== isActive(to)) {
       this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
     }
@@ -210,6 +212,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
+      ...(this.readyWithPriority > 0 && { readyWithPriority: this.readyWithPriority }),
       ...(this.unindexed && { jobsToReindex: countInRange(this.readyOrActive, this.unindexed) }),
     };
   }

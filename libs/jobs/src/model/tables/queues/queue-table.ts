@@ -18,6 +18,8 @@ import type { TimerIndex } from '../../../collections/timer-index.js';
 
 /** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
 export class QueueTable implements SharingView {
+  /** False until a queue gets a limit on its finished jobs. It spares the end of each job a look at the settings. */
+  limitsKeptJobs = false;
   /** The queues that have `keepSucceededMs` or `keepFailedMs`. Each change of these settings replaces the map. */
   retentions: ReadonlyMap<string, QueueRetention> = new Map();
   private readonly byName = new Map<string, QueueEntry>();
@@ -210,7 +212,9 @@ export class QueueTable implements SharingView {
     if (isNewRate) this.setKeyRate(entry, after.ratePerKey, timeMs);
   }
 
-  private setRetention(queue: string, { keepSucceededMs, keepFailedMs }: QueueSettings): void {
+  private setRetention(queue: string, settings: QueueSettings): void {
+    const { keepSucceededMs, keepFailedMs, keepSucceededJobs, keepFailedJobs } = settings;
+    this.limitsKeptJobs ||= (keepSucceededJobs ?? keepFailedJobs) !== undefined;
     const known = this.retentions.get(queue);
     if (known?.keepSucceededMs === keepSucceededMs && known?.keepFailedMs === keepFailedMs) return;
     const retentions = new Map(this.retentions);

@@ -2,6 +2,7 @@
 
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from '../../synod/v1/AttemptRef.js';
 import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from '../../synod/v1/StoppedHandler.js';
+import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from '../../synod/v1/KeepPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -25,6 +26,7 @@ export interface Hello {
   'welcomeTimeoutMs'?: (number) | undefined;
   'stoppedHandlers'?: readonly (_synod_v1_StoppedHandler)[] | undefined;
   'watchedQueue'?: (string) | undefined;
+  'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
   '_watchedQueue'?: "watchedQueue" | undefined;
 }
 
@@ -49,5 +51,6 @@ export interface Hello__Output {
   'welcomeTimeoutMs': (number);
   'stoppedHandlers': (_synod_v1_StoppedHandler__Output)[];
   'watchedQueue'?: (string);
+  'keep': (_synod_v1_KeepPolicy__Output | null);
   '_watchedQueue'?: "watchedQueue";
 }

@@ -53,6 +53,7 @@ export interface Job {
   'outdated'?: (_synod_v1_Outdated | null) | undefined;
   'notCounted'?: (string) | undefined;
   'markedSucceeded'?: (boolean) | undefined;
+  'removed'?: (boolean) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -69,6 +70,7 @@ export interface Job {
   '_pollDeadlineMs'?: "pollDeadlineMs" | undefined;
   '_notCounted'?: "notCounted" | undefined;
   '_markedSucceeded'?: "markedSucceeded" | undefined;
+  '_removed'?: "removed" | undefined;
 }
 
 export interface Job__Output {
@@ -111,6 +113,7 @@ export interface Job__Output {
   'outdated': (_synod_v1_Outdated__Output | null);
   'notCounted'?: (string);
   'markedSucceeded'?: (boolean);
+  'removed'?: (boolean);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -127,4 +130,5 @@ export interface Job__Output {
   '_pollDeadlineMs'?: "pollDeadlineMs";
   '_notCounted'?: "notCounted";
   '_markedSucceeded'?: "markedSucceeded";
+  '_removed'?: "removed";
 }

@@ -14,6 +14,7 @@ import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_A
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
 import type { DuplicatePolicy as _synod_v1_DuplicatePolicy, DuplicatePolicy__Output as _synod_v1_DuplicatePolicy__Output } from '../../synod/v1/DuplicatePolicy.js';
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from '../../synod/v1/PollPolicy.js';
+import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from '../../synod/v1/KeepPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobSpec {
@@ -55,6 +56,7 @@ export interface JobSpec {
   'cleanUpTimeoutMs'?: (number | string | Long) | undefined;
   'uniqueForMs'?: (number | string | Long) | undefined;
   'consumer'?: (boolean) | undefined;
+  'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -100,6 +102,7 @@ export interface JobSpec__Output {
   'cleanUpTimeoutMs': (string);
   'uniqueForMs': (string);
   'consumer': (boolean);
+  'keep': (_synod_v1_KeepPolicy__Output | null);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

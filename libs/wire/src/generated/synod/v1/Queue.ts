@@ -22,6 +22,9 @@ export interface Queue {
   'fairShare'?: (number | string) | undefined;
   'jobsToReindex'?: (number) | undefined;
   'set'?: (string) | undefined;
+  'keptSucceeded'?: (number) | undefined;
+  'keptFailed'?: (number) | undefined;
+  'readyWithPriority'?: (number) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
@@ -30,6 +33,9 @@ export interface Queue {
   '_fairShare'?: "fairShare" | undefined;
   '_jobsToReindex'?: "jobsToReindex" | undefined;
   '_set'?: "set" | undefined;
+  '_keptSucceeded'?: "keptSucceeded" | undefined;
+  '_keptFailed'?: "keptFailed" | undefined;
+  '_readyWithPriority'?: "readyWithPriority" | undefined;
 }
 
 export interface Queue__Output {
@@ -51,6 +57,9 @@ export interface Queue__Output {
   'fairShare'?: (number);
   'jobsToReindex'?: (number);
   'set'?: (string);
+  'keptSucceeded'?: (number);
+  'keptFailed'?: (number);
+  'readyWithPriority'?: (number);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";
@@ -59,4 +68,7 @@ export interface Queue__Output {
   '_fairShare'?: "fairShare";
   '_jobsToReindex'?: "jobsToReindex";
   '_set'?: "set";
+  '_keptSucceeded'?: "keptSucceeded";
+  '_keptFailed'?: "keptFailed";
+  '_readyWithPriority'?: "readyWithPriority";
 }

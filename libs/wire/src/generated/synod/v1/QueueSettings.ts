@@ -19,10 +19,14 @@ export interface QueueSettings {
   'maxPriority'?: (number) | undefined;
   'keepSucceededMs'?: (number | string | Long) | undefined;
   'keepFailedMs'?: (number | string | Long) | undefined;
+  'keepSucceededJobs'?: (number) | undefined;
+  'keepFailedJobs'?: (number) | undefined;
   '_weight'?: "weight" | undefined;
   '_maxPriority'?: "maxPriority" | undefined;
   '_keepSucceededMs'?: "keepSucceededMs" | undefined;
   '_keepFailedMs'?: "keepFailedMs" | undefined;
+  '_keepSucceededJobs'?: "keepSucceededJobs" | undefined;
+  '_keepFailedJobs'?: "keepFailedJobs" | undefined;
 }
 
 export interface QueueSettings__Output {
@@ -39,8 +43,12 @@ export interface QueueSettings__Output {
   'maxPriority'?: (number);
   'keepSucceededMs'?: (string);
   'keepFailedMs'?: (string);
+  'keepSucceededJobs'?: (number);
+  'keepFailedJobs'?: (number);
   '_weight'?: "weight";
   '_maxPriority'?: "maxPriority";
   '_keepSucceededMs'?: "keepSucceededMs";
   '_keepFailedMs'?: "keepFailedMs";
+  '_keepSucceededJobs'?: "keepSucceededJobs";
+  '_keepFailedJobs'?: "keepFailedJobs";
 }

@@ -226,7 +226,8 @@ class Hello(Message):
     welcome_timeout_ms: int
     stopped_handlers: Sequence[StoppedHandler]
     watched_queue: str
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ...) -> None: ...
+    keep: KeepPolicy
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ..., keep: KeepPolicy | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
@@ -281,7 +282,8 @@ class JobSpec(Message):
     consumer: bool
     poll: PollPolicy
     clean_up_timeout_ms: int
-    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., unique_for_ms: int | None = ..., consumer: bool | None = ..., poll: PollPolicy | None = ..., clean_up_timeout_ms: int | None = ...) -> None: ...
+    keep: KeepPolicy
+    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., unique_for_ms: int | None = ..., consumer: bool | None = ..., poll: PollPolicy | None = ..., clean_up_timeout_ms: int | None = ..., keep: KeepPolicy | None = ...) -> None: ...
 
 class JournalAnswer(Message):
     sequence: int
@@ -341,6 +343,19 @@ class JournalWrites(Message):
     writes: Sequence[JournalWrite]
     reports: Reports
     def __init__(self, *, writes: Sequence[JournalWrite] | None = ..., reports: Reports | None = ...) -> None: ...
+
+class KeepPolicy(Message):
+    succeeded: KeepRule
+    failed: KeepRule
+    cancelled: KeepRule
+    frees_key: bool
+    def __init__(self, *, succeeded: KeepRule | None = ..., failed: KeepRule | None = ..., cancelled: KeepRule | None = ..., frees_key: bool | None = ...) -> None: ...
+
+class KeepRule(Message):
+    for_ms: int
+    max_jobs: int
+    max_age_ms: int
+    def __init__(self, *, for_ms: int | None = ..., max_jobs: int | None = ..., max_age_ms: int | None = ...) -> None: ...
 
 class KeysTaken(Message):
     keys: Sequence[str]

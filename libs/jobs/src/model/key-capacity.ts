@@ -1,6 +1,6 @@
 // All replicas must use the same values for the constants in this file, so a change needs a new feature level.
-import type { JobsState } from '../../model/jobs-state.js';
-import type { KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
+import type { JobsState } from './jobs-state.js';
+import type { KeyPoolKind } from './records/jobs/idempotency-key.js';
 
 /** Users' keys may take this share of the backlog's budget, or of the voters' memory limit, in addition to the jobs. */
 export const USER_KEYS_SHARE = 1 / 8;
@@ -8,16 +8,24 @@ export const USER_KEYS_SHARE = 1 / 8;
 const KEY_BYTES = (4 * 2 ** 30 * USER_KEYS_SHARE) / 5_000_000;
 /** Only the blocks of keys are on the JavaScript heap, and they take less than this fraction of the keys' charge. */
 const HEAP_FRACTION = 1 / 16;
+/** Half of a default history, so that the history seldom drops the record of a job that still counts as kept. */
+const MAX_KEPT_JOBS = 500_000;
 
 /** Returns how many keys a pool may hold. The result doesn't depend on the jobs, so neither can push out the other. */
 export function keyCapacity(state: JobsState, kind: KeyPoolKind): number {
   if (kind === 'generated') return state.options.maxIdempotencyKeys;
-  return roomForUsersKeys(state) - Math.min(state.keyReservations.size, reservationCapacity(state));
+  const reserved = Math.min(state.keyReservations.size, reservationCapacity(state));
+  return roomForUsersKeys(state) - reserved - Math.min(state.keptJobs.size, keptJobsCapacity(state));
 }
 
 /** Reserved unique keys may take half of the room for users' keys. Idempotency keys get whatever they leave. */
 export function reservationCapacity(state: JobsState): number {
   return Math.floor(roomForUsersKeys(state) / 2);
+}
+
+/** Kept jobs may take a quarter of the room, so their keys leave half of the reservations to unfinished jobs. */
+export function keptJobsCapacity(state: JobsState): number {
+  return Math.min(MAX_KEPT_JOBS, Math.floor(roomForUsersKeys(state) / 4));
 }
 
 function roomForUsersKeys({ options, backlog }: JobsState): number {
