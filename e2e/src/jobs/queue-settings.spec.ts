@@ -23,6 +23,29 @@ describe('the settings of queues that share a cluster', () => {
     expect(examples.lines('tenants')).toEqual(['large', 'small', 'large', 'large', 'large']);
   });
 
+  it('a timed pause holds jobs back, and ends by itself', async () => {
+    const { client } = cluster;
+    expect((await synod('queue pause resting --for 1h')).stdout).toContain('is paused until');
+    const { jobId } = await client.submit({ queue: 'resting', exec: { command: 'true' }, priority: -2_097_152 });
+    const { pausedUntilMs } = await client.queues.get('resting');
+    expect((await client.explain(jobId)).hindrances).toMatchObject([{ code: 'queuePaused', untilMs: pausedUntilMs }]);
+    await client.queues.pause('napping', { forMs: 300 });
+    await client.change(jobId, { queue: 'napping' });
+    expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
+  });
+
+  it('a payload is corrected while its job waits, and after the job has moved to the history', async () => {
+    const { client } = cluster;
+    const { jobId } = await client.submit({ queue: 'corrected', handler: { handler: 'mail', json: 1 } });
+    const payload = async () => Buffer.from((await client.get(jobId)).spec.handler?.payload ?? []).toString();
+    await client.change(jobId, { json: 2 });
+    expect(await payload()).toBe('2');
+    await client.cancel(jobId);
+    expect(await synod(`job change ${jobId} --payload 3`)).toMatchObject({ status: 0 });
+    await client.retry(jobId);
+    expect(await payload()).toBe('3');
+  });
+
   it('`queue set` sets them, keeps them and removes them', async () => {
     await synod('queue set all --weight 3 --fair --rate-per-key 10/1s --max-unfinished 5 --max-priority -7');
     expect(await settingsOf('all')).toMatchObject({ maxPriority: -7 });
@@ -54,7 +77,7 @@ describe('the settings of queues that share a cluster', () => {
     expect(await settingsOf('brief')).toEqual(UNSET);
   });
 
-  it.each([{ weight: 0 }, { weight: 1_001 }, { maxPriority: -1_001 }, { ratePerKey: { tokens: 0, perMs: 1 } }])(
+  it.each([{ weight: 0 }, { weight: 1_001 }, { maxPriority: -2_097_153 }, { ratePerKey: { tokens: 0, perMs: 1 } }])(
     '%j is refused',
     async (settings) => {
       await expect(cluster.client.queues.set('bad', settings)).rejects.toMatchObject({ code: 'invalidArgument' });

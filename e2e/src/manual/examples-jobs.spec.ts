@@ -115,7 +115,7 @@ describe('job files about failures, time-outs, keys and workers (1 coordinator, 
   it('all jobs of a file or none: one that is refused keeps the others out', async () => {
     const path = join(cluster.directory, 'one-is-bad.yaml');
     const good = `{ exec: 'echo x >> ${examples.out}/all-or-none', queue: atomic }`;
-    writeFileSync(path, `[${good}, ${good}, { exec: 'true', queue: atomic, priority: 5000 }]\n`);
+    writeFileSync(path, `[${good}, ${good}, { exec: 'true', queue: atomic, priority: 5000000 }]\n`);
     const refused = await cluster.cli(['submit', path]);
     expect(refused.status).not.toBe(0);
     expect(refused.stderr).toContain('priority');

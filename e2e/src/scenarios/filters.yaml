@@ -20,6 +20,10 @@
     - { list: { sinceMs: { inMs: 3600000 } }, expect: [] }
     - { list: { untilMs: 1000 }, expect: [] }
     - { list: { outdated: true }, expect: [] }
+    - { list: { oldestFirst: true, pageSize: 1 }, expect: &oldest [$done, $failed, $waiting] }
+    - { list: { oldestFirst: true, sinceMs: 1000, untilMs: { inMs: 3600000 } }, expect: *oldest }
+    - { list: { oldestFirst: true, sinceMs: { inMs: 3600000 } }, expect: [] }
+    - { list: { oldestFirst: true, uniqueKey: a }, expect: [$done] }
     - { count: { awaitingSignal: true }, expect: { total: 1 } }
     - count: {}
       with: { groupBy: state }

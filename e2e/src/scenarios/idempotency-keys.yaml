@@ -44,5 +44,5 @@
     - { submit: *job, with: { idempotencyKey: '' } }
     - { submit: *job, with: { idempotencyKey: '' }, expect: { replayed: false } }
     - { submit: *job, with: { idempotencyKey: { characters: 257 } }, refused: { code: invalidArgument } }
-    - { submit: { <<: *job, priority: 1001 }, with: *key, refused: { code: invalidArgument } }
+    - { submit: { <<: *job, priority: 2097153 }, with: *key, refused: { code: invalidArgument } }
     - { submit: *job, with: *key, expect: { replayed: false } }

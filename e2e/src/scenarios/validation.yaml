@@ -4,7 +4,7 @@
     - { field: queue, invalid: { script: [], queue: "mail\n" } }
     - { field: queue, invalid: { script: [], queue: { characters: 65 } } }
     - { field: handler, invalid: { handler: { handler: send mail } } }
-    - { field: priority, invalid: { script: [], priority: 1001 } }
+    - { field: priority, invalid: { script: [], priority: 2097153 } }
     - { field: labels, invalid: { script: [], labels: { two words: a } } }
     - { field: labels, invalid: { script: [], labels: { note: { characters: 257 } } } }
     - { field: worker_labels, invalid: { script: [], workerLabels: { os: "a\nb" } } }
@@ -24,7 +24,7 @@
     - { field: resources, invalid: { script: [], resources: { two words: 1 } } }
     - { field: method, invalid: { http: { url: 'http://localhost/', method: post } } }
     - { field: constraints, invalid: { script: [], constraints: [os is linux] } }
-    - { field: on_failure.priority, invalid: { script: [], onFailure: { script: [], priority: 1001 } } }
+    - { field: on_failure.priority, invalid: { script: [], onFailure: { script: [], priority: 2097153 } } }
     - { field: url, invalid: { http: { url: '' } } }
     - { list: {}, expect: [] }
 
@@ -32,7 +32,7 @@
   actions:
     - submit:
         script: []
-        priority: -1000
+        priority: -2097152
         labels: { example.com/team: { characters: 256 }, empty: '' }
         uniqueKey: { characters: 256 }
         mode: atMostOnce
@@ -72,7 +72,7 @@
     - { field: retry, invalid: { workflow: { steps: [*step] }, retry: {} } }
     - { field: mode, invalid: { workflow: { steps: [*step] }, mode: atLeastOnce } }
     - { field: job, invalid: { workflow: { steps: [{ name: a, job: { workflow: { steps: [*step] } } }] } } }
-    - { field: job.priority, invalid: { workflow: { steps: [{ name: a, job: { script: [], priority: 1001 } }] } } }
+    - { field: job.priority, invalid: { workflow: { steps: [{ name: a, job: { script: [], priority: 2097153 } }] } } }
     - { field: job.unique_key, invalid: { workflow: { steps: [{ name: a, job: { script: [], uniqueKey: a } }] } } }
     - { field: job.retry, invalid: { workflow: { steps: [{ name: a, job: { wait: {}, retry: {} } }] } } }
 
@@ -97,7 +97,7 @@
 
 - name: an invalid job is refused in a batch, a message, a schedule and a call too
   actions:
-    - submitMany: [{ script: [] }, &invalid { script: [], priority: 1001 }]
+    - submitMany: [{ script: [] }, &invalid { script: [], priority: 2097153 }]
       refused: &refusal { code: invalidArgument, reason: INVALID_REQUEST, field: { contains: priority } }
     - { send: { <<: *invalid, uniqueKey: a }, refused: *refusal }
     - { setSchedule: $own, with: { job: *invalid }, refused: *refusal }

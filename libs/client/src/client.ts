@@ -23,7 +23,7 @@ import { addressesOr, tokenOr, warnOfSingleAddress } from './connection/addresse
 import { Bundles } from './submit/bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './connection/calls.js';
 import { Channels, type ClientSecurity } from './connection/channels.js';
-import { checked, unknownField } from './convert/checks.js';
+import { checked } from './convert/checks.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
 import { specsToWire, specToWire } from './convert/spec.js';
 import { abortedError, clientError } from './errors.js';
@@ -81,6 +81,7 @@ import { Schedules } from './schedules/schedules.js';
 import { Secrets } from './admin/secrets.js';
 import { signalJob, type SignalOptions } from './jobs/signals.js';
 import { dataToUpload, uploadData } from './stored-values/large-messages.js';
+import { changeJob, type JobChange } from './jobs/change-job.js';
 import { detachLargePayloads } from './stored-values/large-payloads.js';
 import { sendSpecs } from './stored-values/send-specs.js';
 import { loadStoredResult, type LoadResultOptions } from './stored-values/stored-results.js';
@@ -157,15 +158,6 @@ export interface CancelOptions extends CallOptions {
   readonly reason?: string;
   /** If true, a job with `cleanUpTimeoutMs` doesn't clean up, or stops doing so, and its attempt gets no grace period. */
   readonly force?: boolean | undefined;
-}
-
-export interface JobChange {
-  readonly priority?: number;
-  readonly queue?: string;
-  /** The new delay, counted from now. It replaces the job's start time or the wait for its next retry. 0 ends the wait. */
-  readonly delayMs?: number;
-  /** If set, the call rejects with `aborted` unless the job has this revision. */
-  readonly ifRevision?: number;
 }
 
 export interface RetryOptions extends CallOptions {
@@ -430,7 +422,7 @@ export class SynodClient {
     return job;
   }
 
-  /** Iterates over the jobs that match `filter`, newest first. Pages are fetched on demand, and stored results are not. */
+  /** Iterates over the jobs that match `filter`, by default newest first. Pages are fetched on demand, and stored results are not. */
   list(filter: JobFilter = {}, options: ListOptions = {}): AsyncIterableIterator<Job> {
     return listJobs(this.calls, filter, options);
   }
@@ -500,21 +492,12 @@ export class SynodClient {
     );
   }
 
-  /** Changes the priority, queue or delay of a job that is not assigned to a worker. */
-  async change(
-    jobId: string,
-    { ifRevision = 0, priority, queue, delayMs, ...options }: CallOptions & JobChange,
-  ): Promise<void> {
-    if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
-    checked('ChangeJobRequest', { delayMs });
-    const request = {
-      jobId,
-      ifRevision,
-      ...(priority === undefined ? {} : { priority }),
-      queue: queue ?? '',
-      ...(delayMs === undefined ? {} : { delayMs }),
-    };
-    await this.calls.change(({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+  /**
+   * Changes the priority, queue, delay or payload of a job that is not assigned to a worker. A finished job can get a
+   * new payload too, which it uses when it is retried.
+   */
+  async change(jobId: string, change: CallOptions & JobChange): Promise<void> {
+    await changeJob(this.calls, jobId, change);
   }
 
   /**

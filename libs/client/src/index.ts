@@ -236,7 +236,7 @@ export type { SafeguardName } from './worker/safeguards/all.js';
 export { SynodWorker } from './worker/worker.js';
 export type { SynodWorkerOptions } from './worker/worker.js';
 export type { QueuesClient } from './admin/queues.js';
-export type { JobChange } from './client.js';
+export type { JobChange } from './jobs/change-job.js';
 export type { AccessClient } from './admin/access.js';
 export type { SendOptions } from './jobs/messages.js';
 export type { SignalOptions } from './jobs/signals.js';

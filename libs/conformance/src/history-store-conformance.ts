@@ -48,6 +48,22 @@ const listed = (store: HistoryStore, below?: string, limit = 100): string[] => {
   return jobs.map((job) => `${String(job.slot)}/${String(job.index)} in ${keysOf([job.block]).join()}`);
 };
 
+function foundAbove(
+  store: HistoryStore,
+  wanted: readonly (readonly number[])[],
+  slot: number,
+  index: number,
+): string[] {
+  const jobs: string[] = [];
+  let from: number | undefined;
+  do {
+    const some = store.jobsAbove(wanted, { slot, index }, from);
+    jobs.push(...Array.from(some.jobs, (job) => `${String(job.slot)}/${String(job.index)}`));
+    from = some.next;
+  } while (from !== undefined);
+  return jobs;
+}
+
 /** Registers the tests that every HistoryStore adapter must pass. */
 export function historyStoreConformance(name: string, open: () => Promise<HistoryStoreSubject>): void {
   describe(`history store (${name})`, () => {
@@ -199,6 +215,12 @@ function termTests(store: () => HistoryStore): void {
     expect(found([[2], [3]])).toEqual([]);
     expect(found([[4], [1]])).toEqual([]);
     expect(found([[1]], '255/8')).toEqual(['255/7', '1/0']);
+    for (const wanted of [[[1]], [[1], [2]], [[2, 3], [1]], [[65535]], [[2], [3]]]) {
+      expect(foundAbove(store(), wanted, 0, 0)).toEqual(found(wanted).reverse());
+    }
+    for (const wanted of [[], [[1]]]) {
+      expect(foundAbove(store(), wanted, 255, 7)).toEqual(['255/8', '255/9', '256/0', '800/2', '940/1']);
+    }
     await store().rewrite([{ batch: key(900), removed: [], replaced: [block(900, ['255/7', '800/2'])] }]);
     expect(found([[1]])).toEqual(['940/1', '800/2', '255/9', '255/8', '255/7']);
     expect(found([[2]])).toEqual(['800/2', '255/8']);

@@ -89,6 +89,8 @@ function recordTests(store: () => TaskStore, listed: Listed): void {
     expect(await listed({ limit: 2, beforeJobId: 'j4' })).toEqual(['j3', 'j2']);
     expect(await listed({ limit: 10, beforeJobId: 'j2' })).toEqual(['j1']);
     expect(await listed({ limit: 10, beforeJobId: 'j1' })).toEqual([]);
+    expect(await listed({ limit: 2, afterJobId: '' })).toEqual(['j1', 'j2']);
+    expect(await listed({ limit: 2, afterJobId: 'j2' })).toEqual(['j3', 'j4']);
     expect(await listed({ limit: 10, beforeJobId: 'j35' })).toEqual(['j3', 'j2', 'j1']);
   });
 

@@ -284,7 +284,7 @@ export type {
 } from './model/records/workers/worker.js';
 export { isSchedulable } from './model/records/workers/worker.js';
 export { needsAttention } from './model/records/jobs/needs-attention.js';
-export { matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
+export { listOrder, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
 export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
 export { ALERTS } from './model/records/cluster/notification.js';
@@ -301,6 +301,7 @@ export type {
 } from './model/records/cluster/notification.js';
 export { successOwedAfterMs } from './model/records/schedules/schedule.js';
 export { LONG_LIST_ITEMS } from './record-declarations/records.js';
+export { isPaused } from './model/records/queues/queue.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,

@@ -20,6 +20,8 @@ export interface JobPlace {
   readonly index: number;
 }
 
+export type ListOrder = 'newestFirst' | 'oldestFirst';
+
 export function blockKey({ slot, part }: BlockKey): Buffer {
   const key = Buffer.allocUnsafe(BLOCK_KEY_BYTES);
   writeBlockKey(key, 0, slot, part);
@@ -126,21 +128,27 @@ export function entriesWhere(
 }
 
 /**
- * Yields the jobs of the index rows for one range of log slots, newest first, each with the newest block that stores it.
+ * Yields the jobs of the index rows for one range of log slots, each with the newest block that stores it.
  * `row` is the index of that range, and `rows` starts with the newest. A range may have far more jobs than a caller
  * wants, so only numbers are sorted, and a job gets an object when it is yielded.
  */
-export function* newestFirst(row: number, rows: readonly Buffer[]): Generator<JobPlace & { block: BlockKey }> {
+export function* jobsOfRow(
+  row: number,
+  rows: readonly Buffer[],
+  order: ListOrder,
+): Generator<JobPlace & { block: BlockKey }> {
   const entries = Buffer.concat(rows.toReversed());
   const count = entries.length / ENTRY_BYTES;
   // Sorting these numbers orders the entries by job, and those of one job by their position.
   const sorted = new Float64Array(count).map((_, entry) => entries.readUInt32BE(entry * ENTRY_BYTES) * count + entry);
-  let previous: number | undefined;
-  for (const number of sorted.sort().reverse()) {
+  sorted.sort();
+  for (let step = 0; step < count; step += 1) {
+    const at = order === 'oldestFirst' ? step : count - 1 - step;
+    const number = sorted[at] as number;
     const entry = number % count;
     const place = (number - entry) / count;
-    if (place === previous) continue;
-    previous = place;
+    const hasNewerEntry = (sorted[at + 1] ?? Infinity) < (place + 1) * count;
+    if (hasNewerEntry) continue;
     yield {
       slot: row * SLOTS_PER_ROW + Math.floor(place / INDEXES_PER_SLOT),
       index: place % INDEXES_PER_SLOT,

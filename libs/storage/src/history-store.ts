@@ -175,6 +175,8 @@ export interface HistoryStore {
    * A job that was retried has one record for each time that it finished. The job is returned if any record matches.
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
+  /** Like {@link jobsWith}, but for the jobs that are newer than `above`, oldest first. Without terms, all jobs match. */
+  jobsAbove(terms: JobTerms, above: JobPlace, from: number | undefined): FoundJobs;
   /**
    * Completes the search index and the groups, by adding the jobs that older Synod versions stored without them. This
    * may take minutes. It yields to other work meanwhile, and stops when the store is closed. `describe` gets a damaged

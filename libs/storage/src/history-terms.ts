@@ -1,5 +1,5 @@
 import { readUint64, uint64Key } from './bytes.js';
-import type { JobPlace } from './history-index.js';
+import type { JobPlace, ListOrder } from './history-index.js';
 import type { HistoryBlock, JobTerms } from './history-store.js';
 import type { Tree } from './lmdb-environment.js';
 
@@ -114,15 +114,16 @@ export function spanOf(below: JobPlace | undefined): number {
  * Performs one step of a search of the job history. A job matches if it has at least one search term from each list in
  * `terms`. The step finds the newest span (range of adjacent log slots) that may hold a match, among those with an
  * index up to `span`. It returns the matching jobs of that span, or undefined if there is no such span. `unsealed`
- * verifies an index row's checksum and returns the row's content.
+ * verifies an index row's checksum and returns the row's content. With `oldestFirst`, the search goes up from `span`.
  */
 export function jobsOfSpan(
   tree: Tree,
   unsealed: (row: Buffer) => Buffer | undefined,
   terms: JobTerms,
   span: number,
+  order: ListOrder = 'newestFirst',
 ): { readonly span: number; readonly jobs: Iterable<JobPlace> } | undefined {
-  const common = commonSpan(tree, terms, span);
+  const common = commonSpan(tree, terms, span, order);
   if (common === undefined) return undefined;
   const rowsOf = (term: number): Buffer[] => {
     const range = { start: termKey(term, common, NOTHING), end: termKey(term, common + 1, NOTHING) };
@@ -132,7 +133,8 @@ export function jobsOfSpan(
   const [first = new Uint32Array(), ...others] = terms.map((alternatives) =>
     sortedPlaces(alternatives.flatMap(rowsOf)),
   );
-  return { span: common, jobs: newestFirst(common, others.reduce(intersection, first)) };
+  const places = others.reduce(intersection, first);
+  return { span: common, jobs: distinctJobs(common, order === 'oldestFirst' ? places : places.reverse()) };
 }
 
 /** Decodes index rows into one ascending list. A job that several rows name appears as often. */
@@ -152,12 +154,19 @@ function intersection(left: Uint32Array, right: Uint32Array): Uint32Array {
   });
 }
 
-/** Yields each job of an ascending list of places once, newest first. */
-function* newestFirst(span: number, places: Uint32Array): Generator<JobPlace> {
-  for (let at = places.length - 1; at >= 0; at -= 1) {
+/** Yields each job of a sorted list of places once. */
+function* distinctJobs(span: number, places: Uint32Array): Generator<JobPlace> {
+  for (let at = 0; at < places.length; at += 1) {
     const place = places[at] as number;
     if (place === places[at + 1]) continue;
     yield { slot: span * SLOTS_PER_SPAN + Math.floor(place / INDEXES_PER_SLOT), index: place % INDEXES_PER_SLOT };
+  }
+}
+
+/** Yields the jobs that are newer than `above`. */
+export function* newerThan(above: JobPlace, jobs: Iterable<JobPlace>): Generator<JobPlace> {
+  for (const job of jobs) {
+    if (job.slot > above.slot || (job.slot === above.slot && job.index > above.index)) yield job;
   }
 }
 
@@ -169,19 +178,22 @@ export function* olderThan(below: JobPlace | undefined, jobs: Iterable<JobPlace>
 }
 
 /**
- * Finds the newest span (range of adjacent log slots) that may hold a matching job. That span must contain at least one
- * search term from each list in `terms`. Only spans with an index up to `from` are considered. Returns the span's
+ * Finds the next span (range of adjacent log slots) that may hold a matching job. That span must contain at least one
+ * search term from each list in `terms`. The search begins at the span `from`, and goes on in `order`. Returns the span's
  * index.
  */
-function commonSpan(tree: Tree, terms: JobTerms, from: number): number | undefined {
+function commonSpan(tree: Tree, terms: JobTerms, from: number, order: ListOrder): number | undefined {
   let span = from;
   for (let agreed = 0; agreed < terms.length;) {
     agreed = 0;
     for (const alternatives of terms) {
-      const highest = Math.max(...alternatives.map((term) => highestSpan(tree, term, span)));
-      if (highest < 0) return undefined;
-      if (highest === span) agreed += 1;
-      span = highest;
+      const nearest =
+        order === 'oldestFirst'
+          ? Math.min(...alternatives.map((term) => lowestSpan(tree, term, span)))
+          : Math.max(...alternatives.map((term) => highestSpan(tree, term, span)));
+      if (nearest < 0 || nearest === Infinity) return undefined;
+      if (nearest === span) agreed += 1;
+      span = nearest;
     }
   }
   return span;
@@ -195,4 +207,11 @@ function highestSpan(tree: Tree, term: number, from: number): number {
   const range = { start: termKey(term, from + 1, NOTHING), end: termKey(term, 0, NOTHING), reverse: true, limit: 1 };
   for (const key of tree.getKeys(range)) return readUint64(key, TERM_BYTES) ?? -1;
   return -1;
+}
+
+/** Like {@link highestSpan}, for the oldest span from `from` on. Returns Infinity if there is none. */
+function lowestSpan(tree: Tree, term: number, from: number): number {
+  const range = { start: termKey(term, from, NOTHING), end: termKey(term, spanOf(undefined), NOTHING), limit: 1 };
+  for (const key of tree.getKeys(range)) return readUint64(key, TERM_BYTES) ?? Infinity;
+  return Infinity;
 }

@@ -2,13 +2,13 @@ import { mkdirSync } from 'node:fs';
 import { readUint64, uint64Key, unseal } from './bytes.js';
 import { GroupIndex } from './history-group-index.js';
 import type { Update } from './history-group-index.js';
-import { blockKey, indexRows, newestFirst, readBlockKey, rowKey, rowOf, SearchableRow } from './history-index.js';
+import { blockKey, indexRows, jobsOfRow, readBlockKey, rowKey, rowOf, SearchableRow } from './history-index.js';
 import type { JobPlace } from './history-index.js';
 import { planRewrite } from './history-rewrite.js';
 import { countJobs } from './history-shares.js';
 import { blocksOfSummary, describeWrites, fromJson, namesOf, sealed, summarize, toJson } from './history-writes.js';
 import type { DescribedWrite, Written } from './history-writes.js';
-import { jobsOfSpan, olderThan, spanOf, termKey, termsOfBlocks } from './history-terms.js';
+import { jobsOfSpan, newerThan, olderThan, spanOf, termKey, termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type {
   BatchChange,
@@ -195,6 +195,23 @@ class LmdbHistoryStore implements HistoryStore {
     return { jobs: olderThan(below, found.jobs), next: found.span === 0 ? undefined : found.span - 1 };
   }
 
+  jobsAbove(terms: JobTerms, above: JobPlace, from: number | undefined): FoundJobs {
+    this.#assertOpen();
+    if (terms.length === 0) return this.#jobsOfNextRow(above, from ?? rowOf(above.slot));
+    const found = jobsOfSpan(this.environment.trees.terms, unseal, terms, from ?? spanOf(above), 'oldestFirst');
+    if (found === undefined) return { jobs: [], next: undefined };
+    return { jobs: newerThan(above, found.jobs), next: found.span + 1 };
+  }
+
+  /** Returns the jobs of the first range of slots that has any, from the range `lowest` on. */
+  #jobsOfNextRow(above: JobPlace, lowest: number): FoundJobs {
+    const [key] = this.environment.trees.jobs.getKeys({ start: uint64Key(lowest), limit: 1 });
+    const row = key && readUint64(key, 0);
+    if (row === undefined) return { jobs: [], next: undefined };
+    const rows = Array.from(this.#rows(row, row), ({ entries }) => entries);
+    return { jobs: newerThan(above, jobsOfRow(row, rows, 'oldestFirst')), next: row + 1 };
+  }
+
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
     if (this.#isIndexed && this.#isGrouped) return;
     this.#isGrouped = false;
@@ -368,12 +385,12 @@ class LmdbHistoryStore implements HistoryStore {
     let range = { row: highest, rows: [] as Buffer[] };
     for (const { row, entries } of this.#rows(highest, 0)) {
       if (row !== range.row) {
-        yield* newestFirst(range.row, range.rows);
+        yield* jobsOfRow(range.row, range.rows, 'newestFirst');
         range = { row, rows: [] };
       }
       range.rows.push(entries);
     }
-    yield* newestFirst(range.row, range.rows);
+    yield* jobsOfRow(range.row, range.rows, 'newestFirst');
   }
 
   /** Returns the index rows for one range of slots, newest first. */

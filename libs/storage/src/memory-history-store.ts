@@ -76,6 +76,11 @@ export class MemoryHistoryStore implements HistoryStore {
     return { jobs: [...jobs.values()].sort((left, right) => compareJobs(right, left)), next: undefined };
   }
 
+  jobsAbove(terms: JobTerms, above: JobPlace): FoundJobs {
+    const jobs = [...this.jobsWith(terms, undefined).jobs].filter((job) => compareJobs(job, above) > 0);
+    return { jobs: jobs.reverse(), next: undefined };
+  }
+
   index(): Promise<void> {
     return Promise.resolve();
   }

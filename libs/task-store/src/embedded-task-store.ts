@@ -139,14 +139,24 @@ class EmbeddedTaskStore implements TaskStore {
     return new Uint8Array(value.subarray(8));
   }
 
-  async listRecords({ beforeJobId, limit, maxBytes = Infinity }: ListRecordsOptions): Promise<readonly ListedRecord[]> {
+  async listRecords({
+    beforeJobId,
+    afterJobId,
+    limit,
+    maxBytes = Infinity,
+  }: ListRecordsOptions): Promise<readonly ListedRecord[]> {
     this.#assertOpen();
     if (!Number.isSafeInteger(limit) || limit < 1 || limit > MAX_LISTED) throw invalidArgument('limit', '1 to 10,000');
     const before = beforeJobId === undefined ? undefined : nameKey(beforeJobId, 'beforeJobId', MAX_JOB_ID_BYTES);
-    const from = before === undefined ? {} : { start: before, exclusiveStart: true };
+    const start = afterJobId ? nameKey(afterJobId, 'afterJobId', MAX_JOB_ID_BYTES) : before;
+    const from = start === undefined ? {} : { start, exclusiveStart: true };
     const listed: ListedRecord[] = [];
     let listedBytes = 0;
-    for (const { key, value: sealed } of this.trees.records.getRange({ ...from, reverse: true, limit })) {
+    for (const { key, value: sealed } of this.trees.records.getRange({
+      ...from,
+      reverse: afterJobId === undefined,
+      limit,
+    })) {
       const value = unseal(key, sealed);
       const finishedAtMs = value === undefined ? 0 : readUint64(value);
       const bytes = value === undefined ? undefined : new Uint8Array(value.subarray(8));

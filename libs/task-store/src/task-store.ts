@@ -20,6 +20,8 @@ export interface ListedRecord {
 export interface ListRecordsOptions {
   /** Lists only jobs created before this job. Pass the last id of the previous page. */
   readonly beforeJobId?: string;
+  /** In place of `beforeJobId`, lists the jobs with a higher id, oldest first. Every id is higher than the empty text. */
+  readonly afterJobId?: string;
   /** The maximum number of records to return, from 1 to 10,000. */
   readonly limit: number;
   /** Ends the list with the record that brings it to this size. By default, only `limit` ends it. */

@@ -167,7 +167,7 @@ export const KILL_GRACE_DEFAULT_MS = 5_000;
 export const TIMEOUT_MAX_MS = 49 * 86_400_000;
 
 /** A job's priority ranges from -PRIORITY_MAX to PRIORITY_MAX. */
-export const PRIORITY_MAX = 1_000;
+export const PRIORITY_MAX = 2_097_152;
 /**
  * The longest time by which a job's start may be delayed. The same limit applies to the timeout after which a job that
  * hasn't started expires.

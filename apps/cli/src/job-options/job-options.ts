@@ -197,11 +197,7 @@ function addTimingFlags(command: Command): void {
   const add = (flags: string, description: string, parse: (text: string) => unknown) => {
     command.addOption(new Option(flags, description).helpGroup('Timing and retries:').argParser(parse));
   };
-  add(
-    '--priority <number>',
-    'priority, -1000 to 1000; higher starts first (default 0)',
-    checked('--priority', priority),
-  );
+  add('--priority <number>', 'priority; higher starts first (default 0)', checked('--priority', priority));
   add('--delay <duration>', 'delay before the job may start, such as 10m', checked('--delay', anyDelay));
   add('--run-at <time>', 'earliest start time, such as 2026-12-24T18:00:00Z', timeFlag('--run-at'));
   add('--expires-at <time>', 'expire the job if it has not started by this time', timeFlag('--expires-at'));

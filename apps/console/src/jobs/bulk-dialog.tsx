@@ -61,7 +61,12 @@ export function BulkDialog({ verb, filter, ids, onDone }: Props) {
       {verb === 'Delete' && <p>Finished jobs are removed with their payloads and output. This can't be undone.</p>}
       {verb === 'Change' && (
         <div class="fields">
-          <Field label="New priority" type="number" hint="-1,000 to 1,000; higher goes first." {...bind('priority')} />
+          <Field
+            label="New priority"
+            type="number"
+            hint="-2,097,152 to 2,097,152; higher goes first."
+            {...bind('priority')}
+          />
           <Field label="New queue" {...bind('queue')} />
         </div>
       )}

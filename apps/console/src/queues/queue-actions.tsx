@@ -10,10 +10,12 @@ import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { QueueEditor } from './queue-editor.js';
 
-export function PauseOrResume({ queue, paused }: Queue) {
+export function PauseOrResume({ queue, paused, pausedUntilMs }: Queue) {
   const at = path`/v1/queues/${queue}`;
-  if (!may(paused ? 'resumeQueue' : 'pauseQueue', queue)) return null;
-  if (paused) return <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>;
+  // A manual pause needs the same role as resuming. Other roles may call `pauseQueue` only with a duration.
+  if (!may('resumeQueue', queue)) return null;
+  const resume = <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>;
+  if (paused) return resume;
   const dialog = (
     <ReasonDialog
       title={`Pause ${queue}`}
@@ -23,7 +25,12 @@ export function PauseOrResume({ queue, paused }: Queue) {
       No more of its jobs start. Those that run go on.
     </ReasonDialog>
   );
-  return <DialogButton dialog={dialog}>Pause</DialogButton>;
+  return (
+    <>
+      {pausedUntilMs !== undefined && resume}
+      <DialogButton dialog={dialog}>Pause</DialogButton>
+    </>
+  );
 }
 
 export function QueueActions({ queue }: { queue: Queue }) {

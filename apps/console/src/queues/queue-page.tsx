@@ -11,6 +11,7 @@ import { POLICIES } from '../placement/policies.js';
 import { parameter } from '../shell/router.js';
 import { exactly, roughly } from '../text/durations.js';
 import { number } from '../text/format.js';
+import { isPaused, pauseText } from './pause.js';
 import { QueueActions } from './queue-actions.js';
 import { QueueExplanationCards } from './queue-explanation.js';
 import { Share } from './share.js';
@@ -23,10 +24,10 @@ export function QueuePage({ name }: { name: string }) {
     <Page
       title={name}
       crumbs={[{ label: 'Queues', to: '/queues' }]}
-      badge={queue && <Badge word={queue.paused ? 'paused' : 'active'} />}
+      badge={queue && <Badge word={isPaused(queue) ? 'paused' : 'active'} />}
       actions={queue && <QueueActions queue={queue} />}
     >
-      {queue?.paused && <p class="note warn">Paused{queue.pauseReason && `: ${queue.pauseReason}`}</p>}
+      {queue && isPaused(queue) && <p class="note warn">{pauseText(queue)}</p>}
       <div class="columns even">
         <Card title="Now">
           <Loaded from={live}>{(it) => <Standing {...it} />}</Loaded>

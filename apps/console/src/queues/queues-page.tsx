@@ -10,6 +10,7 @@ import { Table, type Column } from '../components/table.js';
 import { roughly } from '../text/durations.js';
 import { number } from '../text/format.js';
 import { bottleneckOf } from './bottleneck.js';
+import { isPaused } from './pause.js';
 import { PauseOrResume } from './queue-actions.js';
 import { QueueEditor } from './queue-editor.js';
 import { Share } from './share.js';
@@ -21,9 +22,9 @@ const COLUMNS: readonly Column<Queue>[] = [
   {
     title: 'State',
     variant: 'bare',
-    cell: ({ paused, pauseReason }) => (
+    cell: (queue) => (
       <>
-        <Badge word={paused ? 'paused' : 'active'} /> {pauseReason}
+        <Badge word={isPaused(queue) ? 'paused' : 'active'} /> {queue.pauseReason}
       </>
     ),
   },

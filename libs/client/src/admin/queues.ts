@@ -1,7 +1,7 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import { readQueue, writeSetQueueRequest, type WireQueue } from '@synod/wire';
 import type { CallOptions, Calls } from '../connection/calls.js';
-import { checked } from '../convert/checks.js';
+import { checked, unknownField } from '../convert/checks.js';
 import { clientError } from '../errors.js';
 import type { Queue, QueueSettings } from '../generated/api-types.js';
 import { wholeList } from '../connection/whole-list.js';
@@ -50,17 +50,21 @@ export class QueuesClient {
     return Number(revision);
   }
 
-  /** Pauses a queue, so that none of its jobs start. Running attempts continue. */
+  /**
+   * Pauses a queue, so that none of its jobs start. Running attempts continue. With `forMs`, the pause ends by itself.
+   * Such a timed pause never ends a manual one, and never shortens another, except that `forMs: 0` ends that one.
+   */
   async pause(
     queue: string,
-    { reason = '', ...options }: CallOptions & { readonly reason?: string } = {},
+    { reason = '', forMs, ...options }: CallOptions & { readonly reason?: string; readonly forMs?: number } = {},
   ): Promise<void> {
-    await this.calls.withFailover(
-      ({ queues }, once) => callUnary(queues, 'pauseQueue', { queue, reason }, once),
-      options,
-    );
+    if ('for' in options) throw unknownField('PauseQueueRequest', 'for');
+    checked('PauseQueueRequest', { forMs });
+    const request = { queue, reason, ...(forMs !== undefined && { forMs }) };
+    await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'pauseQueue', request, once), options);
   }
 
+  /** Ends a queue's manual pause and its timed pause. */
   async resume(queue: string, options: CallOptions = {}): Promise<void> {
     await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resumeQueue', { queue }, once), options);
   }

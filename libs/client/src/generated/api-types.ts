@@ -1413,6 +1413,7 @@ export interface PreferredWorker {
 export interface Queue {
   readonly queue: string;
   readonly settings: QueueSettings;
+  /** Whether the queue is paused until somebody resumes it. A timed pause sets `pausedUntilMs` instead. */
   readonly paused: boolean;
   readonly pauseReason: string;
   /** A number that increases with each change to the queue. 0 if the queue has no settings. */
@@ -1466,6 +1467,8 @@ export interface Queue {
   readonly jobsToReindex: number | undefined;
   /** The set that the queue was applied under (see DefinitionService). Unset if it is in no set. */
   readonly set: string | undefined;
+  /** When the queue's timed pause ends, in Unix milliseconds. Unset if there is none. */
+  readonly pausedUntilMs: number | undefined;
   /**
    * The number of succeeded jobs that are kept under a keep policy or `keepSucceededJobs`. Unset if there are
    * none.

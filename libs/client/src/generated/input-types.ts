@@ -567,6 +567,11 @@ export interface JobFilter {
    * not searched.
    */
   readonly needsAttention?: boolean;
+  /**
+   * If true, the jobs are listed in the order of their submission, instead of newest first. It has no effect with
+   * `parent`.
+   */
+  readonly oldestFirst?: boolean;
 }
 
 /** Describes how, where and when a job runs. */
@@ -605,7 +610,7 @@ export interface JobOptions {
    * 1,000. The default (0) is 10.
    */
   readonly maxLostAttempts?: number;
-  /** Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0. */
+  /** Jobs with a higher priority are assigned first. From -2,097,152 to 2,097,152. Defaults to 0. */
   readonly priority?: number;
   /** How long the job waits after its submission, at most 366 days. Can't be combined with `runAtMs`. */
   readonly delayMs?: number;
@@ -904,8 +909,8 @@ export interface QueueSettings {
    */
   readonly maxUnfinished?: number;
   /**
-   * The highest priority with which the queue's jobs compete against other queues and keys, from -1,000 to 1,000.
-   * If unset, there is no cap; 0 is a cap like any other.
+   * The highest priority with which the queue's jobs compete against other queues and keys, from -2,097,152 to
+   * 2,097,152. If unset, there is no cap; 0 is a cap like any other.
    */
   readonly maxPriority?: number | undefined;
   /**

@@ -7,7 +7,7 @@ import { checkedSelection } from '../convert/selection.js';
 import type { BulkResult, JobCounts, JobFilter, JobGrouping, JobStats, StatsQuery } from '../generated/api-types.js';
 
 /** Selects the jobs that match all of the given conditions. */
-export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent'>;
+export type JobSetFilter = Omit<JobFilter, 'view' | 'pageSize' | 'parent' | 'oldestFirst'>;
 
 /** Selects the jobs that a bulk action applies to. */
 export interface JobSelection {

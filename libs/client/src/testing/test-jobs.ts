@@ -181,10 +181,11 @@ export class TestJobs {
     for (const found of this.matching(filter)) yield withoutStoredResults(recordOf(found));
   }
 
-  /** Returns the children or the called jobs of `parent` in their order, and other jobs newest first. */
+  /** Returns the children or the called jobs of `parent` in their order, and other jobs in the filter's order. */
   matching({ parent, ...filter }: CheckedFilter): readonly TestJob[] {
     const all = [...this.jobs.values()];
-    if (parent === undefined) return all.filter((found) => matches(found, filter)).reverse();
+    if (parent === undefined)
+      return (filter.oldestFirst ? all : all.reverse()).filter((found) => matches(found, filter));
     const { children, job } = this.find(parent);
     if (children) return all.filter((found) => matches(found, { ...filter, parent: job.jobId }));
     return all.filter((found) => found.job.calledBy?.jobId === job.jobId && matches(found, filter));

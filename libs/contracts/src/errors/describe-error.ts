@@ -15,6 +15,7 @@ import type { ContractFacts, RequestRefusal } from './errors.js';
 import { describeUpstreamRefusal } from './describe-upstream-refusal.js';
 import { describeValueRefusal } from './describe-value-refusal.js';
 import { status } from './status.js';
+import { describeUnchangeablePayload } from './describe-payload-refusal.js';
 
 /** How long a client should wait when the number of active jobs is at its limit, in milliseconds. */
 const TOO_MANY_JOBS_RETRY_MS = 1_000;
@@ -200,6 +201,8 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return describeFullMailbox(refusal);
     case 'messageUndeliverable':
       return describeUndeliverable(refusal);
+    case 'payloadUnchangeable':
+      return describeUnchangeablePayload(refusal);
     case 'retryRefused':
       return describeRetryRefusal(refusal);
     case 'uniqueKeyTaken':

@@ -12,6 +12,7 @@ const SPECIAL_FIELDS: Readonly<Record<string, object>> = {
   definitionConflict: { conflict: { cause: 'otherSet', kind: 'schedule', name: 'nightly', set: 'production' } },
   retryRefused: { cause: 'entryUnknown' },
   messageUndeliverable: { cause: 'finished' },
+  payloadUnchangeable: { cause: 'journal' },
   valueExpired: { use: 'journal' },
   secretIncomplete: { missing: 'value' },
   secretUnfit: { problem: 'size' },

@@ -16,6 +16,7 @@ import type {
 } from '@synod/wire';
 import { jobViews } from '../enums.js';
 import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
+import { readCorrection } from './payload-correction.js';
 import { readSource } from '../specs/job-source.js';
 import type { GivenSource } from '../specs/job-source.js';
 import { cursorFromWire } from './cursor.js';
@@ -293,10 +294,18 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const change = readChange(request, violations);
   const delayMs = request.delayMs === undefined ? undefined : violations.unsigned('', 'delay_ms', request.delayMs);
   if ((delayMs ?? 0) > DELAY_MAX_MS) violations.add('', 'delay_ms', `must be at most ${DELAY_MAX_MS} ms`);
-  if ((change.priority ?? change.queue ?? delayMs) === undefined)
-    violations.add('', 'priority', 'is missing: give it, queue or delayMs');
+  const correction = readCorrection(request, violations);
+  if ((change.priority ?? change.queue ?? delayMs ?? correction) === undefined)
+    violations.add('', 'priority', 'is missing: give it, queue, delayMs or payload');
   violations.throwIfAny();
-  return { type: 'changeJob', jobId, ifRevision, ...change, ...(delayMs === undefined ? {} : { delayMs }) };
+  return {
+    type: 'changeJob',
+    jobId,
+    ifRevision,
+    ...change,
+    ...(delayMs === undefined ? {} : { delayMs }),
+    ...(correction && { correction }),
+  };
 }
 
 /**
@@ -347,7 +356,7 @@ export interface ListJobsQuery {
   /** Set if only outdated runs are listed. That is no part of `filter`, because a job's record doesn't tell. */
   readonly outdated?: true;
   /**
-   * Where the page starts. Normally it is a job id, and only jobs with lower ids are listed, newest first. When listing
+   * Where the page starts. Normally it is a job id, and the list goes on after that job, in its order. When listing
    * the children of one job (`filter.parent`), it is the index of the child to continue from. Undefined for the first
    * page.
    */
@@ -361,7 +370,7 @@ export function listJobsFromWire(request: WireListJobsRequest): ListJobsQuery {
     max: PAGE_MAX_JOBS,
     fallback: PAGE_DEFAULT_JOBS,
   });
-  const filter = readFilter(request, violations);
+  const filter: JobFilter = { ...readFilter(request, violations), ...(request.oldestFirst && { oldestFirst: true }) };
   const before = request.pageToken;
   const parent = violations.text('', 'parent', request.parent, { ...JOB_ID_RULE, required: false });
   const isToken = parent === '' ? parseJobId(before) !== undefined : /^\d{1,7}$/.test(before);

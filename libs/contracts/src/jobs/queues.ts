@@ -137,8 +137,10 @@ export function pauseQueueFromWire(request: WirePauseQueueRequest): PauseQueue {
   const violations = new Violations();
   const queue = violations.text('', 'queue', request.queue, NAME_RULE);
   const reason = violations.text('', 'reason', request.reason, REASON_RULE);
+  const forMs = request.forMs === undefined ? undefined : violations.unsigned('', 'for_ms', request.forMs);
+  if ((forMs ?? 0) > DELAY_MAX_MS) violations.add('', 'for_ms', `must be at most 366 days, not ${forMs} ms`);
   violations.throwIfAny();
-  return { type: 'pauseQueue', queue, paused: true, reason };
+  return { type: 'pauseQueue', queue, paused: true, reason, ...(forMs !== undefined && { forMs }) };
 }
 
 export function resumeQueueFromWire(request: { readonly queue: string }): PauseQueue {

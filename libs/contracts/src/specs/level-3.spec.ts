@@ -76,7 +76,7 @@ describe('a job spec of level 3', () => {
   });
 
   it.each<[string, WireJobSpecInput, string]>([
-    ['a priority beyond 1,000', { priority: 1_001 }, 'spec.priority'],
+    ['a priority beyond 2,097,152', { priority: 2_097_153 }, 'spec.priority'],
     ['a delay beyond 366 days', { delayMs: 367 * 86_400_000 }, 'spec.delay_ms'],
     ['a delay and a time', { delayMs: 1, runAtMs: 5 }, 'spec.delay_ms'],
     ['a deadline before its start', { runAtMs: 5_000, expiresAtMs: 4_000 }, 'spec.expires_at_ms'],
@@ -119,14 +119,20 @@ describe('requests of level 3', () => {
       jobId: 'j1',
       ifRevision: undefined,
     });
-    expect(changeJobFromWire({ jobId: 'j1', ifRevision: '7', queue: '', priority: 0 })).toEqual({
+    expect(
+      changeJobFromWire({ payloadRef: null, fresh: false, jobId: 'j1', ifRevision: '7', queue: '', priority: 0 }),
+    ).toEqual({
       type: 'changeJob',
       jobId: 'j1',
       ifRevision: 7,
       priority: 0,
       queue: undefined,
     });
-    expect(violatedFields(() => changeJobFromWire({ jobId: 'j1', ifRevision: '0', queue: '' }))).toEqual(['priority']);
+    expect(
+      violatedFields(() =>
+        changeJobFromWire({ payloadRef: null, fresh: false, jobId: 'j1', ifRevision: '0', queue: '' }),
+      ),
+    ).toEqual(['priority']);
   });
 });
 

@@ -36,7 +36,7 @@ describe('a mistake in a job file', () => {
     ...MALFORMED,
     ['content that is no text', 'exec: a\n\0', 2],
     ['files that the packer refuses', 'exec: a\nfiles: [b]', 2],
-    ['a job that the cluster would refuse', 'exec: a\npriority: 5000', 2],
+    ['a job that the cluster would refuse', 'exec: a\npriority: 5000000', 2],
     ['a schedule that the cluster would refuse', 'schedules:\n  s:\n    cron: never\n    job: {exec: a}', 3],
     ['a name that is defined twice', 'queues: {a: {}}\n---\nqueues: {a: {}}', 3],
     ['a key that the cluster would refuse', `idempotencyKey: ${'k'.repeat(5_000)}\njobs: [{exec: a}]`, undefined],

@@ -5,7 +5,7 @@ import type { Redefinition } from '../model/tables/jobs/job-table.js';
 
 /**
  * Gives a job another definition. Every change of a spec goes through this function: a new priority, queue or delay, a
- * duplicate that replaces the job, and a corrected retry. The caller reopens a finished job afterwards.
+ * duplicate that replaces the job, and a corrected payload or retry. The caller reopens or touches a finished job afterwards.
  */
 export function redefineJob(state: JobsState, job: JobEntry, redefinition: Redefinition): void {
   const { jobs, backlog, bundles } = state;

@@ -119,7 +119,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'retryJob':
       return retryJob(state, entry, body, envelope);
     case 'changeJob':
-      return changeJob(state, entry, body);
+      return changeJob(state, entry, body, envelope);
     case 'signalHandler':
       return signalHandler(state, entry, body, envelope);
     case 'sendMessage':

@@ -14,6 +14,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import type { DueQueue } from '../model/tables/jobs/job-timers.js';
 import { cleanUpEndMs } from '../model/records/journals/journal.js';
+import { endTimedPause } from '../features/queues/handlers.js';
 
 // Changing any of these figures needs a new feature level.
 
@@ -146,10 +147,13 @@ function fireHandlerWaitTimer(state: JobsState, entry: EntryContext, job: JobEnt
 
 function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {
   switch (timed.timerKind) {
-    case 'queue':
-      entry.subject = `queue ${(timed as QueueSetup).queue}`;
-      state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
+    case 'queue': {
+      const setup = timed as QueueSetup;
+      entry.subject = `queue ${setup.queue}`;
+      if (setup.timedPause === undefined) state.queues.fireTimer(setup, entry.timeMs);
+      else endTimedPause(state, entry, setup.queue);
       break;
+    }
     case 'keyBucket':
       entry.subject = `queue ${(timed as KeyBucket).queue}`;
       state.queues.fireKeyTimer(timed as KeyBucket, entry.timeMs);

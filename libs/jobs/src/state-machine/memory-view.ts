@@ -5,6 +5,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { CommandRefusal } from '../model/commands/replies.js';
 import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
 import type { JobId } from '../model/records/jobs/job.js';
+import { correctionGrowth } from '../features/jobs/correct-payload.js';
 import { isKnownTrigger } from '../features/schedules/trigger-keys.js';
 import { specCharge, specsCharge, valueBytes } from '../model/storage/charges.js';
 import { bundleGrowth, reopeningGrowth, scheduleGrowth, submissionGrowth } from '../features/backlog/limits.js';
@@ -68,6 +69,10 @@ function growthOf(state: JobsState, command: Command): number {
   if (command.type === 'retryJob') {
     const job = state.jobs.peek(command.jobId)?.toRecord() ?? command.ended;
     return job !== undefined && FINAL_JOB_STATES.has(job.state) ? reopeningGrowth(job, command.corrected) : 0;
+  }
+  if (command.type === 'changeJob' && command.correction !== undefined) {
+    const job = state.jobs.peek(command.jobId);
+    return job === undefined ? 0 : correctionGrowth(job, command.correction);
   }
   if (command.type === 'triggerSchedule') return isKnownTrigger(state, command) ? 0 : runCharge(state, command);
   if (command.type === 'deliverWebhook') return runCharge(state, command) + valueBytes(command.delivery);

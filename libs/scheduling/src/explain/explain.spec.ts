@@ -316,8 +316,8 @@ describe('explanation of a job that does not run', () => {
   it('names no limit and no priority above the highest that there is', () => {
     const scene = new Scene();
     scene.setQueue({ maxRunning: 1, rate: { tokens: 1, perMs: 60_000, burst: 1_000_000 } });
-    scene.submitOne({ priority: 1_000 });
-    scene.submitOne({ priority: 1_000 });
+    scene.submitOne({ priority: 2_097_152 });
+    scene.submitOne({ priority: 2_097_152 });
     const jobId = scene.submitOne();
     scene.settle();
     const { hindrances = [] } = scene.explain(jobId) ?? {};

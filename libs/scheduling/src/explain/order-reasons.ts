@@ -5,7 +5,7 @@ import { shareText, turnText } from './sharing-texts.js';
 import type { Taker, WorkerAvailability } from './worker-reasons.js';
 
 /** The highest priority that a job can have. */
-const MAX_PRIORITY = 1_000;
+const MAX_PRIORITY = 2_097_152;
 
 /**
  * A group of jobs that are ahead of the job whose wait is being explained, and that would use up the capacity it needs.
@@ -137,8 +137,8 @@ function fitsAny(takers: readonly Taker[]): (needs: ReadyBefore) => boolean {
 function queueRoom(view: JobsView, queue: string, evenIfPaused: boolean): number {
   const record = view.queue(queue);
   if (record === undefined) return Infinity;
-  const { settings, counts, tokens = Infinity, paused } = record;
-  if (paused && !evenIfPaused) return 0;
+  const { settings, counts, tokens = Infinity, paused, pausedUntilMs } = record;
+  if ((paused || pausedUntilMs !== undefined) && !evenIfPaused) return 0;
   const { maxRunning } = settings;
   const free = maxRunning === 0 ? Infinity : Math.max(0, maxRunning - counts.assigned - counts.running);
   return Math.min(free, tokens);

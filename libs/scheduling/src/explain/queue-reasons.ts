@@ -1,4 +1,4 @@
-import { MAX_REFILLING_KEYS } from '@synod/jobs';
+import { isPaused, MAX_REFILLING_KEYS } from '@synod/jobs';
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, RateLimit, ReadyPlace } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
@@ -22,10 +22,12 @@ export function limitReasons(view: JobsView, { spec }: JobRecord, { key }: Ready
 }
 
 export function pauseReasons(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
-  const { paused = false, pauseReason = '' } = view.queue(queue) ?? {};
-  if (!paused) return [];
+  const { paused = false, pauseReason = '', pausedUntilMs } = view.queue(queue) ?? {};
+  if (!paused && pausedUntilMs === undefined) return [];
   const message = `queue ${queue} is paused${pauseReason === '' ? '' : `: ${pauseReason}`}`;
-  return [{ code: 'queuePaused', message, remedy: `synod queue resume ${queue}`, untilMs: undefined }];
+  const resume = `synod queue resume ${queue}`;
+  if (paused) return [{ code: 'queuePaused', message, remedy: resume, untilMs: undefined }];
+  return [{ code: 'queuePaused', message, remedy: `wait, or end the pause now: ${resume}`, untilMs: pausedUntilMs }];
 }
 
 export function reindexReasons(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
@@ -57,7 +59,7 @@ function queueLimitReasons(view: JobsView, record: QueueRecord): PendingReason[]
       untilMs: nextTokenMs,
     });
   }
-  if (found.length === 0 && !record.paused && view.queueRoom(queue) === 0) {
+  if (found.length === 0 && !isPaused(record) && view.queueRoom(queue) === 0) {
     found.push({
       code: 'keyRateLimited',
       message: `queue ${queue} tracks the rates of ${MAX_REFILLING_KEYS} keys, which is its limit`,

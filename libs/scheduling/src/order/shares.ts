@@ -43,9 +43,13 @@ export function dominantShare(used: Pick<QueueUsage, 'running' | 'resources'>, s
 /** Returns the share of each queue, by the queue's name. */
 export function queueShares(view: Pick<JobsView, 'workers' | 'queues' | 'sharing'>): ReadonlyMap<string, QueueShare> {
   const size = clusterSize(view.workers());
-  const queues = view.queues().map(({ queue, paused, counts, waitingForKey }) => {
+  const queues = view.queues().map(({ queue, paused, pausedUntilMs, counts, waitingForKey }) => {
     const usage = view.sharing.usage(queue);
-    return { queue, usage, isBusy: usage.running > 0 || (!paused && counts.ready > waitingForKey) };
+    return {
+      queue,
+      usage,
+      isBusy: usage.running > 0 || (!paused && pausedUntilMs === undefined && counts.ready > waitingForKey),
+    };
   });
   const busyWeight = queues.reduce((sum, { usage, isBusy }) => (isBusy ? sum + usage.weight : sum), 0);
   const shares = new Map<string, QueueShare>();

@@ -1,4 +1,5 @@
 import {
+  isPaused,
   arrayTaskSpec,
   isParent,
   isSchedulable,
@@ -102,7 +103,7 @@ export class SubmissionPlan {
       return 'for its time';
     if (view.queue(spec.queue)?.jobsToReindex !== undefined) return `queue ${spec.queue} is applying new settings`;
     if (view.queueRoom(spec.queue) === 0)
-      return `queue ${spec.queue} is ${view.queue(spec.queue)?.paused ? 'paused' : 'at its limit'}`;
+      return `queue ${spec.queue} is ${isPaused(view.queue(spec.queue)) ? 'paused' : 'at its limit'}`;
     return room === 0 ? 'no worker that fits has room' : undefined;
   }
 

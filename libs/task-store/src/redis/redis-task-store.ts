@@ -70,11 +70,17 @@ class RedisTaskStore implements FedTaskStore {
     return bytesOf(await this.redis.call('GET', this.#key(`job:${jobId}`)));
   }
 
-  async listRecords({ beforeJobId, limit, maxBytes = NEVER }: ListRecordsOptions): Promise<readonly ListedRecord[]> {
+  async listRecords({
+    beforeJobId,
+    afterJobId,
+    limit,
+    maxBytes = NEVER,
+  }: ListRecordsOptions): Promise<readonly ListedRecord[]> {
     if (!Number.isSafeInteger(limit) || limit < 1 || limit > MAX_LISTED) throw invalidArgument('limit', '1 to 10,000');
     if (beforeJobId !== undefined) nameKey(beforeJobId, 'beforeJobId', MAX_JOB_ID_BYTES);
     const end = beforeJobId === undefined ? '+' : `(${beforeJobId}`;
-    const found = (await this.#run(LIST_RECORDS, 'jobs', end, limit, maxBytes)) as readonly (Buffer | null)[];
+    const range = afterJobId === undefined ? ['ZREVRANGEBYLEX', end, '-'] : ['ZRANGEBYLEX', `(${afterJobId}`, '+'];
+    const found = (await this.#run(LIST_RECORDS, 'jobs', ...range, limit, maxBytes)) as readonly (Buffer | null)[];
     const listed: ListedRecord[] = [];
     for (let at = 0; at < found.length; at += 3) {
       const [jobId = null, finishedAtMs = null, bytes = null] = found.slice(at, at + 3);

@@ -43,18 +43,18 @@ return ARGV[3]
 `;
 
 /**
- * Lists job records, newest first. For each job, returns its id, its `finishedAtMs` and the encoded record. KEYS: the
- * sorted set of job ids. ARGV: key prefix, upper end of the id range, limit, maxBytes.
+ * Lists job records. For each job, returns its id, its `finishedAtMs` and the encoded record. KEYS: the
+ * sorted set of job ids. ARGV: key prefix, the command that reads a range of ids, its start and end, limit, maxBytes.
  */
 export const LIST_RECORDS = `
 local found, bytes = {}, 0
-for _, id in ipairs(redis.call('ZREVRANGEBYLEX', KEYS[1], ARGV[2], '-', 'LIMIT', 0, ARGV[3])) do
+for _, id in ipairs(redis.call(ARGV[2], KEYS[1], ARGV[3], ARGV[4], 'LIMIT', 0, ARGV[5])) do
   found[#found + 1] = id
   found[#found + 1] = redis.call('ZSCORE', ARGV[1] .. 'finished', id) or '0'
   local record = redis.call('GET', ARGV[1] .. 'job:' .. id)
   found[#found + 1] = record
   bytes = bytes + #(record or '')
-  if bytes >= tonumber(ARGV[4]) then break end
+  if bytes >= tonumber(ARGV[6]) then break end
 end
 return found
 `;

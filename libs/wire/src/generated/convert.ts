@@ -1804,6 +1804,7 @@ export interface ReadQueue {
   readonly fairShare: number | undefined;
   readonly jobsToReindex: number | undefined;
   readonly set: string | undefined;
+  readonly pausedUntilMs: number | undefined;
   readonly keptSucceeded: number | undefined;
   readonly keptFailed: number | undefined;
   readonly readyWithPriority: number | undefined;
@@ -1829,6 +1830,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     fairShare: wire.fairShare,
     jobsToReindex: wire.jobsToReindex,
     set: wire.set,
+    pausedUntilMs: wire.pausedUntilMs === undefined ? undefined : Number(wire.pausedUntilMs),
     keptSucceeded: wire.keptSucceeded,
     keptFailed: wire.keptFailed,
     readyWithPriority: wire.readyWithPriority,
@@ -3598,6 +3600,7 @@ export interface GivenListJobsRequest {
   readonly outdated?: boolean | undefined;
   readonly handler?: string | undefined;
   readonly needsAttention?: boolean | undefined;
+  readonly oldestFirst?: boolean | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -3621,6 +3624,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     outdated: given.outdated,
     handler: given.handler,
     needsAttention: given.needsAttention,
+    oldestFirst: given.oldestFirst,
   };
 }
 
@@ -4631,6 +4635,7 @@ export interface GivenQueue {
   readonly fairShare?: number | undefined;
   readonly jobsToReindex?: number | undefined;
   readonly set?: string | undefined;
+  readonly pausedUntilMs?: number | string | undefined;
   readonly keptSucceeded?: number | undefined;
   readonly keptFailed?: number | undefined;
   readonly readyWithPriority?: number | undefined;
@@ -4656,6 +4661,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     fairShare: given.fairShare,
     jobsToReindex: given.jobsToReindex,
     set: given.set,
+    pausedUntilMs: given.pausedUntilMs,
     keptSucceeded: given.keptSucceeded,
     keptFailed: given.keptFailed,
     readyWithPriority: given.readyWithPriority,

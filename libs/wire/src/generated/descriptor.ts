@@ -926,6 +926,11 @@ const schema: unknown = {
                     "set"
                   ]
                 },
+                "_pausedUntilMs": {
+                  "oneof": [
+                    "pausedUntilMs"
+                  ]
+                },
                 "_keptSucceeded": {
                   "oneof": [
                     "keptSucceeded"
@@ -1035,6 +1040,13 @@ const schema: unknown = {
                 "set": {
                   "type": "string",
                   "id": 90,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "pausedUntilMs": {
+                  "type": "int64",
+                  "id": 310,
                   "options": {
                     "proto3_optional": true
                   }
@@ -1200,6 +1212,13 @@ const schema: unknown = {
               }
             },
             "PauseQueueRequest": {
+              "oneofs": {
+                "_forMs": {
+                  "oneof": [
+                    "forMs"
+                  ]
+                }
+              },
               "fields": {
                 "queue": {
                   "type": "string",
@@ -1208,6 +1227,13 @@ const schema: unknown = {
                 "reason": {
                   "type": "string",
                   "id": 2
+                },
+                "forMs": {
+                  "type": "uint64",
+                  "id": 310,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -7209,6 +7235,10 @@ const schema: unknown = {
                 "needsAttention": {
                   "type": "bool",
                   "id": 250
+                },
+                "oldestFirst": {
+                  "type": "bool",
+                  "id": 310
                 }
               }
             },
@@ -7551,6 +7581,16 @@ const schema: unknown = {
                   "oneof": [
                     "delayMs"
                   ]
+                },
+                "_payload": {
+                  "oneof": [
+                    "payload"
+                  ]
+                },
+                "_fencingToken": {
+                  "oneof": [
+                    "fencingToken"
+                  ]
                 }
               },
               "fields": {
@@ -7576,6 +7616,28 @@ const schema: unknown = {
                 "delayMs": {
                   "type": "uint64",
                   "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "payload": {
+                  "type": "bytes",
+                  "id": 310,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "payloadRef": {
+                  "type": "ValueRef",
+                  "id": 311
+                },
+                "fresh": {
+                  "type": "bool",
+                  "id": 312
+                },
+                "fencingToken": {
+                  "type": "uint64",
+                  "id": 313,
                   "options": {
                     "proto3_optional": true
                   }

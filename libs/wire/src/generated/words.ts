@@ -273,6 +273,7 @@ export const TOKEN_FIELDS: ReadonlySet<string> = new Set([
   'AttemptReport.fencingToken',
   'Assignment.fencingToken',
   'RecordedOutcome.fencingToken',
+  'ChangeJobRequest.fencingToken',
   'CheckFenceRequest.fencingToken',
   'CheckFenceResponse.newestToken',
 ]);

@@ -327,7 +327,7 @@ class JobSpec(TypedDict, total=False):
     """The job fails once this many of its attempts were lost, for example because their worker died. From 1
     to 1,000. The default (0) is 10."""
     priority: int
-    """Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0."""
+    """Jobs with a higher priority are assigned first. From -2,097,152 to 2,097,152. Defaults to 0."""
     delay: dt.timedelta
     """How long the job waits after its submission, at most 366 days. Can't be combined with `run_at`."""
     run_at: dt.datetime
@@ -823,7 +823,7 @@ class JobOptions(TypedDict, total=False):
     """The job fails once this many of its attempts were lost, for example because their worker died. From 1
     to 1,000. The default (0) is 10."""
     priority: int
-    """Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0."""
+    """Jobs with a higher priority are assigned first. From -2,097,152 to 2,097,152. Defaults to 0."""
     delay: dt.timedelta
     """How long the job waits after its submission, at most 366 days. Can't be combined with `run_at`."""
     run_at: dt.datetime
@@ -951,7 +951,7 @@ class WorkflowOptions(TypedDict, total=False):
     """The job fails once this many of its attempts were lost, for example because their worker died. From 1
     to 1,000. The default (0) is 10."""
     priority: int
-    """Jobs with a higher priority are assigned first. From -1,000 to 1,000. Defaults to 0."""
+    """Jobs with a higher priority are assigned first. From -2,097,152 to 2,097,152. Defaults to 0."""
     delay: dt.timedelta
     """How long the job waits after its submission, at most 366 days. Can't be combined with `run_at`."""
     run_at: dt.datetime
@@ -1114,6 +1114,9 @@ class ListOptions(TypedDict, total=False):
     """If true, selects only the jobs, steps and array tasks whose clean-up is held up or didn't finish, and
     the jobs that succeeded although messages for their unique key were neither read nor passed on. The
     task store is not searched."""
+    oldest_first: bool
+    """If true, the jobs are listed in the order of their submission, instead of newest first. It has no
+    effect with `parent`."""
 
 
 class CancelOptions(TypedDict, total=False):
@@ -1173,6 +1176,17 @@ class ChangeOptions(TypedDict, total=False):
     delay: dt.timedelta
     """The job's new delay, counted from now. It replaces the job's start time, or the wait for its next
     retry. With 0, the job may start at once. At most 366 days. Needs feature level 10."""
+    payload: bytes
+    """A new payload for a handler job that is waiting, ready or finished. A finished job stays finished
+    until it is retried, and a secret payload stays secret. Needs feature level 16."""
+    payload_ref: ValueRef
+    """A new payload that the caller has uploaded, in place of `payload`."""
+    fresh: bool
+    """If true, the job's journal is emptied, so that all of its durable steps run again with the new
+    payload and new keys. A job whose journal has entries needs this."""
+    fencing_token: int
+    """The fencing token of the job's running attempt. With it, a handler changes the payload for its job's
+    later attempts."""
 
 
 class DeleteOptions(TypedDict, total=False):
@@ -1297,8 +1311,8 @@ class QueueSettings(TypedDict, total=False):
     """The number of unfinished jobs at which the queue refuses new jobs, at most 100,000,000. By default
     (0), there is no limit."""
     max_priority: int
-    """The highest priority with which the queue's jobs compete against other queues and keys, from -1,000
-    to 1,000. If unset, there is no cap; 0 is a cap like any other."""
+    """The highest priority with which the queue's jobs compete against other queues and keys, from
+    -2,097,152 to 2,097,152. If unset, there is no cap; 0 is a cap like any other."""
     keep_succeeded: dt.timedelta
     """How long a job is kept after it has succeeded, at most 366 days. With 0, it is kept only for the 30
     seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply.
@@ -2516,6 +2530,7 @@ class Queue:
     queue: str = ""
     settings: QueueSettings = dataclasses.field(default_factory=lambda: QueueSettings())
     paused: bool = False
+    """Whether the queue is paused until somebody resumes it. A timed pause sets `paused_until` instead."""
     pause_reason: str = ""
     revision: int = 0
     """A number that increases with each change to the queue. 0 if the queue has no settings."""
@@ -2551,6 +2566,8 @@ class Queue:
     no jobs."""
     set: str | None = None
     """The set that the queue was applied under (see DefinitionService). Unset if it is in no set."""
+    paused_until: dt.datetime | None = None
+    """When the queue's timed pause ends. Unset if there is none."""
     kept_succeeded: int | None = None
     """The number of succeeded jobs that are kept under a keep policy or keep_succeeded_jobs. Unset if there
     are none."""

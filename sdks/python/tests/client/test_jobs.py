@@ -72,6 +72,24 @@ def test_lists_are_filtered_and_paginated(client: Client, name: str) -> None:
     assert client.submit_many([]) == []
 
 
+def test_a_payload_is_corrected_during_a_timed_pause(client: Client) -> None:
+    client.queues.pause("corrected", for_=timedelta(hours=1))
+    assert client.queues.get("corrected").paused_until is not None
+    job_id = client.submit({"queue": "corrected", "handler": {"handler": "nobody", "payload": b"1"}})
+    client.change(job_id, json=[2])
+    assert client.get(job_id).spec["handler"]["payload"] == b"[2]"
+    with pytest.raises(errors.SynodError, match="fencing token"):
+        client.change(job_id, payload=b"3", fencing_token=1)
+    client.cancel(job_id)
+
+
+def test_a_large_correction_of_a_secret_payload_is_refused_before_its_upload(client: Client) -> None:
+    job_id = client.submit({"handler": {"handler": "nobody", "payload": b"1", "secret_payload": True}})
+    with pytest.raises(errors.InvalidArgumentError, match="secret"):
+        client.change(job_id, payload=bytes(2**21))
+    client.cancel(job_id)
+
+
 def test_a_waiting_job_is_explained_changed_cancelled_and_copied(client: Client) -> None:
     assert client.plan([shell("true")])[0].workers is not None
     job_id = client.submit(LATER)

@@ -81,7 +81,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
     );
   });
   change
-    .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
+    .option('--priority <number>', 'new priority; higher starts first', checked('--priority', priority))
     .option('--to-queue <name>', 'move the jobs to this queue');
   withExamples(change, [
     ['synod bulk change --label customer=42 --priority 100', "move one customer's jobs ahead of the others"],

@@ -2,6 +2,7 @@ import { SynodClientError } from '@synod/client';
 import type { Job, RetryOptions, RetryResult } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { anyDelay } from '@synod/job-file';
+import { PRIORITY_MAX } from '@synod/wire';
 import { CliError } from '../../errors/failure.js';
 import { checked, withExamples } from '../../flags/flags.js';
 import { duplicateText } from '../../output/duplicate-text.js';
@@ -15,8 +16,9 @@ import { turnNotice } from '../schedules/turn-notice.js';
 import { abandonedText, retryNotices } from '../../output/retry-notices.js';
 import type { CliSession } from '../../session/session.js';
 import { noteWarnings } from '../../session/warnings.js';
+import { addPayloadFlags, payloadOf, type PayloadFlags } from '../../values/payload-flags.js';
 
-const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
+const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 
 const revision = option.integer({ summary: '', min: 1, max: Number.MAX_SAFE_INTEGER, unit: 'as job show has it' });
 const IF_REVISION = [
@@ -178,7 +180,8 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
   });
 }
 
-interface ChangeFlags {
+interface ChangeFlags extends PayloadFlags {
+  readonly fresh?: boolean;
   readonly priority?: number;
   readonly queue?: string;
   readonly delay?: number;
@@ -188,24 +191,31 @@ interface ChangeFlags {
 function addChange(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('change')
-    .summary('change the priority, queue or delay of a pending job')
+    .summary('change the priority, queue, delay or payload of a job')
     .description(
       'Changes the priority or queue of a job that no worker has. For a workflow or array, the change applies to ' +
         'the steps or array tasks that have not started. A step keeps a priority or queue of its own. A delay can be set ' +
-        'only for a job that is waiting or ready.',
+        'only for a job that is waiting or ready. A finished handler job can get a new payload too, for its next retry.',
     )
     .argument('<id>', 'id of the job')
-    .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
+    .option('--priority <number>', 'new priority; higher starts first', checked('--priority', priority))
     .option('--queue <name>', 'move the job to this queue')
     .option('--delay <duration>', 'start the job this long from now; 0s ends its wait', checked('--delay', anyDelay))
     .option(...IF_REVISION);
-  withExamples(command, [['synod job change ID --priority 100', 'move the job ahead in its queue']]);
-  command.action(async (jobId: string, { delay, ...given }: ChangeFlags) => {
+  addPayloadFlags(command);
+  command.option('--fresh', 'with a new payload: empty the journal, so that all durable steps run again');
+  withExamples(command, [
+    ['synod job change ID --priority 100', 'move the job ahead in its queue'],
+    [`synod job change ID --payload '{"to": "ann@example.com"}'`, "correct a handler's input"],
+  ]);
+  command.action(async (jobId: string, all: ChangeFlags) => {
+    const { delay, payload: _text, payloadFile: _file, ...given } = all;
+    const payload = await payloadOf(session.io, all);
     const flags = { ...given, ...(delay === undefined ? {} : { delayMs: delay }) };
-    if ((flags.priority ?? flags.queue ?? delay) === undefined) {
-      throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue or --delay');
+    if ((flags.priority ?? flags.queue ?? delay ?? payload) === undefined) {
+      throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue, --delay or --payload');
     }
-    await session.client.change(jobId, flags);
+    await session.client.change(jobId, { ...flags, ...(payload && { payload }) });
     const { ifRevision: _, ...changes } = flags;
     await session.show({ jobId, ...changes }, () => `job ${jobId} is changed\n`);
   });

@@ -17,6 +17,7 @@ const limit = option.integer({ summary: '', min: 1, max: 100_000, unit: 'jobs' }
 interface JobsFlags extends WatchFlags, FilterFlags {
   readonly parent?: string;
   readonly outdated?: boolean;
+  readonly oldestFirst?: boolean;
   readonly limit: number;
 }
 
@@ -26,6 +27,7 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
     .description('Lists jobs, newest first, as a table, or as an array with --output json.')
     .option('--outdated', 'only runs of schedules that have used a day which has changed since, and need a repair')
     .option('--parent <id>', 'list the steps, array tasks or called jobs of this job, in order')
+    .option('--oldest-first', 'list the jobs in the order of their submission')
     .option('--limit <number>', 'maximum number of jobs to list', checked('--limit', limit), 50);
   withExamples(command, [
     ['synod jobs --state running,assigned', 'list the jobs in progress'],
@@ -59,6 +61,7 @@ async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[
     ...filterOf(flags),
     ...(flags.parent === undefined ? {} : { parent: flags.parent.trim() }),
     ...(flags.outdated ? { outdated: true } : {}),
+    ...(flags.oldestFirst ? { oldestFirst: true } : {}),
     pageSize: Math.min(flags.limit, 1_000),
     ...(session.structured ? {} : { view: 'summary' as const }),
   };

@@ -84,7 +84,7 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
     )
     .option(
       '--max-priority <priority>',
-      'highest priority that counts against other queues and keys: -1000 to 1000; none removes it',
+      'highest priority that counts against other queues and keys; none removes it',
       integerOrNone('--max-priority', -PRIORITY_MAX, PRIORITY_MAX),
     )
     .option(

@@ -71,7 +71,7 @@ describe('queue', () => {
     ['--weight', '1.5'],
     ['--rate-per-key', '10'],
     ['--max-unfinished', '-1'],
-    ['--max-priority', '1001'],
+    ['--max-priority', '2097153'],
     ['--lost-after', '1s'],
   ])('set refuses %s %s before anything is asked', async (flag, value) => {
     await expect(run('queue', 'set', 'mail', flag, value)).resolves.toBe(2);
@@ -166,7 +166,7 @@ describe('when and how often a job runs', () => {
     [['--run-at', '2026-02-30T18:00Z'], '--run-at'],
     [['--final-exit', '1,x', '--retries', '1'], '--final-exit'],
     [['--backoff', 'fixed'], '--retries'],
-    [['--priority', '5000'], '--priority'],
+    [['--priority', '2097153'], '--priority'],
   ])('%j is refused with what to do', async (flags, named) => {
     await expect(run('submit', ...flags, '--', 'true')).resolves.toBe(2);
     expect(io.stderr.text).toContain(named);

@@ -1,6 +1,7 @@
 import { SynodClientError } from '@synod/client';
 import type { Job, Queue, QueueSettings, RateLimit } from '@synod/client';
 import { formatDuration, option, type UsageCommand } from '@synod/config';
+import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../../flags/flags.js';
 import { duration, localTime, shortLocalTime } from '../../output/times.js';
 import { purposeColumns } from '../../output/parameter-text.js';
@@ -88,8 +89,9 @@ function addShow(queue: UsageCommand, session: CliSession): void {
   );
 }
 
-function stateOf({ paused, jobsToReindex }: Queue): string {
+function stateOf({ paused, pausedUntilMs, jobsToReindex }: Queue): string {
   if (paused) return 'paused';
+  if (pausedUntilMs !== undefined) return `paused until ${localTime(pausedUntilMs)}`;
   return jobsToReindex === undefined ? 'active' : 'reindexing';
 }
 
@@ -97,7 +99,7 @@ function queueText(queue: Queue): string {
   const why = queue.pauseReason === '' ? '' : ` (${queue.pauseReason})`;
   const lines: [string, string][] = [
     ['queue', queue.queue],
-    ['state', queue.paused ? `paused${why}` : stateOf(queue)],
+    ['state', stateOf(queue) + why],
     ['running', runningText(queue)],
     [
       'ready',
@@ -126,19 +128,36 @@ function shareText({ share = 0, fairShare = 0, settings: { weight = 1 } }: Queue
   return `${percent(share)} of the cluster; its fair share at weight ${weight} is ${percent(fairShare)}`;
 }
 
+/** Reads the queue afterwards, because a manual or longer pause may outlast this one. */
+async function pauseFor(session: CliSession, name: string, reason: string, forMs: number): Promise<void> {
+  await session.client.queues.pause(name, { reason, forMs });
+  const queue = (await session.client.queues.list()).find((it) => it.queue === name);
+  const shown = { queue: name, paused: queue?.paused ?? false, pausedUntilMs: queue?.pausedUntilMs };
+  await session.show(shown, () => `queue ${name} is ${queue === undefined ? 'active' : stateOf(queue)}\n`);
+}
+
 function addPause(queue: UsageCommand, session: CliSession): void {
   const pause = queue
     .command('pause')
     .summary("stop starting a queue's jobs; running jobs continue")
     .argument('<queue>', 'name of the queue')
+    .option(
+      '--for <duration>',
+      'end this pause after so long; a manual or longer pause stays',
+      checked('--for', anyDelay),
+    )
     .option('--reason <text>', 'reason to record');
   withExamples(pause, [
     ['synod queue pause mail --reason "server moves"', 'pause until you run synod queue resume mail'],
+    ['synod queue pause mail --for 5m', 'pause for five minutes'],
   ]);
-  pause.action(async (name: string, { reason = '' }: { readonly reason?: string }) => {
-    await session.client.queues.pause(name, { reason });
-    await session.show({ queue: name, paused: true }, () => `queue ${name} is paused\n`);
-  });
+  pause.action(
+    async (name: string, { reason = '', for: forMs }: { readonly reason?: string; readonly for?: number }) => {
+      if (forMs !== undefined) return pauseFor(session, name, reason, forMs);
+      await session.client.queues.pause(name, { reason });
+      await session.show({ queue: name, paused: true }, () => `queue ${name} is paused\n`);
+    },
+  );
   const resume = queue.command('resume').summary('resume a paused queue').argument('<queue>', 'name of the queue');
   withExamples(resume, [['synod queue resume mail', 'pending jobs start again']]);
   resume.action(async (name: string) => {

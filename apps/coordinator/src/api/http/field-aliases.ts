@@ -29,6 +29,7 @@ const ALIASES: Readonly<Record<string, Readonly<Record<string, FieldAlias>>>> = 
   ExecTask: { stdinText: text('stdin') },
   HttpTask: { bodyText: text('body') },
   HandlerTask: { json: json('payload') },
+  ChangeJobRequest: { json: json('payload') },
 };
 
 const NAMES = new Map(

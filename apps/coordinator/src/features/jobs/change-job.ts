@@ -77,7 +77,7 @@ export function changeRpcs(context: RpcContext & WaitModules) {
         method: 'PATCH',
         path: '/v1/jobs/{jobId}',
         tag: 'jobs',
-        summary: 'Change the priority, queue or delay of a job that is not assigned to a worker',
+        summary: 'Change the priority, queue, delay or payload of a job that is not assigned to a worker',
         inPath: ['jobId'],
         bodyRequired: true,
         problems: [404, 409],

@@ -45,8 +45,9 @@ export function changingFor({ propose, findJob, view }: RpcContext, call: CallCo
   };
 }
 
-/** Lets the state machine tell whether the job in a retry may have been deleted since it was read from the history. */
+/** Lets the state machine tell whether the job in a command may have been deleted since it was read from the history. */
 function withLastDeletion(command: Command, lastDeletion: number): Command {
+  if (command.type === 'changeJob' && command.ended !== undefined) return { ...command, lastDeletion };
   const hasRecord = command.type === 'retryJob' && (command.ended ?? command.calledJobs) !== undefined;
   return hasRecord && lastDeletion > 0 ? { ...command, lastDeletion } : command;
 }
@@ -71,13 +72,16 @@ export async function retryJob({ propose, findJob }: EndedJobModules, command: R
   return expectReply(last, 'jobChanged').revision;
 }
 
-/** Changes a job and returns its new revision. Throws `jobRetired` if the job exists only in the history. */
+/** Changes a job and returns its new revision. Of a job in the history, only the payload can be changed. */
 export async function changeJob({ propose, findJob }: EndedJobModules, command: ChangeJob): Promise<number> {
   const reply = await propose(command);
   const { jobId } = command;
   const ended = isUnknown(reply) ? await findJob(jobId) : undefined;
-  if (ended !== undefined) throw new RequestRefusedError({ code: 'jobRetired', jobId, state: ended.state });
-  return expectReply(reply, 'jobChanged').revision;
+  if (ended === undefined) return expectReply(reply, 'jobChanged').revision;
+  if (command.correction === undefined)
+    throw new RequestRefusedError({ code: 'jobRetired', jobId, state: ended.state });
+  checkSecretsKept(ended);
+  return expectReply(await propose({ ...command, ended }), 'jobChanged').revision;
 }
 
 /**

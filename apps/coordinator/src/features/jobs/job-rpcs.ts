@@ -183,8 +183,8 @@ export function jobRpcs(modules: JobRpcModules) {
         method: 'GET',
         path: '/v1/jobs',
         tag: 'jobs',
-        summary: 'List jobs, newest first, a page at a time',
-        inQuery: ['pageSize', 'pageToken', ...FILTER_FIELDS, 'outdated', 'parent', 'view'],
+        summary: 'List jobs, by default newest first, a page at a time',
+        inQuery: ['pageSize', 'pageToken', ...FILTER_FIELDS, 'outdated', 'parent', 'view', 'oldestFirst'],
         times: SUBMITTED_TIMES,
       },
       handler: unary((request, call) => listVisible(modules, request, call)),
@@ -299,7 +299,9 @@ async function listHere(
   return {
     jobs: await mapInSlices(jobs, jobToWire),
     nextPageToken,
-    notKept: ofPage(notKept, jobs, nextPageToken === ''),
+    notKept: filter.oldestFirst
+      ? ofPage(notKept, jobs.toReversed(), query.beforeJobId === undefined)
+      : ofPage(notKept, jobs, nextPageToken === ''),
   };
 }
 

@@ -1,7 +1,7 @@
 // Lists the outdated runs. The state names them, so the history is never searched, however full it is.
 import { estimateShownJob, PAGE_MAX_BYTES, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import { estimateBytes, matchesFilter, upstreamsOf } from '@synod/jobs';
+import { estimateBytes, listOrder, matchesFilter, upstreamsOf } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { maySeeSpec } from '../../api/access/caller.js';
@@ -31,16 +31,17 @@ interface NamedRun {
   readonly date: string;
 }
 
-/** Returns a page of the outdated runs that no later run has replaced, newest first. */
+/** Returns a page of the outdated runs that no later run has replaced. */
 export async function listOutdated(
   modules: OutdatedListModules,
   { filter, limit, beforeJobId, summary }: ListJobsQuery,
   call: CallContext,
   countLoaded: CountLoaded,
 ): Promise<JobsPage & { readonly notKept: NotKept | undefined }> {
+  const order = listOrder(filter);
   const named = (await namedRuns(modules, filter, call))
-    .filter(({ jobId }) => beforeJobId === undefined || jobId < beforeJobId)
-    .sort((left, right) => (left.jobId < right.jobId ? 1 : -1));
+    .filter(({ jobId }) => beforeJobId === undefined || order(beforeJobId, jobId) < 0)
+    .sort((left, right) => order(left.jobId, right.jobId));
   const jobs: JobRecord[] = [];
   const gone: NamedRun[] = [];
   let bytes = 0;

@@ -28,8 +28,12 @@ export class RetainedJobs {
 
   applied({ events }: AppliedEntry): void {
     if (this.unsent === undefined) return;
-    for (const event of events)
-      if (event.type === 'jobFinished' && this.view.job(event.jobId)) this.unsent.add(event.jobId);
+    for (const event of events) {
+      if (event.type !== 'jobFinished' && event.type !== 'jobChanged') continue;
+      // A finished job changes when its payload is corrected.
+      const job = this.view.job(event.jobId);
+      if (job !== undefined && FINAL_JOB_STATES.has(job.state)) this.unsent.add(event.jobId);
+    }
     if (this.unsent.size > MAX_TRACKED) this.reset();
   }
 

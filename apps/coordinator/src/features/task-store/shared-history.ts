@@ -1,6 +1,6 @@
 import type { Logger } from '@synod/base';
 import { decodeJobJson, RequestRefusedError } from '@synod/contracts';
-import { estimateBytes, FINAL_JOB_STATES, matchesFilter } from '@synod/jobs';
+import { estimateBytes, FINAL_JOB_STATES, listOrder, matchesFilter } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
@@ -62,7 +62,7 @@ export class SharedHistory {
         return EMPTY_PAGE;
       }),
     ]);
-    return mergePages(own, stored, limit);
+    return mergePages(own, stored, limit, listOrder(filter));
   }
 
   /**
@@ -88,7 +88,7 @@ export class SharedHistory {
     while (scanned < MAX_SCANNED_RECORDS && scannedBytes < MAX_SCANNED_BYTES && !isFull()) {
       const before = from === undefined ? {} : { beforeJobId: from };
       const listed = await this.modules.store.listRecords({
-        ...before,
+        ...(filter.oldestFirst ? { afterJobId: from ?? '' } : before),
         limit: LIST_BATCH_SIZE,
         maxBytes: READ_BATCH_BYTES,
       });
@@ -103,7 +103,7 @@ export class SharedHistory {
       const matchingBytes = estimateBytes(matching);
       heldBytes += matchingBytes;
       hasRoom = (await countLoaded?.(matchingBytes)) ?? true;
-      const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
+      const isPast = !filter.oldestFirst && (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
       const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BATCH_BYTES;
       from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
       if (from === undefined) break;
@@ -113,18 +113,18 @@ export class SharedHistory {
 }
 
 /**
- * Merges a page of jobs from the local history with a page from the external store, newest first. Both pages must start
+ * Merges a page of jobs from the local history with a page from the external store. Both pages must start
  * at the same job id. If a job is in both, the local record is used.
  */
-export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number): HistoryPage {
+export function mergePages(own: HistoryPage, stored: HistoryPage, limit: number, order = listOrder({})): HistoryPage {
   const byId = new Map([...stored.records, ...own.records].map((record) => [record.jobId, record]));
   const ends = [own.nextBeforeJobId, stored.nextBeforeJobId].filter((id) => id !== undefined);
-  // Find the job id at which the merged page must end. Each of the two pages lists jobs in descending id order, down to
-  // its own `nextBeforeJobId`. Below the higher of those two ids, one source still has unread jobs. Going further would
+  // Find the job id at which the merged page must end. Each of the two pages lists jobs in `order`, as far as
+  // its own `nextBeforeJobId`. Beyond the nearer of those two ids, one source still has unread jobs. Going further would
   // skip those jobs.
-  const [seenThrough] = ends.sort().reverse();
-  const seen = [...byId.keys()].filter((id) => seenThrough === undefined || id >= seenThrough);
-  const ids = seen.sort().reverse().slice(0, limit);
+  const [seenThrough] = ends.sort(order);
+  const seen = [...byId.keys()].filter((id) => seenThrough === undefined || order(id, seenThrough) <= 0);
+  const ids = seen.sort(order).slice(0, limit);
   const records = ids.map((id) => byId.get(id) as JobRecord);
   return { records, nextBeforeJobId: ids.length < seen.length ? ids.at(-1) : seenThrough };
 }

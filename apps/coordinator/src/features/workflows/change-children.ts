@@ -30,6 +30,8 @@ export async function cancelOfChild(modules: ChildChangeModules, command: Cancel
 export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {
   const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   if (job?.part === undefined) return command;
+  if (command.correction !== undefined)
+    throw new CommandRefusedError({ code: 'payloadUnchangeable', jobId: command.jobId, cause: 'childJob' });
   const { parent, index, step } = job.part;
   if (!isChildName(job.jobId) || isFinal(job)) return { ...command, jobId: job.jobId };
   // The child has no job yet. A step has a definition of its own in its workflow, but an array task has none.

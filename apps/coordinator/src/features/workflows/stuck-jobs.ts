@@ -78,7 +78,9 @@ async function obstacleOf(
   const notDue = new Set(hindrances.filter(({ code }) => INTENDED.has(code)).map(({ childJob }) => childJob));
   // Waiting for a call is not an obstacle. The pending reasons of the called jobs follow it in the list.
   const obstacles = hindrances.filter(({ code, childJob }) => code !== 'call' && !notDue.has(childJob));
-  const lasting = obstacles.find(({ code }) => LASTING.has(code));
+  const lasting = obstacles.find(({ code, untilMs }) =>
+    code === 'queuePaused' ? untilMs === undefined : LASTING.has(code),
+  );
   if (lasting !== undefined) return lasting;
 
   const obstacle = obstacles.find(({ code }) => code !== 'ahead') ?? obstacles[0];

@@ -18,7 +18,7 @@ const FOUND_BY_INDEX = 2_000;
 const SCANNED_PER_BATCH = 500;
 
 export interface SearchedHistory {
-  readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed' | 'isGrouped'>;
+  readonly store: Pick<HistoryStore, 'jobsAbove' | 'jobsBelow' | 'jobsWith' | 'isIndexed' | 'isGrouped'>;
   readonly timeSlices: TimeSlices;
   readonly idOf: (place: JobPlace) => JobId;
   /**
@@ -30,7 +30,7 @@ export interface SearchedHistory {
   readonly timeResetSlot: number;
 }
 
-/** A page of finished jobs, newest first. */
+/** A page of finished jobs. */
 export interface HistoryPage {
   readonly records: readonly JobRecord[];
   /** The cursor for the next page; undefined on the last page. */
@@ -42,7 +42,7 @@ interface FoundPlace extends JobPlace {
 }
 
 /**
- * Returns a page of the finished jobs that match the filter and have ids below `beforeJobId`, newest first. Large
+ * Returns a page of the finished jobs that match the filter and follow the cursor, in the filter's order. Large
  * records end the page early.
  */
 export async function searchHistory(
@@ -54,17 +54,18 @@ export async function searchHistory(
 ): Promise<HistoryPage> {
   const { store, idOf } = history;
   const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
-  const below = filter.untilMs === undefined ? before : await belowTime(history, filter.untilMs, before);
   // Version 0.2 stored no terms for unique keys. Its jobs get them in the same pass that puts them into groups.
-  const terms = termsOfFilter(filter, store.isGrouped);
-  const places = terms.length > 0 && store.isIndexed ? placesWith(history, terms, below) : allPlaces(store, below);
+  const terms = store.isIndexed ? termsOfFilter(filter, store.isGrouped) : [];
+  const places = filter.oldestFirst
+    ? oldestPlaces(history, filter, terms, before)
+    : await newestPlaces(history, filter, terms, before);
   const records: JobRecord[] = [];
   let bytes = 0;
   let hasRoom = true;
   let scanned = 0;
   for await (const place of places) {
     const record = await readRecord(history, place);
-    if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
+    if (!filter.oldestFirst && record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) {
       records.push(record);
       const recordBytes = estimateBytes(record);
@@ -113,6 +114,43 @@ function readRecord(
   return timeSlices.run(() => recordOf(idOf(place), place.block));
 }
 
+async function newestPlaces(
+  history: SearchedHistory,
+  { untilMs }: JobFilter,
+  terms: JobTerms,
+  before: JobPlace | undefined,
+): Promise<AsyncIterable<FoundPlace>> {
+  const below = untilMs === undefined ? before : await belowTime(history, untilMs, before);
+  return terms.length > 0 ? placesWith(history, terms, below) : allPlaces(history.store, below);
+}
+
+/** Yields the positions of the jobs that may match and are newer than `after`, oldest first. */
+async function* oldestPlaces(
+  history: SearchedHistory,
+  { sinceMs, untilMs }: JobFilter,
+  terms: JobTerms,
+  after: JobPlace | undefined,
+): AsyncGenerator<FoundPlace, void, undefined> {
+  const above = after ?? (await aboveTime(history, sinceMs));
+  const end = untilMs === undefined ? undefined : await belowTime(history, untilMs, undefined);
+  let from: number | undefined;
+  do {
+    const { jobs, next } = await history.timeSlices.run(() => history.store.jobsAbove(terms, above, from));
+    for (const place of jobs) {
+      if (end !== undefined && place.slot >= end.slot) return;
+      yield place;
+    }
+    from = next;
+  } while (from !== undefined);
+}
+
+/** Returns a position below all jobs that were submitted at or after `timeMs`. After a reset of the time, any job may be one. */
+async function aboveTime(history: SearchedHistory, timeMs: number | undefined): Promise<JobPlace> {
+  const [newest] = timeMs === undefined || history.timeResetSlot > 0 ? [] : history.store.jobsBelow(undefined, 1);
+  const slot = newest === undefined ? 0 : await firstSlotSince(history, timeMs ?? 0, newest);
+  return { slot, index: -1 };
+}
+
 async function* allPlaces(
   store: SearchedHistory['store'],
   below: JobPlace | undefined,
@@ -155,9 +193,14 @@ async function belowTime(
   timeMs: number,
   before: JobPlace | undefined,
 ): Promise<JobPlace | undefined> {
-  const { store } = history;
-  const [newest] = store.jobsBelow(before, 1);
+  const [newest] = history.store.jobsBelow(before, 1);
   if (newest === undefined) return before;
+  const slot = await firstSlotSince(history, timeMs, newest);
+  return newest.slot <= slot ? before : { slot: slot + 1, index: 0 };
+}
+
+async function firstSlotSince(history: SearchedHistory, timeMs: number, newest: JobPlace): Promise<number> {
+  const { store } = history;
   // Binary search for the first log slot with a job that was submitted at or after `timeMs`. All jobs in slots below
   // `low` were submitted before `timeMs`. `high` is either past the newest slot, or a slot with a job submitted at or
   // after `timeMs`.
@@ -171,5 +214,5 @@ async function belowTime(
     if (place === undefined || place.slot <= history.timeResetSlot || isBelow) low = middle;
     else high = place.slot;
   }
-  return newest.slot <= low ? before : { slot: low + 1, index: 0 };
+  return low;
 }

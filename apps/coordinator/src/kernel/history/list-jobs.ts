@@ -1,6 +1,6 @@
 import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import { estimateBytes } from '@synod/jobs';
+import { estimateBytes, listOrder } from '@synod/jobs';
 import type { FoundJobs, JobRecord, JobsView } from '@synod/jobs';
 import type { CountLoaded } from '../memory/read-memory.js';
 import { mapInSlices } from '../slices.js';
@@ -34,7 +34,7 @@ export interface JobsPage {
 }
 
 /**
- * Returns one page of a list that combines active and finished jobs, newest first. More pages may follow even if this
+ * Returns one page of a list that combines active and finished jobs, in the filter's order. More pages may follow even if this
  * page isn't full.
  */
 export async function listJobs(
@@ -47,15 +47,18 @@ export async function listJobs(
   // results. In the opposite order, it would appear in neither.
   const active = await activeJobs(modules, query, isOutOfTime, countLoaded);
   const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit, countLoaded);
+  const order = listOrder(filter);
   // Either search may have stopped early. The page may only have jobs from the range that both have covered.
   const seenThrough = [active.next, nextBeforeJobId]
     .filter((jobId) => jobId !== undefined)
-    .sort()
-    .at(-1);
+    .sort(order)
+    .at(0);
   // Drop history records of jobs that are in the live state. A retried job is active again, so its history record is
   // out of date.
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
-  const found = merged(active.jobs, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
+  const found = merged(active.jobs, retired)
+    .filter(({ jobId }) => seenThrough === undefined || order(jobId, seenThrough) <= 0)
+    .sort((left, right) => order(left.jobId, right.jobId));
   const annotated = annotate === undefined ? found : await mapInSlices(found, annotate);
   const all = summary ? annotated.map(summaryOf) : annotated;
   const jobs = leadingPage(all.slice(0, limit), estimateShownJob);
@@ -96,10 +99,10 @@ async function activeJobs(
 }
 
 /**
- * Merges the active jobs and the jobs from the history into one list, newest first. A job that moved to the history
+ * Merges the active jobs and the jobs from the history into one list. A job that moved to the history
  * between the two reads is in both lists, so duplicates are removed.
  */
 function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): readonly JobRecord[] {
   const byId = new Map([...retired, ...active].map((job) => [job.jobId, job]));
-  return [...byId.values()].sort((a, b) => (a.jobId < b.jobId ? 1 : -1));
+  return [...byId.values()];
 }

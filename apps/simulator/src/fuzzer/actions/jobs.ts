@@ -1,4 +1,4 @@
-import { jobSpecToWire } from '@synod/contracts';
+import { fencingTokenToString, jobSpecToWire } from '@synod/contracts';
 import { bundlesOf, hasHandlers, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { drawMessage, editMessage } from '../drawing/draw-message.js';
@@ -62,6 +62,21 @@ export const JOB_ACTIONS: ActionTypes = {
 
   changeJob: rpcAction('changeJob', 4, (situation) => ({ jobId: jobOrChild(situation, (job) => !isFinished(job)) })),
 
+  correctPayload: rpcAction('changeJob', ifAnyJob(hasOwnPayload, 3), (situation) => {
+    const job = someJob(situation, hasOwnPayload);
+    const attempt = job?.attempts.at(-1);
+    const isOwn = attempt !== undefined && situation.dice.chance(attempt.end === undefined ? 0.9 : 0.1);
+    const { payload = '', payloadRef } = drawMessage(situation, 'HandlerTask');
+    return {
+      jobId: idOf(job),
+      ...(situation.dice.chance(0.8) && { priority: undefined, queue: undefined, delayMs: undefined }),
+      payload: payloadRef ? undefined : payload,
+      payloadRef,
+      fresh: situation.dice.chance(isOwn ? 0.1 : 0.7),
+      fencingToken: isOwn ? fencingTokenToString(attempt.fencingToken) : undefined,
+    };
+  }),
+
   deleteJob: rpcAction('deleteJob', ifAnyJob(isFinished, 1), (situation) => ({
     jobId: idOf(someJob(situation, isFinished)),
   })),
@@ -77,6 +92,10 @@ export const JOB_ACTIONS: ActionTypes = {
     return { jobId: `${job === undefined ? idOf(job) : nameOfChild(situation, job)}.${name}` };
   }),
 };
+
+function hasOwnPayload({ part, parts, calledBy, spec }: JobRecord): boolean {
+  return spec.task.kind === 'handler' && (part ?? parts ?? calledBy) === undefined;
+}
 
 function hasBundles({ part, spec }: JobRecord): boolean {
   return part === undefined && bundlesOf(spec).length > 0;

@@ -13,7 +13,7 @@ export interface JobChange {
   /** Undefined if the entry has created the job. */
   readonly before: JobRecord | undefined;
   readonly after: JobRecord;
-  /** True if the job had finished, and the entry has retried it. */
+  /** True if the entry has retried the finished job, or has emptied the job's journal for a corrected payload. */
   readonly wasRetried: boolean;
 }
 
@@ -27,7 +27,10 @@ export function handlerJobChanges(
   return [...jobIds].flatMap((jobId) => {
     const after = view.job(jobId) ?? retired.findLast((job) => job.jobId === jobId);
     if (after?.spec.task.kind !== 'handler') return [];
-    const wasRetried = events.some((event) => event.type === 'jobReopened' && event.jobId === jobId);
-    return { before: findBefore(jobId), after, wasRetried };
+    const before = findBefore(jobId);
+    const has = (type: 'jobReopened' | 'jobChanged') =>
+      events.some((event) => event.type === type && event.jobId === jobId);
+    const wasRetried = has('jobReopened') || (has('jobChanged') && before?.journal?.scope !== after.journal?.scope);
+    return { before, after, wasRetried };
   });
 }

@@ -1,5 +1,12 @@
 import { unreachable } from '@synod/base';
-import type { CancelJob, Command, RetryJob, TriggerSchedule } from '../../model/commands/commands.js';
+import type {
+  CancelJob,
+  ChangeJob,
+  Command,
+  PauseQueue,
+  RetryJob,
+  TriggerSchedule,
+} from '../../model/commands/commands.js';
 import type { AuditEvent, AuditSubject } from '../../model/records/cluster/audit.js';
 import { excerpt } from '../../model/records/workflows/result-values.js';
 import { DELIVERY_AUDIT_ACTION } from '../../model/records/schedules/webhook.js';
@@ -23,12 +30,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'deleteJob':
       return auditEvent('job', command.jobId, 'deleted', given({ queue: command.queues[0] }));
     case 'changeJob':
-      return auditEvent(
-        'job',
-        command.jobId,
-        'changed',
-        given({ priority: command.priority, queue: command.queue, delayMs: command.delayMs }),
-      );
+      return auditEvent('job', command.jobId, 'changed', changeDetail(command));
     case 'signalJob':
     case 'signalHandler':
       return auditEvent(
@@ -40,7 +42,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'setQueue':
       return auditEvent('queue', command.queue, 'set');
     case 'pauseQueue':
-      return auditEvent('queue', command.queue, command.paused ? 'paused' : 'resumed', command.reason);
+      return auditEvent('queue', command.queue, command.paused ? 'paused' : 'resumed', pauseDetail(command));
     case 'resetQueue':
       return auditEvent('queue', command.queue, 'reset');
     case 'redriveQueue':
@@ -142,6 +144,21 @@ function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'param
 function given(values: Readonly<Record<string, string | number | undefined>>): string {
   const present = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
   return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+}
+
+function pauseDetail({ reason, forMs }: PauseQueue): string {
+  return forMs === undefined ? reason : given({ forMs, reason });
+}
+
+/** The payload itself is left out, because it may be secret. */
+function changeDetail({ priority, queue, delayMs, correction }: ChangeJob): string {
+  return given({
+    priority,
+    queue,
+    delayMs,
+    payload: correction && 'replaced',
+    journal: correction?.fresh && 'emptied',
+  });
 }
 
 function cancelDetail({ reason, force }: CancelJob): string {

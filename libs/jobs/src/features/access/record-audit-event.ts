@@ -95,7 +95,7 @@ function queueOf(state: JobsState, subject: AuditSubject, command: Command): Pic
   if (subject !== 'job') return {};
   if (command.type === 'deleteJob') return { queue: command.queues[0] ?? '' };
   const inState = 'jobId' in command ? state.jobs.peek(command.jobId)?.terms : undefined;
-  const inHistory = command.type === 'retryJob' ? command.ended?.spec : undefined;
+  const inHistory = 'ended' in command ? command.ended?.spec : undefined;
   return { queue: (inState ?? inHistory)?.queue ?? '' };
 }
 

@@ -24,11 +24,13 @@ export function resetTime(state: JobsState, entry: EntryContext, stampMs: number
   // A later timestamp has already moved the time, unless the cluster is on hold. The release moves it in that case.
   if (state.timeMs - stampMs < SMALLEST_STEP_BACK_MS) return { type: 'timeReset', schedules: 0 };
   state.valueStore.keepClockAhead(state.timeMs - stampMs);
+  const abandonedMs = state.timeMs;
   state.timeMs = stampMs;
   entry.timeMs = stampMs;
   state.timeResets.set({ order: state.nextOrder(), slot: entry.slot });
   rewindAlerts(state);
   restartRates(state);
+  rewindTimedPauses(state, abandonedMs);
   rewindUploads(state);
   resumeParents(state, entry);
   for (const { workerId, sinceMs } of state.workers.holds()) {
@@ -48,6 +50,15 @@ function rewindHold({ hold, held }: JobsState, timeMs: number): void {
     restoredAtMs: Math.min(hold.restoredAtMs, timeMs),
     ...(hold.recovery && assigned && { recovery: { ...hold.recovery, assigned: { ...assigned, runs } } }),
   });
+}
+
+/** A timed pause keeps the time that it had left. */
+function rewindTimedPauses({ queues, timeMs }: JobsState, abandonedMs: number): void {
+  for (const { queue, timedPause } of queues.setupRecords()) {
+    if (timedPause === undefined) continue;
+    const untilMs = timeMs + Math.max(1, timedPause.untilMs - abandonedMs);
+    queues.setTimedPause(queues.ensure(queue), { ...timedPause, untilMs }, timeMs);
+  }
 }
 
 function rewindUploads({ staged, bundles, timeMs }: JobsState): void {

@@ -74,6 +74,7 @@ function refusalOf({ action, conflict, revision }: Judgement, terms: ApplyTerms)
 
 /** Resetting a queue would resume it, so a paused queue that is pruned only loses its settings. */
 function keepingPause(state: JobsState, command: DefinitionCommand): Command {
-  if (command.type !== 'resetQueue' || state.queues.find(command.queue)?.setup?.paused !== true) return command;
+  if (command.type !== 'resetQueue' || state.queues.block(command.queue, state.timeMs) !== 'queuePaused')
+    return command;
   return { type: 'setQueue', queue: command.queue, settings: NO_QUEUE_SETTINGS, ifRevision: undefined };
 }

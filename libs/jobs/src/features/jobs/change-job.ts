@@ -1,4 +1,4 @@
-import type { ChangeJob, CommandEnvelope, RetryJob } from '../../model/commands/commands.js';
+import type { ChangeJob, CommandEnvelope, PayloadCorrection, RetryJob } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import { refuseReopening } from '../backlog/limits.js';
@@ -34,6 +34,7 @@ import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../used-days/take-uses.js';
+import { correctPayload, refuseCorrection } from './correct-payload.js';
 import { refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
@@ -97,12 +98,9 @@ function runAgain(
   ended: JobRecord,
   envelope: CommandEnvelope,
 ): StoredReply {
-  const { jobId, ifRevision } = command;
-  if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
-  if (state.deletions.covers(ended) || isRemoved(state, ended)) return jobUnknown(jobId);
-  const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
-  if (mayBeDeleted || (ifRevision !== undefined && ifRevision !== ended.revision))
-    return revisionMismatch(ended.revision);
+  const { jobId } = command;
+  const outdated = refuseOutdatedRecord(state, command, ended);
+  if (outdated !== undefined) return outdated;
   if (!mayRunAgain(ended, command, state.featureLevel)) return unfit(ended);
   const refused =
     refuseReopening(state, ended, command.corrected) ??
@@ -117,6 +115,21 @@ function runAgain(
   if (job === undefined) return jobUnknown(jobId);
   reopen(state, entry, job, command, envelope.principal, prepared);
   return changed(job);
+}
+
+/** Refuses a record from the history if its job may have been deleted, or has another revision than the caller's. */
+function refuseOutdatedRecord(
+  state: JobsState,
+  command: RetryJob | ChangeJob,
+  ended: JobRecord,
+): StoredReply | undefined {
+  const { jobId, ifRevision } = command;
+  if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
+  if (state.deletions.covers(ended) || isRemoved(state, ended)) return jobUnknown(jobId);
+  const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
+  if (mayBeDeleted || (ifRevision !== undefined && ifRevision !== ended.revision))
+    return revisionMismatch(ended.revision);
+  return undefined;
 }
 
 function refuseRetryOnTakenKey(
@@ -165,11 +178,21 @@ function reopen(
   releaseUses(job.parts);
 }
 
-/** Changes a job's priority, queue or delay. If one of the changes is refused, nothing changes. */
-export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
-  const job = findJob(state, command);
+/** Changes a job's priority, queue, delay or payload. If one of the changes is refused, nothing changes. */
+export function changeJob(
+  state: JobsState,
+  entry: EntryContext,
+  command: ChangeJob,
+  envelope: CommandEnvelope,
+): StoredReply {
+  const { delayMs, correction } = command;
+  const job =
+    correction === undefined ? findJob(state, command) : findCorrectable(state, command, correction, envelope);
   if ('type' in job) return job;
-  const { delayMs } = command;
+  if (correction !== undefined && changesOnlyPayload(command)) {
+    correctPayload(state, entry, job, correction);
+    return changed(job);
+  }
   const unskippable = delayMs === undefined ? undefined : refusalToEndWait(job);
   if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
@@ -182,11 +205,37 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   if (reply.type === 'refused') return reply;
   // The key stays reserved in the earlier queue too, because the application still submits its duplicates there.
   if (job.terms.queue !== before.queue) reserveKey(state, job, job.terms.uniqueForMs);
+  if (correction !== undefined) correctPayload(state, entry, job, correction);
   if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
   // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
   releaseUniqueKey(state, entry, before);
   releaseUniqueKey(state, entry, job.terms);
   return changed(job);
+}
+
+/** Returns the job if it can get the new payload. A job that has moved to the history is added to the state again. */
+function findCorrectable(
+  state: JobsState,
+  command: ChangeJob,
+  correction: PayloadCorrection,
+  envelope: CommandEnvelope,
+): JobEntry | StoredReply {
+  const { jobId, ended } = command;
+  if (ended === undefined || state.jobs.find(jobId) !== undefined) {
+    const job = findJob(state, command);
+    return 'type' in job ? job : (refuseCorrection(state, job.toRecord(), correction, envelope) ?? job);
+  }
+  if (!changesOnlyPayload(command)) return unfit(ended);
+  return (
+    refuseOutdatedRecord(state, command, ended) ??
+    refuseCorrection(state, ended, correction, envelope) ??
+    state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder()) ??
+    jobUnknown(jobId)
+  );
+}
+
+function changesOnlyPayload({ priority, queue, delayMs }: ChangeJob): boolean {
+  return (priority ?? queue ?? delayMs) === undefined;
 }
 
 /** The earlier change of a workflow or array would overwrite this one when it reaches the job. */

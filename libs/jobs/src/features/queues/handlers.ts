@@ -21,17 +21,31 @@ export function setQueue(state: JobsState, entry: EntryContext, command: SetQueu
 
 /**
  * Pauses or resumes a queue. Pausing a paused queue updates the reason; resuming a queue that isn't paused does
- * nothing.
+ * nothing. Of two timed pauses, the one that ends later counts.
  */
 export function pauseQueue(state: JobsState, entry: EntryContext, command: PauseQueue): StoredReply {
-  const { queue, paused, reason } = command;
+  const { queue, paused, reason, forMs } = command;
+  if (!paused || forMs === 0) endTimedPause(state, entry, queue);
   const setup = state.queues.find(queue)?.setup;
-  if (!paused && setup?.paused !== true) return { type: 'queueChanged', revision: setup?.revision ?? 0 };
+  if (forMs === 0 || (!paused && setup?.paused !== true))
+    return { type: 'queueChanged', revision: setup?.revision ?? 0 };
   const refusal = refusalOf(state, queue, undefined);
   if (refusal !== undefined) return refusal;
   const known = state.queues.ensure(queue);
-  state.queues.pause(known, paused, reason);
+  if (forMs === undefined) {
+    state.queues.pause(known, paused, reason);
+  } else if (entry.timeMs + forMs > (setup?.timedPause?.untilMs ?? 0)) {
+    state.queues.setTimedPause(known, { untilMs: entry.timeMs + forMs, reason }, entry.timeMs);
+  }
   return changed(entry, known);
+}
+
+/** Ends the queue's timed pause, if it has one. A manual pause stays. */
+export function endTimedPause(state: JobsState, entry: EntryContext, queue: string): void {
+  const known = state.queues.find(queue);
+  if (known?.setup?.timedPause === undefined) return;
+  state.queues.setTimedPause(known, undefined, entry.timeMs);
+  changed(entry, known);
 }
 
 export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRevision }: ResetQueue): StoredReply {

@@ -199,6 +199,18 @@ const retryJob = record({
  */
 export type RetryJob = ValueOf<typeof retryJob>;
 
+const payloadCorrection = record({
+  /** Empty if `payloadRef` is set. */
+  payload: base64,
+  payloadRef: optional(valueRef),
+  /** If set, the job's journal loses its entries. */
+  fresh: optional(only(true)),
+  /** If set, the change comes from this attempt of the job, and is refused unless the attempt is active. */
+  fencingToken: optional(fencingToken),
+});
+/** A new payload for a handler job. */
+export type PayloadCorrection = ValueOf<typeof payloadCorrection>;
+
 const changeJob = record({
   type: only('changeJob'),
   jobId: text,
@@ -212,6 +224,10 @@ const changeJob = record({
    * is changed.
    */
   part: optional(since(10, count)),
+  correction: optional(since(16, payloadCorrection)),
+  /** For a correction, the job's record from the history. This field and the next work as they do in a retry. */
+  ended: optional(since(16, fromCluster(jobRecord))),
+  lastDeletion: optional(since(16, count)),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that
@@ -233,7 +249,14 @@ const setQueue = record({
 /** Replaces all settings of a queue. Does not change whether the queue is paused. */
 export type SetQueue = ValueOf<typeof setQueue>;
 
-const pauseQueue = record({ type: only('pauseQueue'), queue: text, paused: flag, reason: text });
+const pauseQueue = record({
+  type: only('pauseQueue'),
+  queue: text,
+  paused: flag,
+  reason: text,
+  /** If set, the command changes only the queue's timed pause. 0 ends that pause. */
+  forMs: optional(since(16, count)),
+});
 export type PauseQueue = ValueOf<typeof pauseQueue>;
 
 const resetQueue = record({

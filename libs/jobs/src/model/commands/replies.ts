@@ -239,6 +239,22 @@ const commandRefusal = choice('code', {
   mailboxFull: record({ code: only('mailboxFull'), jobId: text, messages: count, bytes: count }),
   /** `jobId` is empty if the job would have been created for the message. */
   messageUndeliverable: record({ code: only('messageUndeliverable'), jobId: text, cause: undeliverableCause }),
+  /** The payload of this job can't be corrected. */
+  payloadUnchangeable: record({
+    code: only('payloadUnchangeable'),
+    jobId: text,
+    cause: word(
+      'noHandler',
+      'childJob',
+      'running',
+      'staleAttempt',
+      'cancelling',
+      'journal',
+      'ownJournal',
+      'secretPayload',
+      'valuesExpired',
+    ),
+  }),
   /** A spec has a stored payload or outputs, or a value is uploaded, and the cluster has no value store. */
   noValueStore: record({ code: only('noValueStore') }),
   /** The cluster was restored or recovered, and its leader has not yet given it a folder to write to. */

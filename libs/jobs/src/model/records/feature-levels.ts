@@ -171,6 +171,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 16,
     starts: [
       'new values are encrypted in the value store',
+      'timed pauses of queues, and corrected payloads',
       'a finished attempt keeps the last value of its progress',
       'unique keys that stay taken after their job has ended',
       'keep policies of jobs, and limits on how many finished jobs a queue keeps',

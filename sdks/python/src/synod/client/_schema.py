@@ -339,6 +339,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "outdated": Field("outdated", "bool"),
         "handler": Field("handler", "string", has_presence=True),
         "needs_attention": Field("needsAttention", "bool"),
+        "oldest_first": Field("oldestFirst", "bool"),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),
@@ -362,6 +363,10 @@ FIELDS: dict[str, dict[str, Field]] = {
         "priority": Field("priority", "int32", has_presence=True),
         "queue": Field("queue", "string"),
         "delay": Field("delayMs", "duration", has_presence=True),
+        "payload": Field("payload", "bytes", has_presence=True),
+        "payload_ref": Field("payloadRef", "ValueRef", has_presence=True),
+        "fresh": Field("fresh", "bool"),
+        "fencing_token": Field("fencingToken", "int64", has_presence=True),
     },
     "DeleteOptions": {
         "if_revision": Field("ifRevision", "int64"),
@@ -941,6 +946,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "fair_share": Field("fairShare", "float", has_presence=True),
         "jobs_to_reindex": Field("jobsToReindex", "int32", has_presence=True),
         "set": Field("set", "string", has_presence=True),
+        "paused_until": Field("pausedUntilMs", "time", has_presence=True),
         "kept_succeeded": Field("keptSucceeded", "int32", has_presence=True),
         "kept_failed": Field("keptFailed", "int32", has_presence=True),
         "ready_with_priority": Field("readyWithPriority", "int32", has_presence=True),

@@ -27,7 +27,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "startToCloseTimeoutMs": {"min": 0, "max": 4233600000, "unit": "ms"},
         "killGraceMs": {"min": 0, "max": 3600000, "unit": "ms"},
         "maxLostAttempts": {"min": 1, "max": 1000, "allowsZero": True},
-        "priority": {"min": -1000, "max": 1000},
+        "priority": {"min": -2097152, "max": 2097152},
         "delayMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "scheduleToStartTimeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "retry": {"message": "RetryPolicy"},

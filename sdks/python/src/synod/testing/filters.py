@@ -26,7 +26,7 @@ _CONDITIONS: Mapping[str, Callable[[Job, Any], bool]] = {
     "outdated": lambda job, _: False,
 }
 # `InMemoryCleanUps` applies `needs_attention`, because a `Job` doesn't say which messages were sent to its key.
-_SUPPORTED = {*_CONDITIONS, "needs_attention", "page_size", "view"}
+_SUPPORTED = {*_CONDITIONS, "needs_attention", "oldest_first", "page_size", "view"}
 _SELECTING_CHILDREN = ("parent", "child_jobs", "awaiting_signal", "needs_attention")
 
 

@@ -98,7 +98,7 @@ class InMemoryWorkflows(InMemoryJobs):
             return replace(job, parts=self._parts_of(job_id)) if job_id in self._children else job
 
     def matching(self, options: ListOptions) -> list[Job]:
-        """Returns the children or the called jobs of `parent` in their order, and other jobs newest first."""
+        """Returns the children or the called jobs of `parent` in their order, and other jobs by their age."""
         check_filter(options)
         with self._lock:
             if parent := options.get("parent"):
@@ -107,7 +107,7 @@ class InMemoryWorkflows(InMemoryJobs):
                 for root in [job.job_id for job in self._jobs.values() if job.parent is None]:
                     self._begin(root)
             found = [self.get(job_id) for job_id in list(self._jobs) if self.is_match(job_id, options)]
-        return found if parent else found[::-1]
+        return found if parent or options.get("oldest_first") else found[::-1]
 
     def is_match(self, job_id: str, options: Mapping[str, Any]) -> bool:
         job = self._jobs[job_id]

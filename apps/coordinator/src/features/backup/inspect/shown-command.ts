@@ -19,6 +19,15 @@ export function commandWithoutSecrets(command: Command): Command {
         ...(corrected && { corrected: withoutSecrets(corrected) }),
       };
     }
+    case 'changeJob': {
+      // The command doesn't say whether the job's payload is secret, so every new payload is masked.
+      const { correction, ended } = command;
+      return {
+        ...command,
+        ...(correction && { correction: { ...correction, payload: SECRET_MASK } }),
+        ...(ended && { ended: jobWithoutSecrets(ended) }),
+      };
+    }
     case 'writeJournal':
       return { ...command, writes: command.writes.map((write) => ({ ...write, entry: maskedEntry(write.entry) })) };
     case 'signalHandler':

@@ -20,7 +20,7 @@ describe('checking the text of a job file', () => {
   });
 
   it('reports each mistake with its line, and returns nothing to submit', async () => {
-    const response = await checkResponse('- exec: [a]\n- {exec: [b], priority: 5000}\n- {exec: [c], queu: x}');
+    const response = await checkResponse('- exec: [a]\n- {exec: [b], priority: 5000000}\n- {exec: [c], queu: x}');
     expect(response.problems?.map(({ line }) => line)).toEqual([2, 3]);
     expect(response.jobs).toBeUndefined();
   });

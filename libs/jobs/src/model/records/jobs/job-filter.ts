@@ -1,3 +1,4 @@
+import { compareText } from '../../../collections/compare.js';
 import type { JobId, JobRecord, JobState } from './job.js';
 import { needsAttention, type AttentionFields } from './needs-attention.js';
 import { containsText } from './text-search.js';
@@ -44,6 +45,13 @@ export interface JobFilter {
   readonly sinceMs?: number;
   /** Matches jobs that were submitted before this time. */
   readonly untilMs?: number;
+  /** Reverses the order of a list. Its cursor, `beforeJobId`, then excludes that job and the older ones. */
+  readonly oldestFirst?: boolean;
+}
+
+/** Returns a comparator that sorts job ids as a list with this filter does. */
+export function listOrder({ oldestFirst }: Pick<JobFilter, 'oldestFirst'>): (left: JobId, right: JobId) => number {
+  return oldestFirst ? compareText : (left, right) => compareText(right, left);
 }
 
 /** The fields of a job that filters read. */

@@ -292,7 +292,7 @@ const releasedSpec = record({
    * default, and a policy that is set on the job's queue overrides it.
    */
   ownPlacement: optional(only(true)),
-  /** Jobs with a higher priority are assigned first. -1,000 to 1,000, default 0. */
+  /** Jobs with a higher priority are assigned first. -2,097,152 to 2,097,152, default 0. */
   priority: optional(integer),
   /** How long after its submission the job may start at the earliest. Cannot be combined with `runAtMs`. */
   delayMs: optional(count),

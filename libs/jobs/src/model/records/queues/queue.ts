@@ -74,6 +74,8 @@ export interface QueueRecord {
   /** While a queue is paused, none of its jobs is assigned. Running jobs continue. */
   readonly paused: boolean;
   readonly pauseReason: string;
+  /** The end of the queue's timed pause, during which no job is assigned either. It is independent of `paused`. */
+  readonly pausedUntilMs?: number;
   /** Increases with each change to the settings. 0 if the queue has no settings. */
   readonly revision: number;
   /**
@@ -100,3 +102,8 @@ export interface QueueRecord {
 
 /** The reason why no more jobs of a queue may be assigned now. */
 export type QueueBlock = 'queuePaused' | 'queueFull' | 'rateLimited' | 'queueReindexing';
+
+/** Whether the queue has a manual or a timed pause. */
+export function isPaused(queue: QueueRecord | undefined): boolean {
+  return queue?.paused === true || queue?.pausedUntilMs !== undefined;
+}

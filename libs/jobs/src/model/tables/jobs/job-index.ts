@@ -146,7 +146,7 @@ export class JobIndex {
     else this.attention.remove(job.handle);
   }
 
-  /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
+  /** Finds matching jobs, in the filter's order, from the cursor on. Scans at most `maxScanned` jobs. */
   find(
     filter: JobFilter,
     beforeJobId: JobId | undefined,
@@ -159,9 +159,12 @@ export class JobIndex {
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let scanned = 0;
     let lastPack: JobPack | undefined;
-    for (const handle of this.candidates(filter, this.endOf(filter, before, timeResetSlot))) {
+    const candidates = filter.oldestFirst
+      ? this.oldestCandidates(filter, before, timeResetSlot)
+      : this.candidates(filter, this.endOf(filter, before, timeResetSlot));
+    for (const handle of candidates) {
       const job = filter.text === undefined ? this.store.fieldsOf(handle) : this.store.peek(handle);
-      if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
+      if (!filter.oldestFirst && job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
       scanned += filter.text === undefined ? 1 : textSearchCost(job.spec.task);
       const { pack } = this.store.pageOf(handle);
@@ -178,6 +181,33 @@ export class JobIndex {
   private candidates(filter: JobFilter, end: JobOrder | undefined): Iterable<JobHandle> {
     if (filter.uniqueKey !== undefined) return this.uniqueKeys.candidates(filter.uniqueKey, end);
     return this.shortest(filter).descending(end && keyOfId(end));
+  }
+
+  /** Yields the jobs to scan for this filter that are newer than `after`, oldest first. */
+  private *oldestCandidates(
+    filter: JobFilter,
+    after: JobOrder | undefined,
+    timeResetSlot: number,
+  ): Iterable<JobHandle> {
+    const first =
+      after === undefined ? this.startOf(filter, timeResetSlot) : { slot: after.slot, index: after.index + 1 };
+    if (first === undefined) return;
+    const end = this.endOf(filter, undefined, timeResetSlot);
+    const handles =
+      filter.uniqueKey === undefined
+        ? this.shortest(filter).ascending(keyOfId(first))
+        : this.uniqueKeys.candidatesFrom(filter.uniqueKey, first);
+    for (const handle of handles) {
+      if (end !== undefined && !isOlder(this.store.handles.orderOf(handle), end)) return;
+      yield handle;
+    }
+  }
+
+  /** Returns where an oldest-first search starts, or undefined if all jobs are too old. After a reset of the time, any job may match. */
+  private startOf({ sinceMs }: JobFilter, timeResetSlot: number): JobOrder | undefined {
+    if (sinceMs === undefined || timeResetSlot > 0) return { slot: 0, index: 0 };
+    const first = this.all.firstThat((handle) => this.store.fieldsOf(handle).submittedAtMs >= sinceMs);
+    return first === undefined ? undefined : this.store.handles.orderOf(first);
   }
 
   /**

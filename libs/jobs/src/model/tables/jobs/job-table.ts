@@ -52,6 +52,8 @@ export interface Redefinition {
   readonly replacement?: { readonly origin: JobOrigin; readonly parts: ChildrenEntry | undefined };
   /** If true, the job keeps its place among the ready jobs. Its class, priority and limit key must then stay the same. */
   readonly keepsPlace?: boolean;
+  /** A new journal for a finished job. An unfinished job gets one through `replaceJournal`. */
+  readonly journal?: Journal | undefined;
 }
 
 /**
@@ -238,8 +240,8 @@ export class JobTable {
    * Gives a job another definition. The job leaves every index under its old definition, and enters every index under its
    * new one, so this method needn't know what has changed. Call it through `redefineJob`.
    */
-  redefine(job: JobEntry, { shared, replacement, keepsPlace = false }: Redefinition): void {
-    assert(job.activeAttempt === undefined, 'limits held by an attempt stay', () => job.jobId);
+  redefine(job: JobEntry, { shared, replacement, journal, keepsPlace = false }: Redefinition): void {
+    assert(job.activeAttempt === undefined || keepsPlace, 'limits held by an attempt stay', () => job.jobId);
     const queueBefore = this.queues.of(job);
     const isKeptFinished = FINAL_JOB_STATES.has(job.state) && !this.leaving.includes(job);
 
@@ -252,6 +254,7 @@ export class JobTable {
 
     job.redefine(shared, replacement?.origin);
     if (replacement !== undefined) job.parts = replacement.parts;
+    if (journal !== undefined) job.journal = journal;
 
     if (!keepsPlace) this.queues.of(job).moved(job, undefined, job.state);
     if (isKeptFinished) this.keepFinished(job);

@@ -58,6 +58,15 @@ export class JobsByUniqueKey {
     }
   }
 
+  /** Like {@link candidates}, but oldest first, beginning with `first`. */
+  *candidatesFrom(uniqueKey: string, first: JobOrder): IterableIterator<JobHandle> {
+    const hash = this.hashOf(uniqueKey);
+    for (const handle of this.jobs.ascending({ rank: hash, slot: first.slot, index: first.index })) {
+      if (this.hashes.get(handle) !== hash) return;
+      yield handle;
+    }
+  }
+
   private hashOf(uniqueKey: string): number {
     return this.lanes.begin(0).text(uniqueKey).finish().a;
   }

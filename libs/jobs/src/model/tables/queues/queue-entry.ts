@@ -187,7 +187,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
    */
   room(timeMs: number): { readonly room: number; readonly block: QueueBlock | undefined } {
     const { setup } = this;
-    if (setup?.paused) return { room: 0, block: 'queuePaused' };
+    if (setup?.paused || setup?.timedPause) return { room: 0, block: 'queuePaused' };
     if (this.unindexed !== undefined) return { room: 0, block: 'queueReindexing' };
     if (setup === undefined) return UNLIMITED;
     const { maxRunning } = setup.settings;
@@ -205,12 +205,13 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       queue: this.queue,
       settings: setup?.settings ?? NO_QUEUE_SETTINGS,
       paused: setup?.paused ?? false,
-      pauseReason: setup?.pauseReason ?? '',
+      pauseReason: (setup?.paused ? setup.pauseReason : setup?.timedPause?.reason) ?? '',
+      ...(setup?.timedPause && { pausedUntilMs: setup.timedPause.untilMs }),
       revision: setup?.revision ?? 0,
       counts: { ...this.counts, waiting: this.counts.waiting - this.runningParents },
       waitingForKey: this.keys?.waiting ?? 0,
       tokens,
-      nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,
+      nextTokenMs: tokens === 0 ? setup?.nextTokenMs : undefined,
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
       ...(this.readyWithPriority > 0 && { readyWithPriority: this.readyWithPriority }),
       ...(this.unindexed && { jobsToReindex: countInRange(this.readyOrActive, this.unindexed) }),

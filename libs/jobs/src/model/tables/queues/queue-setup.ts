@@ -1,6 +1,6 @@
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queues/queue.js';
 import type { QueueSettings } from '../../records/queues/queue.js';
-import { count, flag, text } from '../../../record-declarations/cells.js';
+import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { Row } from '../../rows/rows.js';
@@ -9,6 +9,10 @@ import type { Timed } from '../../../collections/timer-index.js';
 import { fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
 import type { BucketLevel } from './token-bucket.js';
 
+const timedPause = record({ untilMs: count, reason: text });
+/** A pause that ends by itself. It is independent of the manual pause, and doesn't change the queue's revision. */
+export type TimedPause = ValueOf<typeof timedPause>;
+
 const queueRow = record({
   queue: text,
   paused: flag,
@@ -16,6 +20,7 @@ const queueRow = record({
   revision: count,
   settings: queueSettings,
   bucket: record({ units: count, atMs: count }),
+  timedPause: added(timedPause, 'timedPause'),
 });
 /** The stored form of a queue. It omits the number of running jobs, which is computed from the jobs themselves. */
 export type QueueRow = ValueOf<typeof queueRow>;
@@ -26,6 +31,7 @@ const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
 export class QueueSetup extends Row implements Timed {
   paused = false;
   pauseReason = '';
+  timedPause: TimedPause | undefined = undefined;
   revision = 0;
   /** How full the token bucket of the queue's rate limit is. Unused if the queue has no rate limit. */
   bucket = EMPTY;
@@ -83,14 +89,19 @@ export class QueueSetup extends Row implements Timed {
    * The time at which the queue's rate limit lets the next job start. Undefined if a job may start now, or if the queue
    * has no rate limit.
    */
-  get nextDueMs(): number | undefined {
+  get nextTokenMs(): number | undefined {
     const { rate } = this.settings;
     return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
   }
 
+  /** When the queue's timer is due. A token is of no use before the end of a timed pause. */
+  get nextDueMs(): number | undefined {
+    return this.timedPause?.untilMs ?? this.nextTokenMs;
+  }
+
   toRow(): QueueRow {
-    const { queue, paused, pauseReason, revision, settings, bucket } = this;
-    return { queue, paused, pauseReason, revision, settings, bucket };
+    const { queue, paused, pauseReason, revision, settings, bucket, timedPause } = this;
+    return { queue, paused, pauseReason, revision, settings, bucket, ...(timedPause && { timedPause }) };
   }
 
   /** Rebuilds a queue's settings from their stored checkpoint row, as produced by `toRow`. */

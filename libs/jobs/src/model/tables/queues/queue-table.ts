@@ -11,7 +11,7 @@ import type { KeyLane, QueueUsage, SharingView } from './sharing.js';
 import type { ReadyClass } from './ready-view.js';
 import { QueueEntry } from './queue-entry.js';
 import { QueueSetup } from './queue-setup.js';
-import type { QueueRow } from './queue-setup.js';
+import type { QueueRow, TimedPause } from './queue-setup.js';
 import { fullBucket } from './token-bucket.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { TimerIndex } from '../../../collections/timer-index.js';
@@ -109,6 +109,16 @@ export class QueueTable implements SharingView {
     setup.paused = paused;
     setup.pauseReason = paused ? reason : '';
     this.changed(setup);
+  }
+
+  /** Sets or ends a timed pause. A queue that had nothing but this pause no longer counts as having settings. */
+  setTimedPause(entry: QueueEntry, timedPause: TimedPause | undefined, timeMs: number): void {
+    const setup = this.setUp(entry);
+    if (timedPause === undefined && setup.revision === 0) return this.reset(entry, timeMs);
+    setup.timedPause = timedPause;
+    setup.settle(timeMs, 0);
+    this.timers.set(setup, setup.nextDueMs);
+    this.rows.change(setup);
   }
 
   /** Removes the queue's settings and pause state. The caller must then call `reindexIfNeeded`. */

@@ -24,6 +24,7 @@ export interface ListJobsRequest {
   'outdated'?: (boolean) | undefined;
   'handler'?: (string) | undefined;
   'needsAttention'?: (boolean) | undefined;
+  'oldestFirst'?: (boolean) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
@@ -51,6 +52,7 @@ export interface ListJobsRequest__Output {
   'outdated': (boolean);
   'handler'?: (string);
   'needsAttention': (boolean);
+  'oldestFirst': (boolean);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";

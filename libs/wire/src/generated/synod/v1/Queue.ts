@@ -22,6 +22,7 @@ export interface Queue {
   'fairShare'?: (number | string) | undefined;
   'jobsToReindex'?: (number) | undefined;
   'set'?: (string) | undefined;
+  'pausedUntilMs'?: (number | string | Long) | undefined;
   'keptSucceeded'?: (number) | undefined;
   'keptFailed'?: (number) | undefined;
   'readyWithPriority'?: (number) | undefined;
@@ -33,6 +34,7 @@ export interface Queue {
   '_fairShare'?: "fairShare" | undefined;
   '_jobsToReindex'?: "jobsToReindex" | undefined;
   '_set'?: "set" | undefined;
+  '_pausedUntilMs'?: "pausedUntilMs" | undefined;
   '_keptSucceeded'?: "keptSucceeded" | undefined;
   '_keptFailed'?: "keptFailed" | undefined;
   '_readyWithPriority'?: "readyWithPriority" | undefined;
@@ -57,6 +59,7 @@ export interface Queue__Output {
   'fairShare'?: (number);
   'jobsToReindex'?: (number);
   'set'?: (string);
+  'pausedUntilMs'?: (string);
   'keptSucceeded'?: (number);
   'keptFailed'?: (number);
   'readyWithPriority'?: (number);
@@ -68,6 +71,7 @@ export interface Queue__Output {
   '_fairShare'?: "fairShare";
   '_jobsToReindex'?: "jobsToReindex";
   '_set'?: "set";
+  '_pausedUntilMs'?: "pausedUntilMs";
   '_keptSucceeded'?: "keptSucceeded";
   '_keptFailed'?: "keptFailed";
   '_readyWithPriority'?: "readyWithPriority";

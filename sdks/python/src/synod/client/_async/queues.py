@@ -1,13 +1,14 @@
 """The client's methods for queues."""
 
 from collections.abc import Sequence
+from datetime import timedelta
 
 from typing_extensions import Unpack
 
 from synod import models
 from synod.client._async.calls import AsyncCalls
 from synod.client._decode import decode
-from synod.client._encode import encode
+from synod.client._encode import encode, to_milliseconds
 from synod.client._request import Request, path_of
 
 
@@ -36,9 +37,16 @@ class AsyncQueues:
         """Remove a queue's settings. Its jobs stay."""
         await self._calls.send(Request("DELETE", path_of("queues", queue)))
 
-    async def pause(self, queue: str, *, reason: str = "") -> None:
-        """Stop starting the queue's jobs. Running jobs go on, and new ones are still accepted."""
-        await self._calls.send(Request("POST", path_of("queues", queue, ":pause"), {"reason": reason}))
+    async def pause(self, queue: str, *, reason: str = "", for_: timedelta | None = None) -> None:
+        """Stop starting the queue's jobs. Running jobs go on, and new ones are still accepted.
+
+        With `for_`, the pause ends by itself. Such a timed pause never ends a manual one, and never shortens another,
+        except that a duration of zero ends that one.
+        """
+        body: dict[str, object] = {"reason": reason}
+        if for_ is not None:
+            body["forMs"] = to_milliseconds(for_, "for_")
+        await self._calls.send(Request("POST", path_of("queues", queue, ":pause"), body))
 
     async def resume(self, queue: str) -> None:
         """Let a paused queue start jobs again."""

@@ -30,6 +30,7 @@ from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
+from synod.client._large_payloads import checked_large_payload, is_large
 from synod.client._own_duplicate import warn_if_own_job
 from synod.client._progress import Progress, ProgressReader
 from synod.client._request import (
@@ -46,6 +47,7 @@ from synod.client._settings import header_value, resolve_settings
 from synod.client._submission_warnings import warn_of_submission
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
+from synod.errors import InvalidArgumentError
 from synod.hooks.submissions import with_submit_middleware
 
 Result = TypeVar("Result", default=Any)
@@ -305,9 +307,28 @@ class Client:
             decoder=decoder_of(job_id),
         )
 
-    def change(self, job_id: str, **changes: Unpack[models.ChangeOptions]) -> None:
-        """Change the `priority`, `queue` or `delay` of a job that no worker has yet."""
-        self._calls.send_patiently(Request("PATCH", path_of("jobs", job_id), encode("ChangeOptions", changes)))
+    def change(self, job_id: str, *, json: object = OMITTED, **changes: Unpack[models.ChangeOptions]) -> None:
+        """Change the `priority`, `queue`, `delay` or payload of a job that no worker has.
+
+        Give a new payload as a value in `json`, or as bytes in `payload`. A finished job uses it when it is retried.
+        A job that has recorded durable steps needs `fresh=True`, and then runs them all again.
+        """
+        if json is not OMITTED:
+            if changes.get("payload") is not None:
+                raise InvalidArgumentError.for_field("json", "give either json or payload, not both")
+            changes["payload"] = json_text(json, "json", "a changed job").encode()
+        large = changes.pop("payload") if is_large(changes.get("payload")) else None
+        body = encode("ChangeOptions", changes)
+        if large is not None:
+            # The job is read first, because a secret payload must never reach the value store.
+            task = (self.get(job_id)).spec.get("handler")
+            if task is None:
+                raise InvalidArgumentError.for_field("payload", f"is given for job {job_id}, which has no handler")
+            corrected = {**task, "payload": large, "payload_ref": changes.get("payload_ref")}
+            body["payloadRef"] = checked_large_payload(corrected, "payload")
+        # A resent request could empty the journal again, after the job has recorded new steps.
+        send = self._calls.send_once if changes.get("fresh") else self._calls.send_patiently
+        send(Request("PATCH", path_of("jobs", job_id), body))
 
     def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
         """Delete a finished job with its payload, its output and its child jobs. Its idempotency key stays in force.

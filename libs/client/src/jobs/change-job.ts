@@ -1,0 +1,67 @@
+import { callUnary } from '@synod/rpc';
+import { PAYLOAD_MAX_BYTES } from '@synod/wire';
+import type { CallOptions, Calls } from '../connection/calls.js';
+import { checked, invalid, unknownField } from '../convert/checks.js';
+import { detachLargePayloads, refOf } from '../stored-values/large-payloads.js';
+import { uploadPayloads } from '../stored-values/transfers.js';
+import { jsonText } from '../values/write-json.js';
+import { getJob } from './jobs.js';
+
+export interface JobChange {
+  readonly priority?: number;
+  readonly queue?: string;
+  /** The new delay, counted from now. It replaces the job's start time or the wait for its next retry. 0 ends the wait. */
+  readonly delayMs?: number;
+  /** The handler's new payload, as bytes. A large one goes to the value store, and a secret one stays secret. */
+  readonly payload?: Uint8Array;
+  /** The handler's new payload, as a value that is sent as JSON. */
+  readonly json?: unknown;
+  /** Empties the job's journal, so that its durable steps run again. A job that has any needs this for a new payload. */
+  readonly fresh?: boolean;
+  /** With its `context.fencingToken`, a running handler can change the payload for its job's later attempts. */
+  readonly fencingToken?: string;
+  /** If set, the call rejects with `aborted` unless the job has this revision. */
+  readonly ifRevision?: number;
+}
+
+/** The job's payload may be secret, so no warning quotes the new one. */
+const NEW_PAYLOAD = { name: 'payload', owner: 'a changed job', isSecret: true };
+
+export async function changeJob(calls: Calls, jobId: string, change: CallOptions & JobChange): Promise<void> {
+  const { ifRevision = 0, priority, queue, delayMs, payload, json, fresh, fencingToken, ...options } = change;
+  if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
+  checked('ChangeJobRequest', { delayMs, fresh });
+  if (fencingToken !== undefined && !/^\d{1,20}$/.test(fencingToken))
+    throw invalid('fencingToken', 'is not a fencing token: give context.fencingToken');
+  const bytes = payloadBytes(payload, json);
+  const request = {
+    jobId,
+    ifRevision,
+    ...(priority !== undefined && { priority }),
+    queue: queue ?? '',
+    ...(delayMs !== undefined && { delayMs }),
+    ...(bytes && (await inlineOrUpload(calls, jobId, bytes, options))),
+    ...(fresh && { fresh }),
+    ...(fencingToken && { fencingToken }),
+  };
+  // A resent request could empty the journal again, after the job has recorded new steps.
+  const send = fresh ? 'changeOnce' : 'change';
+  await calls[send](({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
+}
+
+function payloadBytes(payload: Uint8Array | undefined, json: unknown): Uint8Array | undefined {
+  if (payload === undefined) return json === undefined ? undefined : Buffer.from(jsonText(json, NEW_PAYLOAD, 'json'));
+  if (json !== undefined) throw invalid('json', 'excludes `payload`: give one of them');
+  if (!ArrayBuffer.isView(payload)) throw invalid('payload', 'takes bytes: give any other value as `json`');
+  return payload;
+}
+
+/** Reads the job before an upload, because a secret payload must never reach the value store. */
+async function inlineOrUpload(calls: Calls, jobId: string, payload: Uint8Array, options: CallOptions) {
+  if (payload.length <= PAYLOAD_MAX_BYTES) return { payload };
+  const { spec } = await getJob(calls, jobId, options);
+  if (spec.handler === undefined) throw invalid('payload', `is given for job ${jobId}, which has no handler`);
+  const { handler, secretPayload = false } = spec.handler;
+  await uploadPayloads(calls, detachLargePayloads([{ handler: { handler, secretPayload, payload } }]), options);
+  return { payloadRef: refOf(payload) };
+}
