@@ -60,7 +60,8 @@ class Project(Harness):
         token = publisher.set(messages.append)
         task_ids = [self.send(name) for name in names]
         publisher.reset(token)
-        self.client.submit_many([message.job_spec() for message in messages])
+        for start in range(0, len(messages), BACKLOG):
+            self.client.submit_many([message.job_spec() for message in messages[start : start + BACKLOG]])
         return task_ids
 
     def run_sender(self, code: str, **variables: str) -> None:
