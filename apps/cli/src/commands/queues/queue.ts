@@ -99,7 +99,7 @@ function queueText(queue: Queue): string {
   const why = queue.pauseReason === '' ? '' : ` (${queue.pauseReason})`;
   const lines: [string, string][] = [
     ['queue', queue.queue],
-    ['state', stateOf(queue) + why],
+    ['state', queue.paused || queue.pausedUntilMs !== undefined ? stateOf(queue) + why : stateOf(queue)],
     ['running', runningText(queue)],
     [
       'ready',

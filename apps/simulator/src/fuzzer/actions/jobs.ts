@@ -60,22 +60,14 @@ export const JOB_ACTIONS: ActionTypes = {
     return { jobId: situation.dice.chance(0.8) ? job.jobId : nameOfChild(situation, job), spec };
   }),
 
-  changeJob: rpcAction('changeJob', 4, (situation) => ({ jobId: jobOrChild(situation, (job) => !isFinished(job)) })),
+  changeJob: rpcAction('changeJob', 4, (situation) => ({
+    jobId: jobOrChild(situation, (job) => !isFinished(job)),
+    payloadRef: undefined,
+  })),
 
-  correctPayload: rpcAction('changeJob', ifAnyJob(hasOwnPayload, 3), (situation) => {
-    const job = someJob(situation, hasOwnPayload);
-    const attempt = job?.attempts.at(-1);
-    const isOwn = attempt !== undefined && situation.dice.chance(attempt.end === undefined ? 0.9 : 0.1);
-    const { payload = '', payloadRef } = drawMessage(situation, 'HandlerTask');
-    return {
-      jobId: idOf(job),
-      ...(situation.dice.chance(0.8) && { priority: undefined, queue: undefined, delayMs: undefined }),
-      payload: payloadRef ? undefined : payload,
-      payloadRef,
-      fresh: situation.dice.chance(isOwn ? 0.1 : 0.7),
-      fencingToken: isOwn ? fencingTokenToString(attempt.fencingToken) : undefined,
-    };
-  }),
+  correctPendingPayload: correction(({ state }) => state === 'waiting' || state === 'ready', 2),
+  correctRunningPayload: correction(({ state }) => state === 'assigned' || state === 'running', 3),
+  correctFinishedPayload: correction(isFinished, 2),
 
   deleteJob: rpcAction('deleteJob', ifAnyJob(isFinished, 1), (situation) => ({
     jobId: idOf(someJob(situation, isFinished)),
@@ -92,6 +84,24 @@ export const JOB_ACTIONS: ActionTypes = {
     return { jobId: `${job === undefined ? idOf(job) : nameOfChild(situation, job)}.${name}` };
   }),
 };
+
+/** An action that gives a new payload to a handler job in one of the selected states. */
+function correction(isSelected: (job: JobRecord) => boolean, weight: number) {
+  const suits = (job: JobRecord): boolean => hasOwnPayload(job) && isSelected(job);
+  return rpcAction('changeJob', ifAnyJob(suits, weight), (situation, { payloadRef }) => {
+    const job = someJob(situation, suits);
+    const attempt = job?.attempts.at(-1);
+    const isOwn = attempt !== undefined && situation.dice.chance(attempt.end === undefined ? 0.9 : 0.1);
+    const { payload = '' } = drawMessage(situation, 'HandlerTask');
+    return {
+      jobId: idOf(job),
+      ...(situation.dice.chance(0.8) && { priority: undefined, queue: undefined, delayMs: undefined }),
+      payload: payloadRef ? undefined : payload,
+      fresh: situation.dice.chance(isOwn ? 0.1 : 0.7),
+      fencingToken: isOwn ? fencingTokenToString(attempt.fencingToken) : undefined,
+    };
+  });
+}
 
 function hasOwnPayload({ part, parts, calledBy, spec }: JobRecord): boolean {
   return spec.task.kind === 'handler' && (part ?? parts ?? calledBy) === undefined;
