@@ -153,6 +153,9 @@ const OPTIONS = {
   uniqueKey: 'index',
   onDuplicate: 'replace',
   maxDelayMs: 3_600_000,
+  uniqueForMs: 86_400_000,
+  consumer: true,
+  keep: { succeeded: { forMs: 0 }, failed: { maxJobs: 0, maxAgeMs: 60_000 }, cancelled: {}, freesKey: true },
   cleanUpTimeoutMs: 600_000,
   onFailure: { exec: { command: 'mail', args: [] } },
   array: { size: 9, maxRunning: 2, maxFailed: 1 },
@@ -180,6 +183,8 @@ const SETTINGS = {
   maxPriority: 0,
   keepSucceededMs: 0,
   keepFailedMs: 86_400_000,
+  keepSucceededJobs: 0,
+  keepFailedJobs: 100,
 };
 const RULES = {
   overlap: 'allowAll' as const,

@@ -140,8 +140,10 @@ export function fieldsOf(message: string, value: object, own: Readonly<Record<st
   );
 }
 
-function isSet({ optional }: FieldShape, value: unknown): boolean {
+function isSet({ optional, type }: FieldShape, value: unknown): boolean {
   if (value === undefined || value === '') return false;
+  // An empty policy makes its queue count the job, and an empty rule overrides the worker's.
+  if (type === 'KeepPolicy' || type === 'KeepRule') return true;
   if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
   return optional || value !== 0;
 }

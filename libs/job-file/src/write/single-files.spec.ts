@@ -30,6 +30,7 @@ const JOB = {
   delayMs: '0',
   scheduleToStartTimeoutMs: '0',
   maxDelayMs: '0',
+  uniqueForMs: '0',
   cleanUpTimeoutMs: '0',
 };
 const EXEC = {
