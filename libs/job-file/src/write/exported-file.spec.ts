@@ -25,6 +25,9 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   share: undefined,
   fairShare: undefined,
   jobsToReindex: undefined,
+  keptSucceeded: undefined,
+  keptFailed: undefined,
+  readyWithPriority: undefined,
   ...more,
 });
 
