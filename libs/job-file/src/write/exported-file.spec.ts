@@ -11,6 +11,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   settings,
   paused: false,
   pauseReason: '',
+  pausedUntilMs: undefined,
   set: undefined,
   revision: 1,
   waiting: 0,
