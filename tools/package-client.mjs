@@ -19,13 +19,15 @@ const packages = join(ROOT, 'dist/packages');
 const staging = join(packages, '.staging-client');
 const target = join(staging, 'package');
 const ENTRIES = ['index', 'testing'];
+/** The entry points that need another package, with that package's name. */
+const INTEGRATIONS = { opentelemetry: '@opentelemetry/api', bullmq: 'bullmq' };
 const CLUSTER_RULES = "export { clusterRules } from './testing/cluster-rules.ts';";
 
 rmSync(staging, { recursive: true, force: true });
 mkdirSync(target, { recursive: true });
 try {
   const metafile = await bundleCode();
-  await buildOpenTelemetry();
+  for (const [name, peer] of Object.entries(INTEGRATIONS)) await buildIntegration(name, peer);
   checkBundlable();
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
@@ -70,10 +72,12 @@ function manifest() {
       '.': entry('index'),
       './testing': entry('testing'),
       './opentelemetry': entry('opentelemetry'),
+      './bullmq': entry('bullmq'),
       './package.json': './package.json',
     },
-    peerDependencies: { '@opentelemetry/api': '^1.4.0' },
-    peerDependenciesMeta: { '@opentelemetry/api': { optional: true } },
+    // A narrower range of bullmq would keep npm from installing the client beside BullMQ 5. `useSynod` checks the version.
+    peerDependencies: { '@opentelemetry/api': '^1.4.0', bullmq: '*' },
+    peerDependenciesMeta: { '@opentelemetry/api': { optional: true }, bullmq: { optional: true } },
   };
 }
 
@@ -142,10 +146,10 @@ function writeEntryPoint(name, setUp = '') {
 }
 
 /**
- * Builds the `opentelemetry` entry point apart from the rest, so that only its users need `@opentelemetry/api`. That
- * package is not bundled, because spans must go through the program's own copy.
+ * Builds an entry point apart from the rest, so that only its users need the package `peer`. That package is not
+ * bundled, because the entry point must work on the program's own copy.
  */
-async function buildOpenTelemetry() {
+async function buildIntegration(name, peer) {
   for (const [format, end] of [
     ['esm', 'js'],
     ['cjs', 'cjs'],
@@ -153,18 +157,18 @@ async function buildOpenTelemetry() {
     const mainEntryPoint = {
       name: 'main-entry-point',
       setup(build) {
-        build.onResolve({ filter: /^\.\/index\.js$/ }, () => ({ path: `./index.${end}`, external: true }));
+        build.onResolve({ filter: /^(\.\.?\/)+index\.js$/ }, () => ({ path: `./index.${end}`, external: true }));
       },
     };
     await build({
-      entryPoints: [join(source, 'src/opentelemetry.ts')],
-      outfile: join(target, `opentelemetry.${end}`),
+      entryPoints: [join(source, `src/${name}.ts`)],
+      outfile: join(target, `${name}.${end}`),
       absWorkingDir: ROOT,
       bundle: true,
       platform: 'node',
       format,
       target: 'node20',
-      external: ['@opentelemetry/api'],
+      external: [peer],
       plugins: [mainEntryPoint],
       logLevel: 'warning',
     });
@@ -208,7 +212,7 @@ function bundleTypes() {
     },
     files: [
       'client/src/testing.ts',
-      'client/src/opentelemetry.ts',
+      ...Object.keys(INTEGRATIONS).map((name) => `client/src/${name}.ts`),
       'client/src/index.ts',
       'base/src/index.ts',
       'rpc/src/index.ts',
@@ -260,7 +264,7 @@ function bundleTypes() {
   copyFileSync(out, join(target, 'index.d.cts'));
   // The declarations of the other entry points must import their types from the main one. If two files declared a
   // class, TypeScript would treat the two as incompatible types.
-  for (const name of ['testing', 'opentelemetry']) {
+  for (const name of ['testing', ...Object.keys(INTEGRATIONS)]) {
     const declarations = readFileSync(join(emitted, `client/src/${name}.d.ts`), 'utf8');
     for (const [end, index] of [
       ['ts', './index.js'],

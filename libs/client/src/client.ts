@@ -155,6 +155,8 @@ export interface SubmitOptions extends CallOptions {
 }
 
 export interface CancelOptions extends CallOptions {
+  /** If set, the call rejects with `aborted` unless the job has this revision, as it has until it changes or starts. */
+  readonly ifRevision?: number;
   readonly reason?: string;
   /** If true, a job with `cleanUpTimeoutMs` doesn't clean up, or stops doing so, and its attempt gets no grace period. */
   readonly force?: boolean | undefined;
@@ -433,11 +435,12 @@ export class SynodClient {
    */
   async cancel(
     jobId: string,
-    { reason = '', force, ...options }: CancelOptions = {},
+    { reason = '', force, ifRevision, ...options }: CancelOptions = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
-    checked('CancelJobRequest', { force });
+    checked('CancelJobRequest', { force, ifRevision });
+    const request = { jobId, reason, ...(force && { force }), ...(ifRevision && { ifRevision }) };
     const { alreadyFinal } = await this.calls.withFailover(
-      ({ jobs }, once) => callUnary(jobs, 'cancelJob', { jobId, reason, ...(force && { force }) }, once),
+      ({ jobs }, once) => callUnary(jobs, 'cancelJob', request, once),
       options,
     );
     return { alreadyFinal };
@@ -644,7 +647,12 @@ export class SynodClient {
    * coordinator. Rejects with `outOfRange` if the cursor is too old.
    */
   async *watchEvents(options: WatchOptions = {}): AsyncGenerator<JobEvent, void, undefined> {
-    for await (const step of watch(this.calls, options)) yield* step.events;
+    let { onStart } = options;
+    for await (const step of watch(this.calls, options)) {
+      onStart?.();
+      onStart = undefined;
+      yield* step.events;
+    }
   }
 
   /**

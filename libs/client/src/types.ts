@@ -18,6 +18,8 @@ export type HandlerJob<Result = unknown> = JobOptions & {
 };
 
 export interface WatchOptions {
+  /** Called once, when the watch is established. Whatever happens after that is delivered. */
+  readonly onStart?: (() => void) | undefined;
   /** Resumes after the event with this cursor. By default, the watch starts from now. */
   readonly cursor?: string;
   /** Only events for these jobs, at most 1,000. Defaults to all jobs. */

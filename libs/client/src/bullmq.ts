@@ -1,0 +1,34 @@
+// The package builds this entry point apart from the rest, because only it needs `bullmq`. So this file and the folder
+// `bullmq` may import the client only through `index.js`.
+import * as installedBullmq from 'bullmq';
+import { createBackend } from './bullmq/backend.js';
+import { Connection } from './bullmq/connection.js';
+import { installHooks } from './bullmq/hooks.js';
+import type { SynodClientOptions } from './index.js';
+
+/** How a BullMQ program reaches the cluster. `token` needs the role `submitter`, or `operator` to configure queues. */
+export interface UseSynodOptions extends SynodClientOptions {
+  /** A token with the role `worker`, for each `Worker`. Defaults to `SYNOD_WORKER_TOKEN`, or else to `token`. */
+  readonly workerToken?: string | undefined;
+  /**
+   * Lets the cluster assign short jobs in advance, as for a `SynodWorker`. A job may then start before the previous
+   * job's `completed` event. Defaults to false.
+   */
+  readonly prefetch?: boolean | undefined;
+  /** The copy of the module `bullmq` to redirect, if the program has several. Defaults to the one that this package finds. */
+  readonly bullmq?: object | undefined;
+}
+
+/**
+ * Makes every `Queue`, `Worker`, `QueueEvents` and `FlowProducer` that this process creates from now on use Synod instead
+ * of Redis. Their option `connection` is ignored. Needs BullMQ 6.
+ */
+export function useSynod({ bullmq = installedBullmq, ...options }: UseSynodOptions = {}): void {
+  const library = bullmq as typeof installedBullmq;
+  if (typeof library.setDefaultBackendFactory !== 'function') {
+    throw new TypeError('useSynod() needs BullMQ 6, which has pluggable backends: upgrade the package bullmq');
+  }
+  const connection = new Connection(options);
+  installHooks(library);
+  library.setDefaultBackendFactory((name, settings, role) => createBackend(connection, name, settings, role));
+}

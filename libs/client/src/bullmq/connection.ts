@@ -1,0 +1,29 @@
+import { SynodClient, type SynodClientOptions } from '../index.js';
+import { ActiveJobs } from './worker/active-job.js';
+
+export interface ConnectionOptions extends SynodClientOptions {
+  readonly workerToken?: string | undefined;
+  readonly prefetch?: boolean | undefined;
+}
+
+/** What the backends of one `useSynod` call share. The client is closed together with the last of them. */
+export class Connection {
+  readonly activeJobs = new ActiveJobs();
+  private client: SynodClient | undefined;
+  private users = 0;
+
+  constructor(readonly options: ConnectionOptions) {}
+
+  acquire(): SynodClient {
+    this.client ??= new SynodClient(this.options);
+    this.users += 1;
+    return this.client;
+  }
+
+  release(): void {
+    this.users -= 1;
+    if (this.users > 0) return;
+    this.client?.close();
+    this.client = undefined;
+  }
+}

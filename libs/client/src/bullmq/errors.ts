@@ -1,0 +1,57 @@
+import { SynodClientError, type SynodClientErrorCode } from '../index.js';
+
+/** Throws the error for a part of BullMQ that this backend doesn't have. */
+export function refuse(what: string, alternative: string): never {
+  throw Object.assign(new Error(`${what} is not supported on Synod: ${alternative}`), { code: 'SYNOD_UNSUPPORTED' });
+}
+
+const warned = new Set<string>();
+
+/** Warns once that something works differently than on Redis. `message` must not vary with the job. */
+export function warn(message: string): void {
+  if (warned.has(message)) return;
+  warned.add(message);
+  process.emitWarning(message, { type: 'SynodWarning', code: 'SYNOD_BULLMQ_DIFFERS' });
+}
+
+export function hasCode(error: unknown, ...codes: SynodClientErrorCode[]): error is SynodClientError {
+  return error instanceof SynodClientError && codes.includes(error.code);
+}
+
+/** Returns a rejection handler that turns errors with these codes into `undefined`. */
+export function ignoring(...codes: SynodClientErrorCode[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!hasCode(error, ...codes)) throw error;
+  };
+}
+
+const MAX_CONFLICTS = 20;
+
+/** Repeats a read and its conditional write while somebody else changes the same thing in between. */
+export async function retryOnConflict<Result>(change: () => Promise<Result>): Promise<Result> {
+  for (let conflicts = 0; ; conflicts += 1) {
+    try {
+      return await change();
+    } catch (error) {
+      if (!hasCode(error, 'aborted') || conflicts === MAX_CONFLICTS) throw error;
+    }
+  }
+}
+
+// Programs recognize the following errors by the texts and codes that BullMQ's own backends give them.
+
+export function missingJob(id: string, command: string): Error {
+  return Object.assign(new Error(`Missing key for job ${id}. ${command}`), { code: -1 });
+}
+
+export function missingLock(id: string, command: string): Error {
+  return Object.assign(new Error(`Missing lock for job ${id}. ${command}`), { code: -2 });
+}
+
+export function wrongState(id: string, state: string, command: string): Error {
+  return Object.assign(new Error(`Job ${id} is not in the ${state} state. ${command}`), { code: -3 });
+}
+
+export function connectionClosed(): Error {
+  return new Error('Connection is closed.');
+}

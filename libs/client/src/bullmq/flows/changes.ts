@@ -1,0 +1,50 @@
+import { isFinal, type Job } from '../../index.js';
+import { ignoring, refuse } from '../errors.js';
+import { getRecord } from '../jobs/find.js';
+import type { Scope } from '../scope.js';
+
+/** Removes a whole flow. Returns false, and removes nothing, if one of its jobs is active. */
+export async function removeFlow(scope: Scope, flowId: string): Promise<boolean> {
+  const flow = await getRecord(scope, flowId);
+  if (flow?.parts?.running) return false;
+  if (flow && !isFinal(flow.state)) {
+    await scope.client.cancel(flowId, { force: true });
+    await scope.client.wait(flowId);
+  }
+  await scope.client.delete(flowId, { immediate: true }).catch(ignoring('notFound'));
+  return true;
+}
+
+/**
+ * Returns the flows of unfinished jobs that are to be removed. BullMQ removes a parent of the same queue together with
+ * its last child, and then nothing is left of the flow. Any other case would change a flow, and is refused.
+ */
+export async function flowsEmptiedBy(scope: Scope, jobs: readonly Job[]): Promise<ReadonlySet<string>> {
+  const jobIds = new Set(jobs.map(({ jobId }) => jobId));
+  const flowIds = new Set(jobs.flatMap(({ parent }) => parent ?? []));
+  for (const flowId of flowIds) {
+    const { spec, parts } = await scope.client.get(flowId);
+    const goesOn = parts?.steps.some(
+      ({ state, jobId }) => (state === 'ready' || state === 'running') && !jobIds.has(jobId),
+    );
+    if (goesOn || spec.queue !== scope.queue) refuse('Removing a part of a flow', "remove the flow's root first");
+  }
+  return flowIds;
+}
+
+/** A workflow's retry also repeats the steps downstream, while BullMQ never runs a completed parent again. */
+export async function checkRetryInFlow({ client }: Scope, { parent = '', part = '' }: Job): Promise<void> {
+  const { state, parts } = await client.get(parent);
+  if (!isFinal(state))
+    refuse(
+      'Retrying a job while its flow is running',
+      'give the job attempts, or retry it when the other jobs have ended',
+    );
+  const repeated = new Set([part]);
+  // A flow's steps are listed with the children before their parents.
+  for (const step of parts?.steps ?? []) {
+    if (!Object.keys(step.needs).some((name) => repeated.has(name))) continue;
+    if (step.state === 'succeeded') refuse('Retrying a job whose parent has completed', 'add it again as a new job');
+    repeated.add(step.name);
+  }
+}

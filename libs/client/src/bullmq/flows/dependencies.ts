@@ -1,0 +1,118 @@
+import type { DependencyOpts, IQueueBackend } from 'bullmq';
+import type { Job } from '../../index.js';
+import { warn } from '../errors.js';
+import type { Child } from '../jobs/envelope.js';
+import { findJob, getRecord, readEnvelope } from '../jobs/find.js';
+import { readJson, readResult } from '../jobs/read.js';
+import { mapInParallel, rangeOf } from '../lists.js';
+import type { Scope } from '../scope.js';
+
+const DEFAULT_PAGE_SIZE = 20;
+const KIND_OF_FAILURE = { wait: 'unprocessed', failParent: 'failed', ignore: 'ignored', removeDependency: 'removed' };
+
+interface Dependency extends Child {
+  readonly kind: string;
+  readonly job: Job;
+}
+
+async function readDependencies(scope: Scope, id: string): Promise<Dependency[]> {
+  const parent = await findJob(scope, id);
+  if (!parent) return [];
+  const { children = [] } = await readEnvelope(scope, parent);
+  const dependencies = await mapInParallel(children, async (child) => {
+    const job = await getRecord(scope, `${parent.parent}.${child.step}`);
+    if (!job) return [];
+    if (job.state === 'failed') return [{ job, kind: KIND_OF_FAILURE[child.onFailure], ...child }];
+    return [{ job, kind: job.state === 'succeeded' ? 'processed' : 'unprocessed', ...child }];
+  });
+  return dependencies.flat();
+}
+
+function ofKind(dependencies: readonly Dependency[], kind: string): Dependency[] {
+  return dependencies.filter((dependency) => dependency.kind === kind);
+}
+
+function pageOf(all: Dependency[], { cursor = 0, count = DEFAULT_PAGE_SIZE }: DependencyOpts = { count: Infinity }) {
+  return { items: all.slice(cursor, cursor + count), next: cursor + count < all.length ? cursor + count : 0 };
+}
+
+function reasonsOf(failed: readonly Dependency[]): Record<string, string> {
+  return Object.fromEntries(
+    failed.map(({ key, job }) => [key, job.attempts.at(-1)?.message ?? 'the job has been removed']),
+  );
+}
+
+export function dependencyMethods(scope: Scope, qualifiedName: string) {
+  async function resultText(parentId: string, { step, job }: Dependency): Promise<string> {
+    const received = scope.activeJobs.find(scope.queue, parentId)?.context.resultTexts[step];
+    if (received !== undefined) return received;
+    if (job.attemptsNotKept)
+      warn("On Synod, only its parent's processor gets the return value of a removed child. Others get null.");
+    return readResult(scope, job);
+  }
+
+  async function resultValue(parentId: string, child: Dependency): Promise<unknown> {
+    return JSON.parse(await resultText(parentId, child));
+  }
+
+  return {
+    async getProcessedChildrenValues(id) {
+      const active = scope.activeJobs.find(scope.queue, id);
+      if (active) {
+        const { resultTexts } = active.context;
+        const completed = active.envelope.children?.filter(({ step }) => step in resultTexts) ?? [];
+        return Object.fromEntries(completed.map(({ key, step }) => [key, resultTexts[step] ?? 'null']));
+      }
+      const processed = ofKind(await readDependencies(scope, id), 'processed');
+      return Object.fromEntries(
+        await mapInParallel(processed, async (child) => [child.key, await resultText(id, child)]),
+      );
+    },
+
+    async getIgnoredChildrenFailures(id) {
+      return reasonsOf(ofKind(await readDependencies(scope, id), 'ignored'));
+    },
+
+    async getDependencyCounts(id, kinds) {
+      const dependencies = await readDependencies(scope, id);
+      return kinds.map((kind) => ofKind(dependencies, kind).length);
+    },
+
+    async getDependencies(id, options) {
+      const dependencies = await readDependencies(scope, id);
+      const page = (kind: keyof typeof options) => pageOf(ofKind(dependencies, kind), options[kind]);
+      const values = await mapInParallel(page('processed').items, async (child): Promise<[string, unknown]> => [
+        child.key,
+        await resultValue(id, child),
+      ]);
+      const processed = Object.fromEntries(values);
+      const ignored = reasonsOf(page('ignored').items);
+      const unprocessed = page('unprocessed').items.map(({ key }) => key);
+      const failed = page('failed').items.map(({ key }) => key);
+      if (!Object.values(options).some(Boolean)) return { processed, ignored, unprocessed, failed };
+      return {
+        ...(options.processed && { processed, nextProcessedCursor: page('processed').next }),
+        ...(options.ignored && { ignored, nextIgnoredCursor: page('ignored').next }),
+        ...(options.unprocessed && { unprocessed, nextUnprocessedCursor: page('unprocessed').next }),
+        ...(options.failed && { failed, nextFailedCursor: page('failed').next }),
+      };
+    },
+
+    /** `key` is a parent's key, followed by `:processed` or `:dependencies`. */
+    async paginate(key, { start, end }) {
+      const id = key.slice(qualifiedName.length + 1, key.lastIndexOf(':'));
+      const isProcessed = key.endsWith(':processed');
+      const all = ofKind(await readDependencies(scope, id), isProcessed ? 'processed' : 'unprocessed');
+      const page = rangeOf(all, start, end);
+      return {
+        cursor: '0',
+        total: all.length,
+        items: await mapInParallel(page, async (child) => ({
+          id: child.key,
+          ...(isProcessed && { v: await resultValue(id, child) }),
+        })),
+        jobs: await mapInParallel(page, ({ job }) => readJson(scope, job)),
+      };
+    },
+  } satisfies Partial<IQueueBackend>;
+}

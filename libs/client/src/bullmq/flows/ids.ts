@@ -1,0 +1,37 @@
+// A workflow's step can't have a unique key. So a child's id is `ROOT~STEP`: the root's id finds the workflow by its
+// key, and the rest names the step.
+import { randomUUID } from 'node:crypto';
+import type { FlowJob } from 'bullmq';
+import { refuse } from '../errors.js';
+import { hashOf } from '../names.js';
+
+export const ROOT_STEP = 'root';
+const GENERATED_PREFIX = 'synod-flow-';
+
+/** Returns a copy of a flow in which each job has its id. A job without children is not a flow, and stays as it is. */
+export function withIds(flow: FlowJob): FlowJob {
+  if (!flow.children?.length) return flow;
+  const rootId = flow.opts?.jobId || GENERATED_PREFIX + randomUUID();
+  // Roots in different queues may have the same id, and their children may share a queue.
+  const queueHash = hashOf(`${flow.prefix ?? ''}:${flow.queueName}`, 6);
+  let count = 0;
+  function copy(node: FlowJob, jobId: string): FlowJob {
+    const children = (node.children ?? []).map((child) => {
+      if (child.opts?.jobId)
+        refuse("A jobId on a flow's child", 'give the jobId to the root, and identify the child by its name or data');
+      count += 1;
+      return copy(child, `${rootId}~child${count}-${queueHash}`);
+    });
+    return { ...node, opts: { ...node.opts, jobId }, children };
+  }
+  return copy(flow, rootId);
+}
+
+export function isGenerated(rootId: string): boolean {
+  return rootId.startsWith(GENERATED_PREFIX);
+}
+
+export function parseChildId(id: string): { readonly rootId: string; readonly step: string } | undefined {
+  const [, rootId, step] = /^(.+)~(child\d+-[\da-f]{6})$/s.exec(id) ?? [];
+  return rootId && step ? { rootId, step } : undefined;
+}

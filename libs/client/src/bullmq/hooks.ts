@@ -1,0 +1,60 @@
+// BullMQ's backend interface doesn't tell a backend how many jobs a worker wants, or which events have listeners, and
+// doesn't let it choose the ids in a flow. These hooks wrap the public members that do (ADR 0100). They change nothing
+// for an object with another backend.
+import type * as Bullmq from 'bullmq';
+import { SynodBackend } from './backend.js';
+import { refuse } from './errors.js';
+import { withIds } from './flows/ids.js';
+
+const hooked = new WeakSet<object>();
+
+export function installHooks({ Worker, Queue, QueueEvents, FlowProducer }: typeof Bullmq): void {
+  if (hooked.has(Worker)) return;
+  hooked.add(Worker);
+  hookWorker(Worker.prototype as Bullmq.Worker);
+  hookEvents(QueueEvents.prototype as Bullmq.QueueEvents, Queue.prototype as Bullmq.Queue);
+  hookFlows(FlowProducer.prototype as Bullmq.FlowProducer);
+}
+
+function backendOf(owner: { getBackend(): unknown }): SynodBackend | undefined {
+  const backend = owner.getBackend();
+  return backend instanceof SynodBackend ? backend : undefined;
+}
+
+function hookWorker(prototype: Bullmq.Worker): void {
+  const original = Object.getOwnPropertyDescriptor(prototype, 'concurrency');
+  Object.defineProperty(prototype, 'concurrency', {
+    get(this: Bullmq.Worker): unknown {
+      return backendOf(this)?.intake?.concurrency ?? original?.get?.call(this);
+    },
+    set(this: Bullmq.Worker, concurrency: number) {
+      const setOriginal = (slots: number) => original?.set?.call(this, slots);
+      setOriginal(concurrency);
+      backendOf(this)?.intake?.follow(this, concurrency, setOriginal);
+    },
+  });
+}
+
+function hookEvents(events: Bullmq.QueueEvents, queue: Bullmq.Queue): void {
+  const run = Reflect.get(events, 'run');
+  events.run = function () {
+    backendOf(this)?.feed?.follow(this);
+    return run.call(this);
+  };
+  const getQueueEvents = Reflect.get(queue, 'getQueueEvents');
+  queue.getQueueEvents = async function () {
+    if (backendOf(this)) refuse('getQueueEvents', 'keep track of your QueueEvents in the program');
+    return getQueueEvents.call(this);
+  };
+}
+
+function hookFlows(prototype: Bullmq.FlowProducer): void {
+  const add = Reflect.get(prototype, 'add');
+  const addBulk = Reflect.get(prototype, 'addBulk');
+  prototype.add = async function (flow, options) {
+    return add.call(this, backendOf(this) ? withIds(flow) : flow, options);
+  };
+  prototype.addBulk = async function (flows) {
+    return addBulk.call(this, backendOf(this) ? flows.map(withIds) : flows);
+  };
+}

@@ -1,0 +1,117 @@
+import type { IQueueBackend } from 'bullmq';
+import type { Job } from '../../index.js';
+import { ignoring, refuse, retryOnConflict } from '../errors.js';
+import { checkRetryInFlow } from '../flows/changes.js';
+import { collect, mapInParallel } from '../lists.js';
+import { USE_PRIORITIES } from '../refusals.js';
+import type { Scope } from '../scope.js';
+import { encode, type Envelope } from './envelope.js';
+import { readEnvelope, requireJob } from './find.js';
+import { stateOf } from './json.js';
+import { jobsIn } from './list.js';
+import { negated } from './spec.js';
+
+function changedPayload(envelope: Envelope, change: Partial<Envelope>): Uint8Array {
+  if (envelope.opts.parent || envelope.children) {
+    refuse(
+      'Changing the data or the counters of a job in a flow',
+      'keep that state in its progress or in your database',
+    );
+  }
+  return encode({ ...envelope, ...change });
+}
+
+export function changeMethods(scope: Scope) {
+  const { client } = scope;
+
+  function setDelay(id: string, delayMs: number, command: string): Promise<void> {
+    return retryOnConflict(async () => {
+      const { jobId, revision } = await requireJob(scope, id, command, 'delayed');
+      await client.change(jobId, { delayMs: Math.max(0, Math.ceil(delayMs)), ifRevision: revision });
+    });
+  }
+
+  async function rewrite(job: Job, change: Partial<Envelope>): Promise<void> {
+    const payload = changedPayload(await readEnvelope(scope, job), change);
+    await client.change(job.jobId, { payload, ifRevision: job.revision });
+  }
+
+  async function retry(job: Job): Promise<void> {
+    if (job.parent) {
+      await checkRetryInFlow(scope, job);
+      await client.retry(`${job.parent}.${job.part}`);
+    } else {
+      await client.retry(job.jobId, { ifRevision: job.revision });
+    }
+  }
+
+  return {
+    promote: (id) => setDelay(id, 0, 'promote'),
+    changeDelay: (id, delayMs) => setDelay(id, delayMs, 'changeDelay'),
+
+    async promoteJobs() {
+      await mapInParallel(await collect(jobsIn(scope, 'delayed')), ({ jobId }) =>
+        client.change(jobId, { delayMs: 0 }).catch(ignoring('failedPrecondition', 'notFound')),
+      );
+      return 0;
+    },
+
+    async changePriority(id, priority, lifo) {
+      if (lifo) refuse('The option lifo', USE_PRIORITIES);
+      const job = await requireJob(scope, id, 'changePriority');
+      if (!['waiting', 'prioritized', 'delayed'].includes(stateOf(job))) {
+        refuse(
+          `Changing the priority of a job that is ${stateOf(job)}`,
+          'change it while the job is waiting or delayed',
+        );
+      }
+      await client.change(job.jobId, { priority: negated(priority) });
+    },
+
+    async updateData({ id = '' }, data) {
+      const active = scope.activeJobs.find(scope.queue, id);
+      if (active) {
+        const { jobId, fencingToken } = active.context;
+        const payload = changedPayload(active.envelope, { data });
+        return active.write(() => client.change(jobId, { payload, fencingToken }));
+      }
+      return retryOnConflict(async () => {
+        const job = await requireJob(scope, id, 'updateData');
+        if (stateOf(job) === 'active')
+          refuse("Changing an active job's data from elsewhere than its worker", 'do it in the processor');
+        await rewrite(job, { data });
+      });
+    },
+
+    retryFinishedJob({ id = '' }, state, { resetAttemptsMade, resetAttemptsStarted } = {}) {
+      const read = () => requireJob(scope, id, 'reprocessJob', state);
+      return retryOnConflict(async () => {
+        if (resetAttemptsMade || resetAttemptsStarted) {
+          const job = await read();
+          const attempt = job.attempts.at(-1)?.attempt ?? 0;
+          await rewrite(job, {
+            ...(resetAttemptsMade && { madeResetAt: attempt }),
+            ...(resetAttemptsStarted && { startedResetAt: attempt }),
+          });
+        }
+        await retry(await read());
+      });
+    },
+
+    async retryFinishedJobs(state = 'failed', _batchSize, finishedByMs = Infinity) {
+      const jobs = (await collect(jobsIn(scope, state))).filter(({ finishedAtMs = 0 }) => finishedAtMs <= finishedByMs);
+      const steps = jobs.filter(({ parent }) => parent);
+      await mapInParallel(steps, (step) => checkRetryInFlow(scope, step));
+      await mapInParallel(
+        jobs.filter(({ parent }) => !parent),
+        (job) => retry(job).catch(ignoring('aborted', 'notFound')),
+      );
+      // Only a finished workflow can be retried, so all of its steps go into one request.
+      for (const flowId of new Set(steps.map(({ parent }) => parent))) {
+        const [first, ...alsoFrom] = steps.filter(({ parent }) => parent === flowId).map(({ part = '' }) => part);
+        await client.retry(`${flowId}.${first}`, { alsoFrom });
+      }
+      return 0;
+    },
+  } satisfies Partial<IQueueBackend>;
+}

@@ -1,0 +1,51 @@
+import type { JobJson, JobSchedulerJobOptions } from 'bullmq';
+import type { JobSpec, SynodClient, ValueOwner } from '../../index.js';
+import { collect } from '../lists.js';
+
+/** The payload of a BullMQ job, which is stored as JSON. Later versions must be able to read it. */
+export interface Envelope {
+  readonly name: string;
+  readonly data: unknown;
+  readonly opts: JobSchedulerJobOptions;
+  /** Unset in the jobs of a scheduler. */
+  readonly timestamp?: number;
+  readonly repeatJobKey?: string | undefined;
+  readonly children?: readonly Child[] | undefined;
+  /** The last attempt before a retry reset `attemptsMade`. */
+  readonly madeResetAt?: number;
+  /** The last attempt before a retry reset `attemptsStarted`. */
+  readonly startedResetAt?: number;
+}
+
+/** What a job in a flow knows about one of its children. */
+export interface Child {
+  readonly step: string;
+  /** BullMQ's key of the child: its prefix, queue and id. */
+  readonly key: string;
+  readonly onFailure: 'wait' | 'failParent' | 'ignore' | 'removeDependency';
+}
+
+const decoder = new TextDecoder();
+
+export function textOf(bytes: Uint8Array | undefined): string {
+  return decoder.decode(bytes);
+}
+
+export function envelopeOf({ name, data, opts, timestamp }: JobJson, children?: readonly Child[]): Envelope {
+  return { name, data: JSON.parse(data ?? '{}'), opts, timestamp, children };
+}
+
+export function encode(envelope: Envelope): Uint8Array {
+  return Buffer.from(JSON.stringify(envelope));
+}
+
+/** The defaults serve jobs that were submitted without BullMQ, as from the command line. */
+export function decode(payload: Uint8Array | undefined): Envelope {
+  return { name: '', data: {}, opts: {}, ...(JSON.parse(textOf(payload) || '{}') as Partial<Envelope>) };
+}
+
+/** Returns the payload of a job or schedule, and downloads it if it is in the value store. */
+export async function loadEnvelope(client: SynodClient, owner: ValueOwner, { handler }: JobSpec): Promise<Envelope> {
+  if (!handler?.payloadRef) return decode(handler?.payload);
+  return decode(Buffer.concat(await collect(client.downloadValue(owner, handler.payloadRef))));
+}

@@ -1,0 +1,71 @@
+import type { JobState } from 'bullmq';
+import type { Job } from '../../index.js';
+import { ignoring, missingJob, wrongState } from '../errors.js';
+import { ROOT_STEP, parseChildId } from '../flows/ids.js';
+import { handlerOf, keyOf } from '../names.js';
+import type { Scope } from '../scope.js';
+import { loadEnvelope, type Envelope } from './envelope.js';
+import { idOf, stateOf } from './json.js';
+
+const SYNOD_ID = /^j[\da-z]{16}$/;
+
+/** Finds a job by its BullMQ id. Each kind of id leads to an index, so a miss costs no scan. Loads no stored result. */
+export async function findJob(scope: Scope, id: string): Promise<Job | undefined> {
+  const job = SYNOD_ID.test(id) ? await getRecord(scope, id) : undefined;
+  if (job && isVisible(scope, job)) return job;
+  const holder = await findHolder(scope, id);
+  if (holder?.spec.workflow) return findStep(scope, holder, ROOT_STEP);
+  if (holder) return isVisible(scope, holder) ? holder : undefined;
+  const child = parseChildId(id);
+  if (!child) return undefined;
+  for await (const flow of scope.client.list({ uniqueKey: keyOf('id', child.rootId), view: 'summary' })) {
+    const step = flow.spec.workflow && (await findStep(scope, flow, child.step));
+    if (step) return step;
+  }
+  return undefined;
+}
+
+/** Like {@link findJob}, but throws BullMQ's errors if the job is missing or in another state. */
+export async function requireJob(scope: Scope, id: string, command: string, state?: JobState): Promise<Job> {
+  const job = await findJob(scope, id);
+  if (!job) throw missingJob(id, command);
+  if (state && stateOf(job) !== state) throw wrongState(id, state, command);
+  return job;
+}
+
+/** Returns the newest job or workflow that was added with this `jobId`. */
+export function findHolder(scope: Scope, id: string): Promise<Job | undefined> {
+  return newestWithKey(scope, keyOf('id', id));
+}
+
+export async function newestWithKey({ client, queue }: Scope, uniqueKey: string): Promise<Job | undefined> {
+  for await (const job of client.list({ queue, uniqueKey, pageSize: 1 })) return job;
+  return undefined;
+}
+
+export async function findStep(scope: Scope, flow: Job, step: string): Promise<Job | undefined> {
+  const job = await getRecord(scope, `${flow.jobId}.${step}`);
+  if (!job) return undefined;
+  // A workflow cancels the steps that need a failed step. In BullMQ they go on waiting, until the child is retried.
+  const isBlocked = job.state === 'cancelled' && !job.cancelRequested && !job.attemptsNotKept && !flow.cancelRequested;
+  const shown: Job = isBlocked ? { ...job, state: 'waiting', finishedAtMs: undefined } : job;
+  return isVisible(scope, shown) ? shown : undefined;
+}
+
+export function getRecord({ client }: Scope, jobId: string): Promise<Job | undefined> {
+  return client.get(jobId, { loadResult: false }).catch(ignoring('notFound', 'invalidArgument'));
+}
+
+function isVisible({ queue }: Scope, job: Job): boolean {
+  return (
+    job.spec.handler?.handler === handlerOf(queue) && !job.removed && !job.attemptsNotKept && stateOf(job) !== 'unknown'
+  );
+}
+
+export function readEnvelope({ client }: Scope, { jobId, spec }: Job): Promise<Envelope> {
+  return loadEnvelope(client, { jobId }, spec);
+}
+
+export async function readId(scope: Scope, job: Job): Promise<string> {
+  return job.spec.uniqueKey || job.parent ? idOf(await readEnvelope(scope, job), job.jobId) : job.jobId;
+}

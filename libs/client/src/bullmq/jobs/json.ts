@@ -1,0 +1,134 @@
+// Translates Synod's record of a job into BullMQ's.
+import type { JobJson, JobProgress, JobState } from 'bullmq';
+import type { Attempt, Job } from '../../index.js';
+import { textOf, type Envelope } from './envelope.js';
+import { LOCK_EXPIRED, NOT_STARTED, hasNote } from './log-lines.js';
+import { negated } from './spec.js';
+
+/** The error types of lost attempts that never reached a handler. */
+const UNSTARTED_ERRORS = new Set(['notStarted', 'undelivered']);
+
+export function idOf({ opts }: Envelope, jobId: string): string {
+  return opts.jobId || jobId;
+}
+
+export function stateOf(job: Job | undefined): JobState | 'unknown' {
+  switch (job?.state) {
+    case 'waiting':
+      return job.parent && !job.waitReason ? 'waiting-children' : 'delayed';
+    case 'ready':
+      return job.spec.priority ? 'prioritized' : 'waiting';
+    case 'assigned':
+    case 'running':
+      return 'active';
+    case 'succeeded':
+      return 'completed';
+    case 'failed':
+      return 'failed';
+    default:
+      return 'unknown';
+  }
+}
+
+/** Describes a job without its attempts. `nominalMs` is the time for which a scheduler has added the job. */
+export function newJobJson(envelope: Envelope, jobId: string, priority?: number, nominalMs?: number): JobJson {
+  const { name, data, opts, timestamp, repeatJobKey } = envelope;
+  const json: JobJson = {
+    id: idOf(envelope, jobId),
+    name,
+    data: JSON.stringify(data),
+    opts: nominalMs === undefined ? opts : { prevMillis: nominalMs, ...opts },
+    timestamp: timestamp ?? nominalMs ?? 0,
+    delay: 0,
+    priority: negated(priority),
+    progress: 0,
+    attemptsMade: 0,
+    attemptsStarted: 0,
+    stalledCounter: 0,
+    failedReason: '',
+    returnvalue: 'null',
+  };
+  if (repeatJobKey) json.repeatJobKey = repeatJobKey;
+  if (opts.parent) {
+    json.parentKey = `${opts.parent.queue}:${opts.parent.id}`;
+    json.parent = {
+      id: opts.parent.id,
+      queueKey: opts.parent.queue,
+      ...(opts.failParentOnFailure && { fpof: true }),
+      ...(opts.ignoreDependencyOnFailure && { idof: true }),
+      ...(opts.removeDependencyOnFailure && { rdof: true }),
+    };
+  }
+  return json;
+}
+
+export function jobJson(job: Job, envelope: Envelope): JobJson {
+  const { attempts, retriedAtMs = 0 } = job;
+  const sinceRetry = attempts.filter(({ assignedAtMs }) => assignedAtMs >= retriedAtMs);
+  const last = sinceRetry.findLast(wasStarted);
+  const progress = attempts.findLast(({ progressValue }) => progressValue !== undefined)?.progressValue;
+  const failure = job.state === 'failed' ? attempts.at(-1) : sinceRetry.findLast(({ state }) => state === 'failed');
+  return Object.assign(newJobJson(envelope, job.jobId, job.spec.priority, job.nominalMs), {
+    delay: delayOf(job, envelope),
+    progress: JSON.parse(progress ?? '0') as JobProgress,
+    attemptsMade: attemptsMade(job, envelope),
+    attemptsStarted: attemptsStarted(job, envelope),
+    stalledCounter: stalledCounter(job),
+    processedOn: last?.startedAtMs ?? last?.assignedAtMs,
+    processedBy: last && workerNameOf(last.workerId),
+    finishedOn: job.finishedAtMs,
+    failedReason: failure?.message ?? '',
+    stacktrace: JSON.stringify(stacksOf(job, envelope)),
+    returnvalue: (job.state === 'succeeded' && textOf(attempts.at(-1)?.result)) || 'null',
+  });
+}
+
+/** A worker's id ends with its BullMQ name, if it has one, so that the name stays known after the worker has gone. */
+export const WORKER_NAME_SEPARATOR = '.w.';
+
+function workerNameOf(workerId: string): string | undefined {
+  const start = workerId.indexOf(WORKER_NAME_SEPARATOR);
+  return start < 0 ? undefined : workerId.slice(start + WORKER_NAME_SEPARATOR.length);
+}
+
+export function hasStalled(attempt: Attempt): boolean {
+  if (attempt.state !== 'lost') return hasNote(attempt, LOCK_EXPIRED);
+  return attempt.message !== 'drained' && !UNSTARTED_ERRORS.has(attempt.errorType);
+}
+
+/** False for an attempt that its worker gave back before BullMQ saw it. */
+function wasStarted(attempt: Attempt): boolean {
+  if (hasNote(attempt, NOT_STARTED)) return false;
+  return attempt.startedAtMs !== undefined || attempt.finishedAtMs === undefined || hasStalled(attempt);
+}
+
+/** BullMQ counts on after a manual retry. The cluster's counter doesn't, but includes attempts that are no longer kept. */
+function attemptsMade(job: Job, { madeResetAt = 0 }: Envelope): number {
+  const made = job.attempts.filter(
+    ({ attempt, state }) => attempt > madeResetAt && (state === 'failed' || state === 'succeeded'),
+  );
+  return Math.max(made.length, job.failedAttempts + (job.state === 'succeeded' ? 1 : 0));
+}
+
+/** The cluster's counter includes attempts that are no longer kept, but may also include some that never started. */
+function stalledCounter({ attempts, lostAttempts }: Job): number {
+  const notKept = Math.max(0, lostAttempts - attempts.filter(({ state }) => state === 'lost').length);
+  return notKept + attempts.filter(hasStalled).length;
+}
+
+function attemptsStarted({ attempts }: Job, { startedResetAt = 0 }: Envelope): number {
+  const givenBack = attempts.filter((attempt) => attempt.attempt > startedResetAt && !wasStarted(attempt));
+  return (attempts.at(-1)?.attempt ?? startedResetAt) - startedResetAt - givenBack.length;
+}
+
+function delayOf({ state, waitsUntilMs, attempts, submittedAtMs, parent }: Job, envelope: Envelope): number {
+  if (state !== 'waiting') return 0;
+  const last = attempts.at(-1);
+  if (!waitsUntilMs || (parent && !last)) return envelope.opts.delay ?? 0;
+  return last?.snoozeMs ?? waitsUntilMs - (last?.finishedAtMs ?? envelope.timestamp ?? submittedAtMs);
+}
+
+function stacksOf({ attempts }: Job, { opts: { stackTraceLimit = Infinity } }: Envelope): string[] {
+  const stacks = attempts.map(({ stderrTail }) => textOf(stderrTail).trimEnd()).filter((stack) => stack !== '');
+  return stackTraceLimit === 0 ? [] : stacks.slice(-stackTraceLimit);
+}

@@ -1,0 +1,103 @@
+import type { IQueueBackend } from 'bullmq';
+import { isFinal, type Job, type JobSetFilter } from '../../index.js';
+import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
+import { flowsEmptiedBy, removeFlow } from '../flows/changes.js';
+import { ROOT_STEP } from '../flows/ids.js';
+import { FLOW_LABELS } from '../flows/parents.js';
+import { collect, mapInParallel } from '../lists.js';
+import { handlerOf } from '../names.js';
+import { resetSettings } from '../queue-settings.js';
+import { schedulesOf } from '../schedulers.js';
+import { readQueue, type Scope } from '../scope.js';
+import { isThrottling } from './deduplication.js';
+import { findJob, readId } from './find.js';
+import { stateOf } from './json.js';
+import { jobsIn } from './list.js';
+
+/** Removes a job that is not active. Rejects with `aborted` if the job has changed since it was read. */
+async function removeJob({ client }: Scope, job: Job): Promise<true> {
+  const { jobId, state, revision: ifRevision } = job;
+  if (isThrottling(job)) warn("On Synod, removing a job doesn't end its deduplication ttl.");
+  // Cancelling is enough for an unfinished job, because its spec says that it isn't kept afterwards.
+  const removal = isFinal(state)
+    ? client.delete(jobId, { ifRevision, immediate: true })
+    : client.cancel(jobId, { ifRevision });
+  await removal.catch(ignoring('notFound'));
+  return true;
+}
+
+/** Removes the jobs that have not changed since they were read. Returns for each job whether it was removed. */
+async function removeJobs(scope: Scope, jobs: readonly Job[]): Promise<(boolean | undefined)[]> {
+  const isPendingStep = ({ parent, state }: Job) => parent !== undefined && !isFinal(state);
+  const removedFlows = new Set<string | undefined>();
+  for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
+    if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
+  }
+  return mapInParallel(jobs, async (job) =>
+    isPendingStep(job)
+      ? removedFlows.has(job.parent)
+      : removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition')),
+  );
+}
+
+async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void> {
+  let cursor: string | undefined;
+  do {
+    cursor = (await client.bulk.cancel({ filter, force: true, cursor })).nextCursor;
+  } while (cursor);
+}
+
+export function removeMethods(scope: Scope) {
+  const { client, queue } = scope;
+  return {
+    remove(id, removeChildren) {
+      return retryOnConflict(async () => {
+        const job = await findJob(scope, id);
+        if (!job) return 1;
+        if (stateOf(job) === 'active') return 0;
+        if (isThrottling(job))
+          refuse('Removing a job during its deduplication ttl', 'wait for the ttl, or deduplicate without one');
+        if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
+        if (job.parent && !isFinal(job.state))
+          refuse('Removing a part of a flow', "remove the flow's root with its children");
+        return Number(await removeJob(scope, job));
+      });
+    },
+
+    async drain(delayed) {
+      const types = ['waiting', 'prioritized', ...(delayed ? ['delayed'] : [])];
+      const jobs = await Promise.all(types.map((type) => collect(jobsIn(scope, type))));
+      await removeJobs(scope, jobs.flat());
+    },
+
+    async cleanJobsByState(type, untilMs, limit) {
+      // BullMQ cleans only those active jobs that no worker holds, and the cluster has none.
+      if (type === 'active') return [];
+      const jobs: Job[] = [];
+      for await (const job of jobsIn(scope, type)) {
+        if (job.submittedAtMs > untilMs) break;
+        const changedAtMs = job.finishedAtMs ?? job.startedAtMs ?? job.submittedAtMs;
+        if (changedAtMs <= untilMs && jobs.push(job) === limit) break;
+      }
+      const ids = await mapInParallel(jobs, (job) => readId(scope, job));
+      const removed = await removeJobs(scope, jobs);
+      return ids.filter((_id, index) => removed[index]);
+    },
+
+    async obliterate({ force }) {
+      if (!force && (await readQueue(scope))?.running) throw new Error('Cannot obliterate queue with active jobs');
+      for (const { scheduleId } of await schedulesOf(scope))
+        await client.schedules.delete(scheduleId).catch(ignoring('notFound'));
+      for (const filter of [
+        { queue, labels: FLOW_LABELS },
+        { queue, handler: handlerOf(queue), childJobs: true },
+      ]) {
+        await cancelAll(scope, filter);
+        const states = ['succeeded', 'failed', 'cancelled'] as const;
+        await removeJobs(scope, await collect(client.list({ ...filter, states, view: 'summary', pageSize: 1_000 })));
+      }
+      await resetSettings(scope);
+      return 0;
+    },
+  } satisfies Partial<IQueueBackend>;
+}

@@ -1,0 +1,40 @@
+// Stored jobs are found by these names, so the rules must not change.
+import { createHash } from 'node:crypto';
+
+export const DEFAULT_PREFIX = 'bull';
+const MAX_KEY_CHARACTERS = 160;
+
+export function hashOf(text: string, digits: number): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, digits);
+}
+
+/** Returns `text` if it is a valid name of a queue. Otherwise returns its valid characters with a hash. */
+export function safeName(text: string): string {
+  if (/^[a-z\d][\w.-]{0,62}$/i.test(text)) return text;
+  const readable = text.replace(/[^\w.-]+/g, '_').replace(/^[_.-]+/, '');
+  return `${readable.slice(0, 50) || 'q'}-${hashOf(text, 12)}`;
+}
+
+/** Returns the Synod queue of a BullMQ queue. A prefix always adds a hash, so that it can't collide with another name. */
+export function queueNameOf(name: string, prefix = DEFAULT_PREFIX): string {
+  return safeName(prefix === DEFAULT_PREFIX ? name : `${prefix}:${name}`);
+}
+
+/** A queue has one handler, because applications use ids and URLs as the names of jobs. */
+export function handlerOf(queue: string): string {
+  return `bullmq:${queue}`;
+}
+
+/** Returns the unique key for a `jobId` or a deduplication id. */
+export function keyOf(kind: 'id' | 'dedup' | 'throttle', id: string): string {
+  const text = String(id);
+  const fits = text.length <= MAX_KEY_CHARACTERS && !/[\p{Cc}\p{Cs}]/u.test(text);
+  return fits ? `${kind}:${text}` : `${kind}#${hashOf(text, 32)}`;
+}
+
+/** Returns the start of a text, as a label can hold it. */
+export function labelOf(text: string): string {
+  return String(text)
+    .slice(0, 256)
+    .replace(/[\p{Cc}\p{Cs}]/gu, ' ');
+}

@@ -1,0 +1,170 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { IQueueBackend, RateLimiterOptions } from 'bullmq';
+import type { Queue, QueueSettings, RateLimit } from '../index.js';
+import { refuse, retryOnConflict } from './errors.js';
+import { handlerOf } from './names.js';
+import { readQueue, type Scope } from './scope.js';
+
+export const WORKER_NAME_LABEL = 'bullmq.name';
+
+/**
+ * The queue's `rate` enforces both the global rate limit and the workers' `limiter`, but only a limiter goes when it is
+ * removed from the code. So a limiter is also noted in `ratePerKey`, with this burst. BullMQ's jobs have no limit key.
+ */
+const LIMITER_BURST = 1_000_000;
+
+/** What Redis answers for the time to live of a key that doesn't exist. */
+const NO_TTL = -2;
+
+interface Limits {
+  readonly global: RateLimit | undefined;
+  readonly limiter: RateLimiterOptions | undefined;
+}
+
+/** A bucket refills while its burst is used, so both together must stay within `max`. A tenth goes to the burst. */
+function rateOf({ max, duration }: RateLimiterOptions): RateLimit {
+  const burst = Math.ceil(max / 10);
+  return { tokens: max - burst + 1, perMs: Number(duration), burst };
+}
+
+function limitsOf({ rate, ratePerKey }: QueueSettings): Limits {
+  const limiter =
+    ratePerKey?.burst === LIMITER_BURST ? { max: ratePerKey.tokens, duration: ratePerKey.perMs } : undefined;
+  return { limiter, global: limiter && isSameRate(rate, rateOf(limiter)) ? undefined : rate };
+}
+
+function isSameRate(left: RateLimit | undefined, right: RateLimit | undefined): boolean {
+  return left?.tokens === right?.tokens && left?.perMs === right?.perMs && left?.burst === right?.burst;
+}
+
+/** The global limit takes precedence, as it does in BullMQ. */
+function withLimits(settings: QueueSettings, change: Partial<Limits>): QueueSettings {
+  const before = limitsOf(settings);
+  const { global, limiter } = { ...before, ...change };
+  const rate = global ?? (limiter && rateOf(limiter));
+  let ratePerKey = before.limiter ? undefined : settings.ratePerKey;
+  if (limiter && !isSameRate(global, rateOf(limiter))) {
+    ratePerKey ??= { tokens: Number(limiter.max), perMs: Number(limiter.duration), burst: LIMITER_BURST };
+  }
+  return isSameRate(rate, settings.rate) && isSameRate(ratePerKey, settings.ratePerKey)
+    ? settings
+    : { ...settings, rate, ratePerKey };
+}
+
+/** Writes only if something changes, because a write needs the role `operator`. */
+function configure(scope: Scope, change: (settings: QueueSettings) => QueueSettings): Promise<void> {
+  return retryOnConflict(async () => {
+    const { settings = {}, revision = 0 } = (await readQueue(scope)) ?? {};
+    const changed = change(settings);
+    if (!isDeepStrictEqual(changed, settings))
+      await scope.client.queues.set(scope.queue, changed, { ifRevision: revision });
+  });
+}
+
+/** Sets or removes the workers' limiter. The worker that has started last decides. */
+export function applyLimiter(scope: Scope, limiter: RateLimiterOptions | undefined): Promise<void> {
+  return configure(scope, (settings) => withLimits(settings, { limiter }));
+}
+
+/** Resumes the queue and removes its settings, except for the limiter, which belongs to the workers. */
+export async function resetSettings(scope: Scope): Promise<void> {
+  const { limiter } = limitsOf((await readQueue(scope))?.settings ?? {});
+  await scope.client.queues.reset(scope.queue);
+  if (limiter) await applyLimiter(scope, limiter);
+}
+
+function isMaxed(queue: Queue | undefined): boolean {
+  return queue !== undefined && queue.running >= (queue.settings.maxRunning || Infinity);
+}
+
+/** Whether the queue has a job that only waits for a worker. */
+export function hasJobToStart(queue: Queue | undefined): boolean {
+  return (
+    queue !== undefined &&
+    queue.ready > 0 &&
+    !queue.paused &&
+    !queue.pausedUntilMs &&
+    !queue.nextTokenMs &&
+    !isMaxed(queue)
+  );
+}
+
+export function settingsMethods(scope: Scope) {
+  const { client, queue } = scope;
+  /** What each `new Queue` writes, such as BullMQ's version. It stays in this process. */
+  const localMeta: Record<string, string> = {};
+
+  async function getQueueMeta(): Promise<Record<string, string>> {
+    const { paused, settings = {} } = (await readQueue(scope)) ?? {};
+    const { global } = limitsOf(settings);
+    return {
+      ...localMeta,
+      ...(paused && { paused: '1' }),
+      ...(settings.maxRunning && { concurrency: String(settings.maxRunning) }),
+      ...(global && {
+        max: String(global.tokens + (global.burst || global.tokens) - 1),
+        duration: String(global.perMs),
+      }),
+    };
+  }
+
+  return {
+    getQueueMeta,
+    getQueueMetaField: async (field) => (await getQueueMeta())[field] ?? null,
+    hasQueueMetaField: async (field) => field in (await getQueueMeta()),
+    isMaxed: async () => isMaxed(await readQueue(scope)),
+    pause: (paused) => (paused ? client.queues.pause(queue) : client.queues.resume(queue)),
+    setRateLimit: (forMs) => client.queues.pause(queue, { forMs: Math.max(1, Math.ceil(forMs)) }),
+
+    async getQueueMetaFields(fields) {
+      const meta = await getQueueMeta();
+      return fields.map((field) => meta[field] ?? null);
+    },
+
+    async setQueueMeta(values) {
+      const { concurrency, max, duration, ...others } = values;
+      for (const [field, value] of Object.entries(others)) localMeta[field] = String(value);
+      if (concurrency !== undefined) {
+        if (Number(concurrency) === 0)
+          refuse('A global concurrency of 0', 'pause the queue, or call removeGlobalConcurrency');
+        await configure(scope, (settings) => ({ ...settings, maxRunning: Number(concurrency) }));
+      }
+      if (max !== undefined) {
+        const global = rateOf({ max: Number(max), duration: Number(duration) });
+        await configure(scope, (settings) => withLimits(settings, { global }));
+      }
+      return Object.keys(values).length;
+    },
+
+    async removeQueueMetaFields(fields) {
+      const meta = await getQueueMeta();
+      const present = fields.filter((field) => field in meta);
+      if (present.includes('concurrency')) await configure(scope, (settings) => ({ ...settings, maxRunning: 0 }));
+      if (present.includes('max')) await configure(scope, (settings) => withLimits(settings, { global: undefined }));
+      return present.length;
+    },
+
+    async getRateLimitTtl(maxJobs) {
+      const { pausedUntilMs = 0, nextTokenMs = 0, settings = {} } = (await readQueue(scope)) ?? {};
+      const remainingMs = Math.max(pausedUntilMs, nextTokenMs) - Date.now();
+      if (remainingMs > 0) return remainingMs;
+      return maxJobs || limitsOf(settings).global ? 0 : NO_TTL;
+    },
+
+    async removeRateLimitKey() {
+      if (!(await readQueue(scope))?.pausedUntilMs) return 0;
+      await client.queues.pause(queue, { forMs: 0 });
+      return 1;
+    },
+
+    /** Lists the queue's workers in the format of Redis's `CLIENT LIST`. */
+    async getClientList() {
+      const workers = (await client.workers()).filter(({ handlers }) => handlers.includes(handlerOf(queue)));
+      const lines = workers.map(({ workerId, host, labels }) => {
+        const name = labels[WORKER_NAME_LABEL];
+        return `id=${workerId} addr=${host} name=${name ? `${queue}:w:${name}` : queue}`;
+      });
+      return [lines.join('\n')];
+    },
+  } satisfies Partial<IQueueBackend>;
+}

@@ -1,0 +1,35 @@
+// What this backend refuses outright. The manual's reference page on BullMQ has the same list, and a test compares them.
+import type { IQueueBackend, JobsOptions, QueueOptions, WorkerOptions } from 'bullmq';
+import { refuse } from './errors.js';
+
+export const FIXED_FLOWS =
+  'add the whole flow at once with FlowProducer, or use a native handler that calls other jobs';
+export const USE_PRIORITIES = 'give the less urgent jobs a priority';
+const FREE_DEDUPLICATION_ID = 'remove the job, or use another deduplication id';
+
+function refused(what: string, alternative: string): () => Promise<never> {
+  return async () => refuse(what, alternative);
+}
+
+export const refusedMethods = {
+  moveToWaitingChildren: refused('moveToWaitingChildren', FIXED_FLOWS),
+  removeChildDependency: refused('removeChildDependency', FIXED_FLOWS),
+  removeUnprocessedChildren: refused('removeUnprocessedChildren', "remove the flow's root"),
+  removeDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
+  deleteDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
+  clearLogs: refused('clearLogs', 'set keepLogs, or remove the job'),
+  publishEvent: refused('Publishing a custom event', 'report it as progress, or add a job for it'),
+} satisfies Partial<IQueueBackend>;
+
+export function checkJobOptions(options: JobsOptions): void {
+  if (options.lifo) refuse('The option lifo', USE_PRIORITIES);
+  if (options.jobId && options.deduplication) refuse('jobId together with deduplication', 'use one of them');
+  if (options.continueParentOnFailure) {
+    refuse('The option continueParentOnFailure', 'use ignoreDependencyOnFailure, which waits for the other children');
+  }
+}
+
+export function checkSettings({ metrics, settings }: Partial<QueueOptions & WorkerOptions>): void {
+  if (metrics?.maxDataPoints) refuse('The option metrics', "use the console, or the coordinators' /metrics");
+  if (settings?.repeatStrategy) refuse('The option repeatStrategy', 'use a cron pattern or every');
+}

@@ -1,0 +1,17 @@
+import type { Queue, SynodClient } from '../index.js';
+import { ignoring } from './errors.js';
+import type { ActiveJobs } from './worker/active-job.js';
+
+/** One BullMQ queue, and the means to reach it. */
+export interface Scope {
+  readonly client: SynodClient;
+  /** The queue's name in Synod. */
+  readonly queue: string;
+  /** The jobs that the workers of this process are running. */
+  readonly activeJobs: ActiveJobs;
+}
+
+/** Returns the queue's settings and counts, or undefined if it has neither. */
+export function readQueue({ client, queue }: Scope): Promise<Queue | undefined> {
+  return client.queues.get(queue).catch(ignoring('notFound'));
+}

@@ -1,0 +1,78 @@
+import type { JobJson } from 'bullmq';
+import type { Attempt, HandlerContext, RetryMethods, WorkerEvents } from '../../index.js';
+import type { Envelope } from '../jobs/envelope.js';
+
+export type Context = HandlerContext & RetryMethods;
+export type Recorded = WorkerEvents['recorded'];
+
+/** Runs as the last statement of an attempt's handler: it returns the result, or throws. */
+export type Ending = (context: Context) => unknown;
+
+/** An attempt whose handler waits until BullMQ says how it has ended. */
+export class ActiveJob {
+  /** BullMQ's token for the job's lock. */
+  token = '';
+  lockedUntilMs = Infinity;
+  /** True if the last check for stalled jobs has found the lock expired. */
+  wasLockExpired = false;
+  hasEnded = false;
+  logRows = 0;
+  earlierLogRows: Promise<number> | undefined;
+  onRecorded!: (recorded: Recorded) => void;
+  private resolveEnding!: (ending: Ending) => void;
+  private lastWrite: Promise<unknown> | undefined;
+  readonly ending = new Promise<Ending>((resolve) => (this.resolveEnding = resolve));
+  private readonly recorded = new Promise<Recorded>((resolve) => (this.onRecorded = resolve));
+
+  constructor(
+    readonly context: Context,
+    readonly envelope: Envelope,
+    readonly json: JobJson,
+    readonly earlierAttempts: readonly Attempt[],
+  ) {}
+
+  /** Keeps changes of the job in order, and before the attempt's end, even if the processor doesn't await them. */
+  write(request: () => Promise<void>): Promise<void> {
+    const written = this.lastWrite ? this.lastWrite.then(request) : request();
+    this.lastWrite = written.catch(() => undefined);
+    return written;
+  }
+
+  /** Ends the attempt, and resolves with what the cluster has recorded. Only the first ending counts. */
+  async end(ending: Ending): Promise<Recorded> {
+    this.hasEnded = true;
+    if (this.lastWrite) await this.lastWrite;
+    this.resolveEnding(ending);
+    return this.recorded;
+  }
+
+  /** Returns the job to its queue without using up an attempt. */
+  giveBack(note: string): Promise<Recorded> {
+    return this.end(({ log, snooze }) => {
+      log(note);
+      snooze(0);
+    });
+  }
+}
+
+/** The jobs that BullMQ's workers in this process hold. An id has several if a job was reassigned while it still ran. */
+export class ActiveJobs {
+  private readonly byId = new Map<string, ActiveJob[]>();
+
+  add(queue: string, job: ActiveJob): void {
+    const key = `${queue} ${job.json.id}`;
+    this.byId.set(key, [job, ...(this.byId.get(key) ?? [])]);
+  }
+
+  /** Returns the job that is locked with `token`. Without a token, which BullMQ writes as "0", returns the newest. */
+  find(queue: string, id: string, token = '0'): ActiveJob | undefined {
+    return this.byId.get(`${queue} ${id}`)?.find((job) => (token === '0' ? !job.hasEnded : job.token === token));
+  }
+
+  delete(queue: string, job: ActiveJob): void {
+    const key = `${queue} ${job.json.id}`;
+    const others = this.byId.get(key)?.filter((other) => other !== job);
+    if (others?.length) this.byId.set(key, others);
+    else this.byId.delete(key);
+  }
+}

@@ -1,0 +1,231 @@
+// Synod pushes jobs to a worker, while BullMQ's worker fetches them. So a native handler offers its job to BullMQ, and
+// waits for the outcome. The native worker's capacity follows what BullMQ is ready to take, so no offer waits for long.
+import type { JobJson, Worker, WorkerOptions } from 'bullmq';
+import type { AbortReason, SynodWorker } from '../../index.js';
+import type { ConnectionOptions } from '../connection.js';
+import { hasCode, ignoring, warn } from '../errors.js';
+import { hasStalled } from '../jobs/json.js';
+import { LOCK_EXPIRED, NOT_STARTED } from '../jobs/log-lines.js';
+import { applyLimiter, hasJobToStart } from '../queue-settings.js';
+import { readQueue, type Scope } from '../scope.js';
+import { WakeUp } from '../wake-up.js';
+import type { ActiveJob, Context } from './active-job.js';
+import { prepareJob } from './prepare.js';
+import { createSession } from './session.js';
+
+const MAX_CAPACITY = 10_000;
+/** While a job is ready, a fetch waits for it in rounds, because another worker may get it. */
+const FETCH_ROUND_MS = 50;
+const MAX_FETCH_ROUNDS = 100;
+/** With `prefetch`, this many finished jobs may wait for the cluster's confirmation without holding up the next ones. */
+const UNCONFIRMED_JOBS = 256;
+
+/** A job with its id, or nothing. */
+export type Fetched = [JobJson, string] | [];
+
+/** Hands the jobs of one native worker to one BullMQ worker. */
+export class Intake {
+  /** The concurrency that the program has asked for. */
+  concurrency = 1;
+  private worker: Worker | undefined;
+  private setLoopConcurrency: ((slots: number) => void) | undefined;
+  private readonly session: SynodWorker;
+  private readonly offered: ActiveJob[] = [];
+  private readonly taken = new Set<ActiveJob>();
+  /** The attempts whose outcome the cluster has not recorded yet, by fencing token. */
+  private readonly unrecorded = new Map<string, ActiveJob>();
+  private readonly wakeUp = new WakeUp();
+  private started: Promise<void> | undefined;
+  private manualFetches = 0;
+  private isClosed = false;
+
+  constructor(
+    private readonly scope: Scope,
+    private readonly connection: ConnectionOptions,
+    private readonly options: WorkerOptions,
+    private readonly onError: (error: unknown) => void,
+  ) {
+    this.session = createSession(connection, scope.queue, options, (context) => this.handle(context));
+    this.session.stopped.catch(onError);
+    this.session.on('recorded', (recorded) => {
+      this.unrecorded.get(recorded.fencingToken)?.onRecorded(recorded);
+      this.unrecorded.delete(recorded.fencingToken);
+    });
+  }
+
+  /** True if the program fetches jobs itself with `getNextJob`. */
+  get isManual(): boolean {
+    return !this.worker?.isRunning();
+  }
+
+  private get isHalted(): boolean {
+    return this.isClosed || this.worker?.isPaused() === true || this.worker?.closing !== undefined;
+  }
+
+  /** Called whenever the worker's concurrency is set, first by its constructor. */
+  follow(worker: Worker, concurrency: number, setLoopConcurrency: (slots: number) => void): void {
+    if (!this.worker) worker.on('paused', () => this.interrupt());
+    this.worker = worker;
+    this.concurrency = concurrency;
+    this.setLoopConcurrency = setLoopConcurrency;
+    // A busy BullMQ worker uses a higher concurrency only from its next fetch on.
+    this.setCapacity(Math.min(concurrency, this.session.capacity));
+  }
+
+  /** Resolves when the cluster has accepted the worker. If the limiter couldn't be set, the next call tries again. */
+  start(): Promise<void> {
+    this.started ??= this.applyLimiter().then(
+      () => this.session.start().catch(ignoring('closed')),
+      (error: unknown) => {
+        this.started = undefined;
+        this.onError(error);
+        throw error;
+      },
+    );
+    return this.started;
+  }
+
+  private async applyLimiter(): Promise<void> {
+    const { limiter } = this.options;
+    try {
+      await applyLimiter(this.scope, limiter);
+    } catch (error) {
+      if (!hasCode(error, 'permissionDenied', 'unauthenticated')) throw error;
+      const advice = `give useSynod() a token with the role operator, or set the rate of the queue ${this.scope.queue} with "synod queue set"`;
+      if (limiter)
+        throw new Error(`The worker takes no jobs, because it may not set its limiter: ${advice}`, { cause: error });
+      // If the token may read the queue, it was the removal of a limiter that failed.
+      if (await readQueue(this.scope).catch(() => undefined))
+        warn(`An earlier worker's limiter still applies: ${advice}`);
+    }
+  }
+
+  async fetch(token: string): Promise<Fetched> {
+    if (this.isManual) {
+      await this.start();
+      this.manualFetches += 1;
+      try {
+        await this.awaitReadyJob();
+        return this.take(token);
+      } finally {
+        this.manualFetches -= 1;
+        this.resize();
+      }
+    }
+    this.resize();
+    // BullMQ emits `drained` after an empty fetch. Only a program that listens pays for making sure of that.
+    if (this.worker?.listenerCount('drained')) await this.awaitReadyJob().catch(this.onError);
+    return this.take(token);
+  }
+
+  /** Resolves when a job is on offer, or after the timeout. BullMQ fetches next. */
+  async waitForJob(timeoutMs: number): Promise<void> {
+    // `start` has reported its error.
+    if (!this.started) this.start().catch(() => undefined);
+    const fetches = this.isManual ? 1 : 0;
+    this.manualFetches += fetches;
+    this.resize();
+    if (this.offered.length === 0 && !this.isHalted) await this.wakeUp.wait(timeoutMs);
+    this.manualFetches -= fetches;
+  }
+
+  /** Ends the waits of a worker that has been paused or is closing, and takes no more jobs for it. */
+  interrupt(): void {
+    if (this.isHalted) this.resize();
+    this.wakeUp.notify();
+  }
+
+  /**
+   * Gives back the jobs that BullMQ has dropped without an outcome, and whose locks it no longer renews. It takes two
+   * checks, because a blocked event loop also delays the renewal.
+   */
+  releaseExpiredLocks(): void {
+    for (const job of this.taken) {
+      if (job.lockedUntilMs > Date.now()) continue;
+      if (job.wasLockExpired) this.drop(job);
+      job.wasLockExpired = true;
+    }
+  }
+
+  /** Jobs that are still active count as stalled, as they do on Redis. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.interrupt();
+    for (const job of this.taken) this.drop(job);
+    await this.session.stop();
+  }
+
+  private drop(job: ActiveJob): void {
+    this.scope.activeJobs.delete(this.scope.queue, job);
+    void job.giveBack(LOCK_EXPIRED);
+  }
+
+  private async handle(context: Context): Promise<unknown> {
+    const job = await prepareJob(this.scope, context, this.options);
+    this.unrecorded.set(context.fencingToken, job);
+    context.signal.addEventListener('abort', () => this.abort(job));
+    this.offered.push(job);
+    if (context.signal.aborted) this.abort(job);
+    this.setCapacity(this.isHalted ? 0 : this.session.capacity);
+    this.wakeUp.notify();
+    const ending = await job.ending;
+    this.taken.delete(job);
+    if (this.isManual) this.resize();
+    return ending(context);
+  }
+
+  /** The job was cancelled, or the cluster has given up on its attempt. */
+  private abort(job: ActiveJob): void {
+    if (job.hasEnded) return;
+    if (this.taken.has(job)) {
+      this.worker?.cancelJob(job.json.id, (job.context.signal.reason as AbortReason).message);
+    } else {
+      this.offered.splice(this.offered.indexOf(job), 1);
+      void job.giveBack(NOT_STARTED);
+    }
+  }
+
+  private take(token: string): Fetched {
+    const job = this.offered.shift();
+    if (!job) return [];
+    job.token = token;
+    job.lockedUntilMs = Date.now() + (this.options.lockDuration ?? Infinity);
+    this.taken.add(job);
+    this.scope.activeJobs.add(this.scope.queue, job);
+    const previous = job.earlierAttempts.at(-1);
+    if (previous && hasStalled(previous)) this.worker?.emit('stalled', job.json.id, 'active');
+    return [job.json, job.json.id];
+  }
+
+  /** Waits until a job is on offer, or the cluster has none for this worker. */
+  private async awaitReadyJob(): Promise<void> {
+    this.resize();
+    const isWaiting = () => this.offered.length === 0 && this.taken.size < this.session.capacity;
+    for (let round = 0; round < MAX_FETCH_ROUNDS && isWaiting(); round += 1) {
+      const queue = await readQueue(this.scope);
+      if (isWaiting() && !hasJobToStart(queue) && !(queue?.running && (await this.isJobUnderWay()))) return;
+      if (isWaiting()) await this.wakeUp.wait(FETCH_ROUND_MS);
+    }
+  }
+
+  private async isJobUnderWay(): Promise<boolean> {
+    const worker = await this.scope.client.worker(this.session.workerId).catch(ignoring('notFound'));
+    return (worker?.activeAttempts ?? 0) > this.taken.size;
+  }
+
+  private resize(): void {
+    if (this.isHalted) return this.setCapacity(0);
+    if (this.isManual) return this.setCapacity(this.manualFetches && this.taken.size + this.manualFetches);
+    this.setCapacity(this.concurrency);
+    // The capacity alone then limits the processors. BullMQ's spare slots would make it emit `drained` too early.
+    if (this.connection.prefetch) {
+      this.setLoopConcurrency?.(this.concurrency + (this.worker?.listenerCount('drained') ? 0 : UNCONFIRMED_JOBS));
+    }
+  }
+
+  private setCapacity(slots: number): void {
+    const capacity = Math.min(Math.ceil(slots), MAX_CAPACITY);
+    if (capacity !== this.session.capacity) this.session.setCapacity(capacity);
+    while (this.offered.length > capacity) void this.offered.pop()?.giveBack(NOT_STARTED);
+  }
+}

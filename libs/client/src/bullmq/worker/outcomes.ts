@@ -1,0 +1,129 @@
+// What a processor reports about its job: progress, log rows and the outcome.
+import type { IQueueBackend } from 'bullmq';
+import { UnrecoverableError } from '../../index.js';
+import { missingLock, refuse } from '../errors.js';
+import { requireJob } from '../jobs/find.js';
+import { lineOfRow, readRows } from '../jobs/log-lines.js';
+import type { Scope } from '../scope.js';
+import type { Ending, Recorded } from './active-job.js';
+import type { Intake } from './intake.js';
+
+interface Failure {
+  readonly failedReason?: string;
+  /** A JSON list of stacks, of which the last is this attempt's. */
+  readonly stacktrace?: string;
+}
+
+/** Gives an error the name and stack of the one that the processor has thrown. BullMQ passes on only its texts. */
+function withStack(error: Error, { stacktrace = '[]' }: Failure = {}): Error {
+  const stack = (JSON.parse(stacktrace) as string[]).at(-1) ?? '';
+  return Object.assign(error, { stack, name: /^[\w$.]+(?=:|\n| \[)/.exec(stack)?.[0] ?? 'Error' });
+}
+
+function retrying(delayMs: number, failure: Failure | undefined): Ending {
+  return ({ retry }) => retry(delayMs, withStack(new Error(failure?.failedReason), failure));
+}
+
+export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
+  const { activeJobs, queue } = scope;
+
+  async function refuseElsewhere(id: string, command: string, what: string): Promise<never> {
+    await requireJob(scope, id, command);
+    return refuse(`${what} from elsewhere than the job's processor`, 'do it in the processor, before it returns');
+  }
+
+  /** Ends a job's attempt, and throws unless the cluster records the expected outcome. */
+  async function end(
+    id: string,
+    token: string | undefined,
+    command: string,
+    expected: Recorded['outcome'],
+    ending: Ending,
+  ): Promise<number> {
+    const job = activeJobs.find(queue, id, token);
+    if (!job) {
+      if (intake && token) throw missingLock(id, command);
+      await requireJob(scope, id, command, 'active');
+      return refuse(
+        'Finishing a job from elsewhere than its worker',
+        'do it in the processor, or use "synod job cancel"',
+      );
+    }
+    const { outcome, finishedAtMs } = await job.end(ending);
+    // If the cluster has refused the return value, BullMQ goes on to fail the job, and must still find it.
+    const isResultRefused = expected === 'succeeded' && outcome === 'failed';
+    if (!isResultRefused || intake?.isManual !== false) activeJobs.delete(queue, job);
+    if (outcome === expected) return finishedAtMs ?? Date.now();
+    const record = await scope.client.get(job.context.jobId).catch(() => undefined);
+    const cause = record?.attempts.find(({ attempt }) => attempt === job.context.attempt)?.message;
+    throw new Error(`Synod has recorded the attempt of job ${id} as ${outcome}${cause ? `: ${cause}` : ''}`);
+  }
+
+  /** A running worker's own loop fetches the next job, at no cost. */
+  function next(token: string | undefined, fetchNext: boolean | undefined) {
+    return fetchNext && intake?.isManual ? intake.fetch(token ?? '0') : undefined;
+  }
+
+  function extendLock(id: string, token: string | undefined, durationMs: number): boolean {
+    const job = activeJobs.find(queue, id, token);
+    if (!job) return false;
+    job.lockedUntilMs = Date.now() + durationMs;
+    job.wasLockExpired = false;
+    return job.hasEnded || !job.context.signal.aborted;
+  }
+
+  return {
+    async moveToCompleted({ id = '' }, value, _removal, token, fetchNext) {
+      const result = JSON.stringify(value) ?? 'null';
+      const finishedOn = await end(id, token, 'moveToFinished', 'succeeded', () => Buffer.from(result));
+      return { finishedOn, result: await next(token, fetchNext) };
+    },
+
+    async moveToFailed({ id = '' }, reason, _removal, token, fetchNext, failure) {
+      const finishedOn = await end(id, token, 'moveToFinished', 'failed', () => {
+        throw withStack(new UnrecoverableError(reason), failure);
+      });
+      return { finishedOn, result: await next(token, fetchNext) };
+    },
+
+    async moveToDelayed(id, _nowMs, delayMs, token, { skipAttempt, fieldsToUpdate, fetchNext } = {}) {
+      if (skipAttempt) await end(id, token, 'moveToDelayed', 'snoozed', ({ snooze }) => snooze(delayMs));
+      else await end(id, token, 'moveToDelayed', 'failed', retrying(delayMs, fieldsToUpdate));
+      return next(token, fetchNext);
+    },
+
+    async retryJob(id, _lifo, token, options) {
+      await end(id, token, 'retryJob', 'failed', retrying(0, options?.fieldsToUpdate));
+    },
+
+    /** Answers that the worker needn't wait, because the cluster enforces rate limits. */
+    async moveJobFromActiveToWait(id, token) {
+      await end(id, token, 'moveJobFromActiveToWait', 'snoozed', ({ snooze }) => snooze(0));
+      return 0;
+    },
+
+    extendLock: async (id, token, durationMs) => Number(extendLock(id, token, durationMs)),
+    extendLocks: async (ids, tokens, durationMs) =>
+      ids.filter((id, index) => !extendLock(id, tokens[index], durationMs)),
+
+    async updateProgress(id, progress) {
+      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'updateProgress', 'Reporting progress'));
+      // BullMQ changes values as JSON does, without a warning.
+      const value = JSON.parse(JSON.stringify(progress) ?? 'null') as typeof progress;
+      job.context.progress(typeof value === 'number' ? Math.min(1, value / 100) : 0, '', value);
+      job.json.progress = value;
+    },
+
+    async addLog(id, row, keepLogs) {
+      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'addLog', 'Adding a log row'));
+      job.context.log(lineOfRow(row));
+      const rows = (job.logRows += 1);
+      job.earlierLogRows ??= readRows(scope.client, { jobId: job.context.jobId, attempts: job.earlierAttempts }).then(
+        (earlier) => earlier.length,
+        // A log that is gone has no rows to count, and must not fail this attempt.
+        () => 0,
+      );
+      return Math.min(rows + (await job.earlierLogRows), keepLogs || Infinity);
+    },
+  } satisfies Partial<IQueueBackend>;
+}

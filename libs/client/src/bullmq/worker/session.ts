@@ -1,0 +1,44 @@
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import type { WorkerOptions } from 'bullmq';
+import { SynodWorker } from '../../index.js';
+import type { ConnectionOptions } from '../connection.js';
+import { WORKER_NAME_SEPARATOR } from '../jobs/json.js';
+import { keepOf } from '../jobs/spec.js';
+import { handlerOf, labelOf, safeName } from '../names.js';
+import { WORKER_NAME_LABEL } from '../queue-settings.js';
+import type { Context } from './active-job.js';
+
+/** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity. */
+export function createSession(
+  { addresses, security, token, workerToken, prefetch }: ConnectionOptions,
+  queue: string,
+  options: WorkerOptions,
+  handler: (context: Context) => Promise<unknown>,
+): SynodWorker {
+  const { name } = options;
+  const session = new SynodWorker({
+    ...(addresses && { addresses }),
+    ...(security && { security }),
+    ...(name && {
+      workerId: `${hostname().slice(0, 40)}-${randomUUID().slice(0, 8)}${WORKER_NAME_SEPARATOR}${safeName(name)}`,
+      labels: { [WORKER_NAME_LABEL]: labelOf(name) },
+    }),
+    token: workerToken ?? (process.env['SYNOD_WORKER_TOKEN'] || token),
+    prefetch,
+    keep: keepOf(options),
+    log: false,
+    // Processors run outside the handler, where these safeguards can't attribute anything to a job.
+    disableSafeguards: [
+      'uncaught-errors',
+      'abort-listeners',
+      'working-directory',
+      'extra-slots',
+      'interruptions',
+      'leftovers',
+    ],
+    handlers: { [handlerOf(queue)]: handler },
+  });
+  session.setCapacity(0);
+  return session;
+}
