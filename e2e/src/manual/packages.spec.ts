@@ -25,6 +25,7 @@ const ARCHIVES = [archive('client'), archive('cli')];
 
 const CONSUMER = `
 import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
+import { useSynod } from '@synod/client/bullmq';
 import { traceAttempts, traceSubmissions } from '@synod/client/opentelemetry';
 import { TestClient } from '@synod/client/testing';
 
@@ -56,6 +57,7 @@ export const traced = new TestClient({ middleware: [traceAttempts], submitMiddle
 traced.on('failed', ({ outcome }): 'failed' | 'timedOut' => outcome);
 // @ts-expect-error there is no such event
 traced.on('completed', () => undefined);
+export const redirect = (): void => useSynod({ addresses: ['127.0.0.1:7401'], prefetch: true });
 export const isOurs = (error: unknown): boolean => error instanceof SynodClientError && error.code === 'notFound';
 `;
 

@@ -159,8 +159,9 @@ export class TestClient extends SynodClient {
 
   override async cancel(
     jobId: string,
-    { reason = '', force }: CancelOptions = {},
+    { reason = '', force, ifRevision }: CancelOptions = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
+    if (ifRevision) throw clientError('unimplemented', 'the cancel of a TestClient has no option ifRevision');
     readRequest(services.JobService.service.CancelJob, { jobId, reason }, clusterRules.cancelJobFromWire);
     return { alreadyFinal: this.jobs.cancel(jobId, reason, force) };
   }

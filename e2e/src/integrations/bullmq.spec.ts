@@ -1,0 +1,316 @@
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { useSynod } from '@synod/client/bullmq';
+import { DelayedError, FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
+import type { Job, JobsOptions, Processor, WorkerOptions } from 'bullmq';
+import { installClient } from '../harness/client-package.js';
+import { ownEnv } from '../harness/processes.js';
+import { tokenCluster } from '../harness/token-cluster.js';
+import { ROOT, runToEnd, untilPasses, type LocalCluster } from '../index.js';
+import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
+
+const HOUR_MS = 3_600_000;
+const REFUSAL = { code: 'SYNOD_UNSUPPORTED' };
+const connection = {};
+
+describe('BullMQ on a cluster that requires tokens', () => {
+  let cluster: LocalCluster;
+  const tokens = { submitter: '', operator: '', worker: '' };
+  const opened: { close(force?: boolean): Promise<void> }[] = [];
+  let queueCount = 0;
+  let queue: Queue;
+
+  function useRole(role: keyof typeof tokens, prefetch = false): void {
+    useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, prefetch });
+  }
+
+  function open<Closable extends (typeof opened)[number]>(closable: Closable): Closable {
+    opened.push(closable);
+    return closable;
+  }
+
+  function work(processor: Processor | string | null, options: Partial<WorkerOptions> = {}): Worker {
+    return open(new Worker(queue.name, processor, { connection, ...options }));
+  }
+
+  async function watch(): Promise<QueueEvents> {
+    const events = open(new QueueEvents(queue.name, { connection }));
+    await events.waitUntilReady();
+    return events;
+  }
+
+  const read = async ({ id = '' }: Job) => (await queue.getJob(id)) as Job;
+  const never = () => new Promise(() => undefined);
+  const untilCounts = (counts: Record<string, number>) =>
+    untilPasses('the counts', async () => expect(await queue.getJobCounts()).toMatchObject(counts));
+
+  beforeAll(async () => {
+    cluster = await tokenCluster(1, 0);
+    await cluster.startAll();
+    for (const role of ['submitter', 'operator', 'worker'] as const) {
+      tokens[role] = (await cluster.client.access.createToken({ role })).token;
+    }
+  });
+  beforeEach(() => {
+    useRole('submitter');
+    queueCount += 1;
+    queue = open(new Queue(`queue-${queueCount}`, { connection }));
+  });
+  afterEach(() => Promise.all(opened.splice(0).map((closable) => closable.close(true))));
+  afterAll(() => cluster.stop());
+
+  test('a retry is an attempt that sees the data, progress and error of the one before', async () => {
+    const events = await watch();
+    const progress: unknown[] = [];
+    events.on('progress', ({ data }) => progress.push(data));
+    work(async (job) => {
+      if (job.attemptsMade > 0) return { data: job.data as unknown, progress: job.progress, reason: job.failedReason };
+      await job.updateProgress({ page: 2 });
+      await job.log('two\nlines');
+      await job.updateData({ step: 2 });
+      throw new RangeError('too far');
+    });
+    const job = await queue.add('https://example.com/a', { step: 1 }, { attempts: 2 });
+    expect(await job.waitUntilFinished(events)).toEqual({
+      data: { step: 2 },
+      progress: { page: 2 },
+      reason: 'too far',
+    });
+    expect(progress).toEqual([{ page: 2 }]);
+    expect(await read(job)).toMatchObject({
+      attemptsMade: 2,
+      stacktrace: [expect.stringMatching(/^RangeError: too far\n.*bullmq\.spec/)],
+    });
+    expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['two\nlines'], count: 1 });
+    expect(await cluster.client.get(job.id ?? '')).toMatchObject({
+      spec: { labels: { name: 'https://example.com/a' } },
+      attempts: [{ errorType: 'RangeError' }, { state: 'succeeded' }],
+    });
+  });
+
+  test('a jobId is taken until its job is removed, by hand or by a count', async () => {
+    const add = (jobId: string, data: number) => queue.add('order', data, { jobId, removeOnComplete: 1 });
+    await (await add('a', 0)).remove();
+    const ran: unknown[] = [];
+    const worker = work(async ({ data }) => ran.push(data));
+    await Promise.all([add('a', 1), add('a', 1), once(worker, 'completed')]);
+    await add('a', 2);
+    await Promise.all([add('b', 3), once(worker, 'completed')]);
+    await Promise.all([add('a', 4), once(worker, 'completed')]);
+    expect(await queue.getJob('b')).toBeUndefined();
+    await queue.remove('a');
+    await Promise.all([add('a', 5), once(worker, 'completed')]);
+    expect(ran).toEqual([1, 3, 4, 5]);
+  });
+
+  test.each([
+    [{ id: 'simple' }, 'first'],
+    [{ id: 'throttle', ttl: HOUR_MS }, 'first'],
+    [{ id: 'keep-last', keepLastIfActive: true }, 'first'],
+    [{ id: 'debounce', ttl: HOUR_MS, extend: true, replace: true }, 'second'],
+  ])('deduplication with %j keeps the %s data', async (deduplication, kept) => {
+    await queue.add('sync', 'first', { deduplication, delay: HOUR_MS });
+    const { id } = await queue.add('sync', 'second', { deduplication, delay: HOUR_MS });
+    expect(await queue.getDelayed()).toMatchObject([{ id, data: kept }]);
+    expect(await queue.getDeduplicationJobId(deduplication.id)).toBe(id);
+  });
+
+  test("a program that fetches jobs itself gets them in the order of BullMQ's priorities", async () => {
+    await queue.addBulk([2_000_000, 1, 0].map((priority) => ({ name: 'job', data: {}, opts: { priority } })));
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 1, prioritized: 2 });
+    const worker = work(null);
+    for (const priority of [0, 1, 2_000_000, undefined])
+      expect((await worker.getNextJob('token'))?.priority).toBe(priority);
+  });
+
+  test.each([false, true])('a worker takes only as many jobs as it may run (prefetch: %s)', async (prefetch) => {
+    useRole('submitter', prefetch);
+    const running: (() => void)[] = [];
+    const finish = async (count: number) => {
+      await untilPasses('the processors', async () => expect(running).toHaveLength(count));
+      for (const resolve of running.splice(0)) resolve();
+    };
+    await queue.addBulk(Array.from({ length: 5 }, () => ({ name: 'job', data: {} })));
+    const worker = work(() => new Promise<void>((resolve) => running.push(resolve)), { concurrency: 2 });
+    await untilPasses('the first jobs', async () => expect(running).toHaveLength(2));
+    await worker.pause(true);
+    await finish(2);
+    await untilCounts({ completed: 2, active: 0, waiting: 3 });
+    worker.concurrency = 3;
+    await worker.resume();
+    await finish(3);
+    await untilCounts({ completed: 5 });
+    expect(worker.concurrency).toBe(3);
+  });
+
+  test('a job fails when it has stalled more often than its worker allows', async () => {
+    const job = await queue.add('poison', {}, { attempts: 5 });
+    const closed = work(never);
+    await once(closed, 'active');
+    await closed.close(true);
+    // This processor leaves its job active, so the lock expires.
+    const worker = work(() => Promise.reject(new DelayedError()), { lockDuration: 50, stalledInterval: 50 });
+    await Promise.all([once(worker, 'stalled'), once(worker, 'failed')]);
+    expect(await read(job)).toMatchObject({ stalledCounter: 2, failedReason: 'job stalled more than allowable limit' });
+  });
+
+  test('a return value that the cluster refuses fails the job, and completed does not fire', async () => {
+    const completed = jest.fn();
+    const worker = work(async () => 'x'.repeat(100_000))
+      .on('completed', completed)
+      .on('error', () => undefined);
+    const [job] = await Promise.all([queue.add('large', {}), new Promise((resolve) => worker.on('failed', resolve))]);
+    expect(await job.getState()).toBe('failed');
+    expect(completed).not.toHaveBeenCalled();
+  });
+
+  test("a flow's parent waits for a failed child's retry, and gets the values of removed children", async () => {
+    const events = await watch();
+    const flows = open(new FlowProducer({ connection }));
+    const node = (name: string, opts: JobsOptions = {}) => ({ name, queueName: queue.name, opts });
+    const flow = {
+      ...node('sum', { jobId: 'report' }),
+      children: [node('good', { removeOnComplete: true }), node('flaky')],
+    };
+    const { job, children = [] } = await flows.add(flow);
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 2, 'waiting-children': 1 });
+    const worker = work(async (active) => {
+      if (active.name === 'flaky' && active.attemptsMade === 0) throw new Error('not yet');
+      return active.name === 'sum' ? Object.values(await active.getChildrenValues<string>()) : active.name;
+    });
+    await once(worker, 'failed');
+    expect(await queue.getWaitingChildren()).toMatchObject([{ id: 'report' }]);
+    await children[1]?.job.retry();
+    expect(await job.waitUntilFinished(events)).toEqual(['good', 'flaky']);
+    await worker.close();
+    await flows.add(flow);
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 2, failed: 0 });
+    await job.remove();
+    await flows.add(flow);
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 2, completed: 0 });
+  });
+
+  test('a job scheduler is a schedule, and upserting it again adds no run', async () => {
+    const upsert = () => queue.upsertJobScheduler('each hour', { every: HOUR_MS }, { name: 'report', data: { a: 1 } });
+    await Promise.all([upsert(), upsert()]);
+    await upsert();
+    expect(await queue.getJobs()).toMatchObject([{ name: 'report', data: { a: 1 }, repeatJobKey: 'each hour' }]);
+    expect(await queue.getJobSchedulers()).toMatchObject([
+      { key: 'each hour', every: HOUR_MS, template: { data: { a: 1 } } },
+    ]);
+    expect([await queue.removeJobScheduler('each hour'), await queue.removeJobScheduler('each hour')]).toEqual([
+      true,
+      false,
+    ]);
+
+    await queue.upsertJobScheduler('yearly', {
+      pattern: '0 9 1 1 *',
+      tz: 'Asia/Tokyo',
+      startDate: '2090-06-01',
+      limit: 2,
+    });
+    expect(await cluster.client.schedules.preview(`${queue.name}/yearly`)).toEqual([
+      Date.UTC(2091, 0),
+      Date.UTC(2092, 0),
+    ]);
+
+    await queue.drain();
+    await queue.upsertJobScheduler('tick', { pattern: '* * * * * *' });
+    expect(
+      (
+        await once(
+          work(async () => undefined),
+          'completed',
+        )
+      )[0],
+    ).toMatchObject({ name: 'tick' });
+    await queue.removeJobScheduler('tick');
+  });
+
+  test('a sandboxed processor reports its progress and its result', async () => {
+    const file = join(cluster.directory, 'processor.cjs');
+    writeFileSync(file, 'module.exports = async (job) => { await job.updateProgress(50); return process.ppid; };');
+    const [job] = await Promise.all([queue.add('sandboxed', {}), once(work(file), 'completed')]);
+    expect(await read(job)).toMatchObject({ progress: 50, returnvalue: process.pid });
+  });
+
+  test("a limiter needs an operator, and goes with the code, while the queue's other settings stay", async () => {
+    const limiter = { max: 5, duration: 1_000 };
+    const settings = async () => (await cluster.client.queues.get(queue.name)).settings;
+    const denied = work(null, { limiter }).on('error', () => undefined);
+    await expect(denied.waitUntilReady()).rejects.toMatchObject({ cause: { code: 'permissionDenied' } });
+    useRole('operator');
+    const managed = open(new Queue(queue.name, { connection }));
+    await managed.setGlobalConcurrency(3);
+    await work(null, { limiter }).waitUntilReady();
+    expect((await settings()).rate).toEqual({ tokens: 5, perMs: 1_000, burst: 1 });
+    await work(null).waitUntilReady();
+    expect((await settings()).rate).toBeUndefined();
+    await managed.setGlobalRateLimit(100, 1_000);
+    await work(null).waitUntilReady();
+    expect(await queue.getMeta()).toMatchObject({ concurrency: 3, max: 100, duration: 1_000 });
+  });
+
+  test("the reference gives the status of each of BullMQ's options and methods, and refusals are as it says", async () => {
+    const membersOf = readDeclarations();
+    const backend = queue.getBackend() as unknown as Record<string, (() => unknown) | undefined>;
+    const samples: Record<string, unknown> = {
+      parent: { id: 'a', queue: 'bull:other' },
+      metrics: { maxDataPoints: 5 },
+    };
+    const option = (name: string) => ({ [name]: samples[name] ?? true });
+    const sections: [heading: string, types: string[], use: (name: string) => unknown][] = [
+      ['Options of jobs', ['JobsOptions'], (name) => queue.add('job', {}, option(name))],
+      [
+        'Deduplication',
+        ['DeduplicationOptions'],
+        (name) => queue.add('job', {}, { deduplication: { id: 'a', ...option(name) } }),
+      ],
+      [
+        'Options of queues, workers and events',
+        ['QueueOptions', 'WorkerOptions', 'QueueEventsOptions'],
+        (name) => work(null, option(name)),
+      ],
+      [
+        'Options of job schedulers',
+        ['RepeatOptions'],
+        (name) => queue.upsertJobScheduler('a', { every: HOUR_MS, ...option(name) }),
+      ],
+      ['Methods of the backend', ['IQueueBackend'], (name) => backend[name]?.()],
+    ];
+    for (const [heading, types, use] of sections) {
+      const statuses = documentedStatuses(heading);
+      const names = membersOf(types);
+      expect(names).not.toEqual([]);
+      expect(names.filter((name) => !statuses.has(name))).toEqual([]);
+      for (const name of names.filter((candidate) => statuses.get(candidate) === 'refused')) {
+        await expect(async () => use(name)).rejects.toMatchObject(REFUSAL);
+      }
+    }
+    const optional = ['closing', 'maximumBlockTimeout'];
+    expect(membersOf(['IQueueBackend']).filter((name) => !(name in backend) && !optional.includes(name))).toEqual([]);
+  });
+
+  test("the guide's program runs on the package, redirected from an ES module or from CommonJS", async () => {
+    const cwd = join(cluster.directory, 'guide');
+    mkdirSync(cwd);
+    writeFileSync(join(cwd, 'package.json'), '{}');
+    await installClient(cwd);
+    symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
+    const guide = readFileSync(join(ROOT, 'docs/using/from-bullmq.md'), 'utf8');
+    for (const [, file = '', code = ''] of guide.matchAll(/```js file=(\S+)\n(.*?)```/gs))
+      writeFileSync(join(cwd, file), code);
+    const env = {
+      ...ownEnv(),
+      SYNOD_ADDRESS: cluster.addresses.join(),
+      SYNOD_TOKEN: tokens.submitter,
+      SYNOD_WORKER_TOKEN: tokens.worker,
+    };
+    const run = () => runToEnd(process.execPath, ['mail.mjs'], { cwd, env });
+    expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
+    writeFileSync(join(cwd, 'synod.cjs'), "require('@synod/client/bullmq').useSynod();");
+    writeFileSync(join(cwd, 'synod.mjs'), "import './synod.cjs';");
+    expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
+  });
+});
