@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { useSynod } from '@synod/client/bullmq';
-import { DelayedError, FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
+import { DelayedError, FlowProducer, Queue, QueueEvents, WaitingError, Worker } from 'bullmq';
 import type { Job, JobsOptions, Processor, WorkerOptions } from 'bullmq';
 import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
@@ -89,6 +89,18 @@ describe('BullMQ on a cluster that requires tokens', () => {
     });
   });
 
+  test('a job that has moved itself back to waiting starts again only when its processor has ended', async () => {
+    const steps: unknown[] = [];
+    const worker = work(async (job, token) => {
+      if (steps.push(job.data) > 1) return;
+      await job.moveToWait(token);
+      await job.updateData('second');
+      throw new WaitingError();
+    });
+    await Promise.all([queue.add('steps', 'first'), once(worker, 'completed')]);
+    expect(steps).toEqual(['first', 'second']);
+  });
+
   test('a jobId is taken until its job is removed, by hand or by a count', async () => {
     const add = (jobId: string, data: number) => queue.add('order', data, { jobId, removeOnComplete: 1 });
     await (await add('a', 0)).remove();
@@ -171,24 +183,25 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const node = (name: string, opts: JobsOptions = {}) => ({ name, queueName: queue.name, opts });
     const flow = {
       ...node('sum', { jobId: 'report' }),
-      children: [node('good', { removeOnComplete: true }), node('flaky')],
+      children: [node('good', { removeOnComplete: true }), node('optional', { removeOnFail: true }), node('flaky')],
     };
     const { job, children = [] } = await flows.add(flow);
-    expect(await queue.getJobCounts()).toMatchObject({ waiting: 2, 'waiting-children': 1 });
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, 'waiting-children': 1 });
     const worker = work(async (active) => {
-      if (active.name === 'flaky' && active.attemptsMade === 0) throw new Error('not yet');
+      if (['optional', 'flaky'].includes(active.name) && active.attemptsMade === 0) throw new Error('not yet');
       return active.name === 'sum' ? Object.values(await active.getChildrenValues<string>()) : active.name;
     });
-    await once(worker, 'failed');
+    await untilCounts({ failed: 1, waiting: 0, active: 0 });
+    await expect(children[2]?.job.remove()).rejects.toMatchObject(REFUSAL);
     expect(await queue.getWaitingChildren()).toMatchObject([{ id: 'report' }]);
-    await children[1]?.job.retry();
+    await children[2]?.job.retry();
     expect(await job.waitUntilFinished(events)).toEqual(['good', 'flaky']);
     await worker.close();
     await flows.add(flow);
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 2, failed: 0 });
     await job.remove();
     await flows.add(flow);
-    expect(await queue.getJobCounts()).toMatchObject({ waiting: 2, completed: 0 });
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, completed: 0 });
   });
 
   test('a job scheduler is a schedule, and upserting it again adds no run', async () => {

@@ -25,7 +25,7 @@ type Request = (...args: never[]) => Promise<unknown>;
 /** The methods that have no meaning here, with what Redis answers when there is nothing to do. */
 const idleMethods = {
   setName: async () => undefined,
-  reconnectBlocking: async () => undefined,
+
   updateJobSchedulerNextMillis: async () => null,
   removeOrphanedJobs: async () => 0,
   removeDeprecatedPriorityKey: async () => 0,
@@ -83,7 +83,7 @@ export class SynodBackend extends EventEmitter {
       ...this.#tracked({
         addFlow: (entries: Parameters<IQueueBackend['addFlow']>[0]) => addFlows(scope, entries),
         ...addMethods(scope),
-        ...readMethods(scope),
+        ...readMethods(scope, qualifiedName),
         ...listMethods(scope),
         ...changeMethods(scope),
         ...removeMethods(scope),
@@ -133,6 +133,11 @@ export class SynodBackend extends EventEmitter {
 
   async disconnectBlocking() {
     this.intake?.interrupt();
+  }
+
+  /** BullMQ calls this last when it pauses a worker. */
+  async reconnectBlocking() {
+    await this.intake?.awaitReturnedJobs();
   }
 
   /** The worker that gets a stalled job next emits `stalled`, so no ids are returned here. */

@@ -34,7 +34,9 @@ export async function translate(scope: Scope, event: JobEvent, job: Job): Promis
       return waiting({ prev: 'delayed' });
     case 'jobRetried': {
       const ended = attempts.findLast(({ finishedAtMs = Infinity }) => finishedAtMs <= event.timeMs);
-      const isDelayed = ended?.state === 'failed' ? (await readEnvelope(scope, job)).opts.backoff : ended?.snoozeMs;
+      const { backoff } = (await readEnvelope(scope, job)).opts;
+      const isDelayed =
+        ended?.state === 'failed' ? typeof backoff === 'object' && backoff.delay !== 0 : ended?.snoozeMs;
       return isDelayed ? [] : waiting({ prev: 'active' });
     }
     case 'jobReopened': {

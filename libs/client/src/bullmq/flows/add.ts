@@ -1,10 +1,10 @@
 import type { IQueueBackend, JobsOptions } from 'bullmq';
 import type { JobSpec, NeededEnd, StepSpec } from '../../index.js';
-import { ignoring, refuse } from '../errors.js';
+import { ignoring, refuse, warn } from '../errors.js';
 import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { findHolder, findJob } from '../jobs/find.js';
-import { specOf } from '../jobs/spec.js';
+import { keepOf, specOf } from '../jobs/spec.js';
 import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS } from '../refusals.js';
@@ -52,7 +52,8 @@ function stepNameOf({ jobId, jobData }: FlowNode): string {
 function failureRuleOf(options: JobsOptions): Child['onFailure'] {
   if (options.failParentOnFailure) return 'failParent';
   if (options.ignoreDependencyOnFailure) return 'ignore';
-  return options.removeDependencyOnFailure ? 'removeDependency' : 'wait';
+  // A child that is removed as soon as it fails no longer holds up its parent.
+  return options.removeDependencyOnFailure || keepOf(options).failed?.forMs === 0 ? 'removeDependency' : 'wait';
 }
 
 function needsOf({ children }: FlowNode): [string, NeededEnd][] {
@@ -69,6 +70,12 @@ function stepsOf(node: FlowNode): StepSpec[] {
     key: child.key,
     onFailure: failureRuleOf(child.jobData.opts),
   }));
+  const rules = new Set(children.map(({ onFailure }) => onFailure));
+  if (rules.has('failParent') && rules.has('wait')) {
+    warn(
+      'On Synod, failParentOnFailure takes effect only when the children without it have completed. Set it on all children.',
+    );
+  }
   const { delay = 0 } = node.jobData.opts;
   const job = {
     ...specOf(node.queue, envelopeOf(node.jobData, children)),

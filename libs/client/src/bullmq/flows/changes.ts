@@ -32,6 +32,17 @@ export async function flowsEmptiedBy(scope: Scope, jobs: readonly Job[]): Promis
   return flowIds;
 }
 
+/** Whether the job's flow is running, or can't go on without this job. */
+export async function isNeededInFlow(scope: Scope, { parent, part = '', state }: Job): Promise<boolean> {
+  if (!parent) return false;
+  const flow = await getRecord(scope, parent);
+  if (flow && !isFinal(flow.state)) return true;
+  return (
+    state !== 'succeeded' &&
+    (!isFinal(state) || flow?.parts?.steps.some(({ needs }) => needs[part] === 'succeeded') === true)
+  );
+}
+
 /** A workflow's retry also repeats the steps downstream, while BullMQ never runs a completed parent again. */
 export async function checkRetryInFlow({ client }: Scope, { parent = '', part = '' }: Job): Promise<void> {
   const { state, parts } = await client.get(parent);

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { IQueueBackend } from 'bullmq';
 import type { Job } from '../../index.js';
 import { ignoring, refuse, retryOnConflict } from '../errors.js';
@@ -10,6 +11,18 @@ import { readEnvelope, requireJob } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
 import { negated } from './spec.js';
+
+const ASSIGNMENT_CHECK_MS = 50;
+const MAX_ASSIGNMENT_CHECKS = 40;
+
+/** Reads a job once its worker has started it or given it back, as a worker does that has just become full. */
+async function requireSettledJob(scope: Scope, id: string, command: string): Promise<Job> {
+  for (let checks = 1; ; checks += 1) {
+    const job = await requireJob(scope, id, command);
+    if (job.state !== 'assigned' || checks === MAX_ASSIGNMENT_CHECKS) return job;
+    await sleep(ASSIGNMENT_CHECK_MS);
+  }
+}
 
 function changedPayload(envelope: Envelope, change: Partial<Envelope>): Uint8Array {
   if (envelope.opts.parent || envelope.children) {
@@ -76,7 +89,7 @@ export function changeMethods(scope: Scope) {
         return active.write(() => client.change(jobId, { payload, fencingToken }));
       }
       return retryOnConflict(async () => {
-        const job = await requireJob(scope, id, 'updateData');
+        const job = await requireSettledJob(scope, id, 'updateData');
         if (stateOf(job) === 'active')
           refuse("Changing an active job's data from elsewhere than its worker", 'do it in the processor');
         await rewrite(job, { data });

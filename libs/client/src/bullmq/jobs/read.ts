@@ -40,14 +40,14 @@ async function readProgress(scope: Scope, { jobId }: Job, id: string): Promise<J
   return all?.at(-1)?.value as JobProgress | undefined;
 }
 
-async function readOutcome(scope: Scope, id: string): Promise<[number, string]> {
+async function readOutcome(scope: Scope, id: string, key: string): Promise<[number, string]> {
   const job = await findJob(scope, id);
-  if (!job) return [STATUS.missing, missingJob(id, 'isFinished').message];
+  if (!job) return [STATUS.missing, missingJob(key, 'isFinished').message];
   if (job.state === 'succeeded') return [STATUS.completed, await readResult(scope, job)];
   return job.state === 'failed' ? [STATUS.failed, job.attempts.at(-1)?.message ?? ''] : [STATUS.unfinished, ''];
 }
 
-export function readMethods(scope: Scope) {
+export function readMethods(scope: Scope, qualifiedName: string) {
   return {
     async getState(id) {
       return stateOf(await findJob(scope, id));
@@ -58,7 +58,7 @@ export function readMethods(scope: Scope) {
     },
 
     async isFinished(id, withValue) {
-      const outcome = await readOutcome(scope, id);
+      const outcome = await readOutcome(scope, id, `${qualifiedName}:${id}`);
       return withValue ? outcome : outcome[0];
     },
 

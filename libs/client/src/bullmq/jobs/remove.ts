@@ -1,7 +1,7 @@
 import type { IQueueBackend } from 'bullmq';
 import { isFinal, type Job, type JobSetFilter } from '../../index.js';
 import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
-import { flowsEmptiedBy, removeFlow } from '../flows/changes.js';
+import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
 import { collect, mapInParallel } from '../lists.js';
@@ -58,7 +58,7 @@ export function removeMethods(scope: Scope) {
         if (isThrottling(job))
           refuse('Removing a job during its deduplication ttl', 'wait for the ttl, or deduplicate without one');
         if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
-        if (job.parent && !isFinal(job.state))
+        if (await isNeededInFlow(scope, job))
           refuse('Removing a part of a flow', "remove the flow's root with its children");
         return Number(await removeJob(scope, job));
       });
@@ -77,7 +77,14 @@ export function removeMethods(scope: Scope) {
       for await (const job of jobsIn(scope, type)) {
         if (job.submittedAtMs > untilMs) break;
         const changedAtMs = job.finishedAtMs ?? job.startedAtMs ?? job.submittedAtMs;
-        if (changedAtMs <= untilMs && jobs.push(job) === limit) break;
+        if (changedAtMs > untilMs) continue;
+        if (isFinal(job.state) && (await isNeededInFlow(scope, job))) {
+          warn(
+            "On Synod, clean leaves the finished jobs that an unfinished flow needs. Remove the flow's root instead.",
+          );
+        } else if (jobs.push(job) === limit) {
+          break;
+        }
       }
       const ids = await mapInParallel(jobs, (job) => readId(scope, job));
       const removed = await removeJobs(scope, jobs);

@@ -14,6 +14,8 @@ import { prepareJob } from './prepare.js';
 import { createSession } from './session.js';
 
 const MAX_CAPACITY = 10_000;
+/** How long a closing worker tries to give its jobs back to a cluster that doesn't answer. */
+const CLOSE_GRACE_MS = 5_000;
 /** While a job is ready, a fetch waits for it in rounds, because another worker may get it. */
 const FETCH_ROUND_MS = 50;
 const MAX_FETCH_ROUNDS = 100;
@@ -21,7 +23,7 @@ const MAX_FETCH_ROUNDS = 100;
 const UNCONFIRMED_JOBS = 256;
 
 /** A job with its id, or nothing. */
-export type Fetched = [JobJson, string] | [];
+export type Fetched = [job: JobJson, id: string, rateLimitMs: 0, nextDelayedMs: 0] | [];
 
 /** Hands the jobs of one native worker to one BullMQ worker. */
 export class Intake {
@@ -37,6 +39,7 @@ export class Intake {
   private readonly wakeUp = new WakeUp();
   private started: Promise<void> | undefined;
   private manualFetches = 0;
+  private isAccepted = false;
   private isClosed = false;
 
   constructor(
@@ -75,7 +78,11 @@ export class Intake {
   /** Resolves when the cluster has accepted the worker. If the limiter couldn't be set, the next call tries again. */
   start(): Promise<void> {
     this.started ??= this.applyLimiter().then(
-      () => this.session.start().catch(ignoring('closed')),
+      async () => {
+        await this.session.start().catch(ignoring('closed'));
+        this.isAccepted = true;
+        this.wakeUp.notify();
+      },
       (error: unknown) => {
         this.started = undefined;
         this.onError(error);
@@ -114,7 +121,10 @@ export class Intake {
     }
     this.resize();
     // BullMQ emits `drained` after an empty fetch. Only a program that listens pays for making sure of that.
-    if (this.worker?.listenerCount('drained')) await this.awaitReadyJob().catch(this.onError);
+    if (this.worker?.listenerCount('drained')) {
+      if (!this.isAccepted && !this.isHalted) await this.wakeUp.wait(MAX_FETCH_ROUNDS * FETCH_ROUND_MS);
+      await this.awaitReadyJob().catch(this.onError);
+    }
     return this.take(token);
   }
 
@@ -135,6 +145,20 @@ export class Intake {
     this.wakeUp.notify();
   }
 
+  /** Waits until the cluster has taken back the jobs that it assigned while the worker was being paused. */
+  async awaitReturnedJobs(): Promise<void> {
+    for (let round = 0; round < MAX_FETCH_ROUNDS && this.isHalted; round += 1) {
+      // The worker is paused even if the cluster can't be asked.
+      if (!(await this.isJobUnderWay().catch(() => false))) return;
+      await this.wakeUp.wait(FETCH_ROUND_MS);
+    }
+  }
+
+  /** Keeps a slot empty until BullMQ's next fetch, for a processor that goes on after it has moved its job. */
+  holdSlot(): void {
+    this.setCapacity(Math.max(0, this.session.capacity - 1));
+  }
+
   /**
    * Gives back the jobs that BullMQ has dropped without an outcome, and whose locks it no longer renews. It takes two
    * checks, because a blocked event loop also delays the renewal.
@@ -152,7 +176,7 @@ export class Intake {
     this.isClosed = true;
     this.interrupt();
     for (const job of this.taken) this.drop(job);
-    await this.session.stop();
+    await this.session.stop({ graceMs: CLOSE_GRACE_MS });
   }
 
   private drop(job: ActiveJob): void {
@@ -194,7 +218,7 @@ export class Intake {
     this.scope.activeJobs.add(this.scope.queue, job);
     const previous = job.earlierAttempts.at(-1);
     if (previous && hasStalled(previous)) this.worker?.emit('stalled', job.json.id, 'active');
-    return [job.json, job.json.id];
+    return [job.json, job.json.id, 0, 0];
   }
 
   /** Waits until a job is on offer, or the cluster has none for this worker. */
@@ -226,6 +250,6 @@ export class Intake {
   private setCapacity(slots: number): void {
     const capacity = Math.min(Math.ceil(slots), MAX_CAPACITY);
     if (capacity !== this.session.capacity) this.session.setCapacity(capacity);
-    while (this.offered.length > capacity) void this.offered.pop()?.giveBack(NOT_STARTED);
+    for (const job of this.offered.splice(Math.max(0, capacity - this.taken.size))) void job.giveBack(NOT_STARTED);
   }
 }

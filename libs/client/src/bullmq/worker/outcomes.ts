@@ -1,7 +1,7 @@
 // What a processor reports about its job: progress, log rows and the outcome.
 import type { IQueueBackend } from 'bullmq';
 import { UnrecoverableError } from '../../index.js';
-import { missingLock, refuse } from '../errors.js';
+import { missingJob, missingLock, refuse } from '../errors.js';
 import { requireJob } from '../jobs/find.js';
 import { lineOfRow, readRows } from '../jobs/log-lines.js';
 import type { Scope } from '../scope.js';
@@ -54,6 +54,7 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     const isResultRefused = expected === 'succeeded' && outcome === 'failed';
     if (!isResultRefused || intake?.isManual !== false) activeJobs.delete(queue, job);
     if (outcome === expected) return finishedAtMs ?? Date.now();
+    if (outcome === 'cancelled') throw missingJob(id, command);
     const record = await scope.client.get(job.context.jobId).catch(() => undefined);
     const cause = record?.attempts.find(({ attempt }) => attempt === job.context.attempt)?.message;
     throw new Error(`Synod has recorded the attempt of job ${id} as ${outcome}${cause ? `: ${cause}` : ''}`);
@@ -61,7 +62,8 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
 
   /** A running worker's own loop fetches the next job, at no cost. */
   function next(token: string | undefined, fetchNext: boolean | undefined) {
-    return fetchNext && intake?.isManual ? intake.fetch(token ?? '0') : undefined;
+    if (!intake?.isManual) return undefined;
+    return fetchNext ? intake.fetch(token ?? '0') : [];
   }
 
   function extendLock(id: string, token: string | undefined, durationMs: number): boolean {
@@ -87,6 +89,7 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     },
 
     async moveToDelayed(id, _nowMs, delayMs, token, { skipAttempt, fieldsToUpdate, fetchNext } = {}) {
+      if (skipAttempt && delayMs === 0) intake?.holdSlot();
       if (skipAttempt) await end(id, token, 'moveToDelayed', 'snoozed', ({ snooze }) => snooze(delayMs));
       else await end(id, token, 'moveToDelayed', 'failed', retrying(delayMs, fieldsToUpdate));
       return next(token, fetchNext);
@@ -98,6 +101,7 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
 
     /** Answers that the worker needn't wait, because the cluster enforces rate limits. */
     async moveJobFromActiveToWait(id, token) {
+      intake?.holdSlot();
       await end(id, token, 'moveJobFromActiveToWait', 'snoozed', ({ snooze }) => snooze(0));
       return 0;
     },
