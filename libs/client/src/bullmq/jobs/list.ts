@@ -36,6 +36,11 @@ export async function* jobsIn(
   if (state === 'waiting-children') yield* waitingParents(scope, oldestFirst);
   const states = SYNOD_STATES[state];
   if (!states) return;
+  if (states.includes('ready')) {
+    // A list can't filter by priority. Most queues have only one kind of job, and asking for the other must not read them all.
+    const { ready = 0, readyWithPriority = 0 } = (await readQueue(scope)) ?? {};
+    if (readyWithPriority === (state === 'waiting' ? ready : 0)) return;
+  }
   for await (const job of client.list({
     queue,
     handler: handlerOf(queue),
@@ -127,7 +132,7 @@ export function listMethods(scope: Scope) {
     async getCountsPerPriority(priorities) {
       const { ready = 0, readyWithPriority = 0 } = (await readQueue(scope)) ?? {};
       const counts = new Map([[0, ready - readyWithPriority]]);
-      for await (const { spec } of readyWithPriority > 0 ? jobsIn(scope, 'prioritized') : []) {
+      for await (const { spec } of jobsIn(scope, 'prioritized')) {
         const priority = negated(spec.priority);
         counts.set(priority, (counts.get(priority) ?? 0) + 1);
       }
