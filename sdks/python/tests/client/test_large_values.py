@@ -44,6 +44,7 @@ class Coordinator(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.uploads: list[bytes] = []
+        self.upload_barrier = threading.Barrier(1)
         self.bodies: list[str] = []
         self.job: dict[str, Any] = FINISHED
         self.value = PAYLOAD
@@ -80,6 +81,7 @@ class Handler(BaseHTTPRequestHandler):
         elif self.server.refusal:
             self.refuse(*self.server.refusal)
         else:
+            self.server.upload_barrier.wait()
             self.server.uploads.append(body)
             self.answer({"sha256": hashlib.sha256(body).hexdigest(), "sizeBytes": str(len(body))})
 
@@ -272,6 +274,17 @@ def test_every_request_is_sent_again_with_references_if_it_is_refused_for_its_si
         call(partial(way, job=MEDIUM))
     assert sum(len(server.bodies) for server in coordinators) == 2 * len(ways)
     assert [data for server in coordinators for data in server.uploads] == [PAYLOAD[:1000]] * uploads * len(ways)
+
+
+def test_the_small_payloads_of_a_batch_are_uploaded_at_the_same_time(
+    call: Call, coordinators: list[Coordinator]
+) -> None:
+    coordinator = coordinators[0]
+    coordinator.refuses_inline_payloads = True
+    coordinator.upload_barrier = threading.Barrier(2, timeout=60)
+    payloads = [b"1" * 1000, b"2" * 1000]
+    call(lambda client: client.submit_many([{"handler": {"handler": "echo", "payload": it}} for it in payloads]))
+    assert sorted(coordinator.uploads) == payloads
 
 
 def test_without_a_store_a_refusal_for_size_names_the_option_unless_the_payloads_are_secret(

@@ -4,8 +4,9 @@ import asyncio
 import os
 from asyncio import sleep
 from asyncio import to_thread as run_blocking
-from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager
+from typing import TypeVar
 
 import anyio
 from anyio.abc import ByteStream, SocketAttribute
@@ -17,7 +18,9 @@ from synod.client._sockets import READ_BYTES, describe, is_reusable
 from synod.client._tls import check_role
 from synod.errors import UnavailableError
 
-__all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
+__all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "run_in_parallel", "sleep"]
+
+Item = TypeVar("Item")
 
 # Further calls wait for their turn, so that thousands of tasks don't open thousands of sockets. Long polls have their
 # own limit, so that waiting for jobs never delays other calls.
@@ -27,6 +30,26 @@ _MAX_LONG_POLLS = 128
 _WRITE_BYTES = 128 * 1024
 
 _STREAM_ERRORS = (OSError, anyio.BrokenResourceError, anyio.ClosedResourceError, anyio.EndOfStream)
+
+
+async def run_in_parallel(function: Callable[[Item], Awaitable[None]], items: Sequence[Item], limit: int) -> None:
+    """Call the function for each item, `limit` at a time. Raise the first error, and cancel the other calls."""
+    waiting = iter(items)
+    errors: list[Exception] = []
+
+    async def work() -> None:
+        try:
+            for item in waiting:
+                await function(item)
+        except Exception as error:
+            errors.append(error)
+            group.cancel_scope.cancel()
+
+    async with anyio.create_task_group() as group:
+        for _ in items[:limit]:
+            group.start_soon(work)
+    if errors:
+        raise errors[0]
 
 
 class AsyncConnection:

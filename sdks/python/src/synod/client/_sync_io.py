@@ -2,11 +2,12 @@
 
 import os
 import socket
+import threading
 import time
 import weakref
 from collections import deque
-from collections.abc import Callable, Iterable
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
 from typing import TypeVar
 
 from typing_extensions import Self
@@ -17,8 +18,9 @@ from synod.client._sockets import READ_BYTES, describe, is_reusable
 from synod.client._tls import check_role
 from synod.client._tls_socket import TlsSocket
 
-__all__ = ["Connection", "Pool", "run_blocking", "sleep"]
+__all__ = ["Connection", "Pool", "run_blocking", "run_in_parallel", "sleep"]
 
+Item = TypeVar("Item")
 Result = TypeVar("Result")
 
 _MAX_IDLE_CONNECTIONS = 64
@@ -30,6 +32,35 @@ _NO_WAIT = nullcontext()
 def run_blocking(function: Callable[[], Result]) -> Result:
     """Call a function that the asyncio client would run in a thread."""
     return function()
+
+
+def run_in_parallel(function: Callable[[Item], None], items: Sequence[Item], limit: int) -> None:
+    """Call the function for each item, `limit` at a time. Raise the first error, and start no call after it."""
+    waiting = deque(reversed(items))
+    errors: list[Exception] = []
+    threads = []
+
+    def work() -> None:
+        try:
+            while not errors and (item := _pop(waiting)) is not None:
+                function(item)
+        except Exception as error:
+            errors.append(error)
+
+    try:
+        # The caller's thread works too, because Python starts no threads while it exits.
+        with suppress(RuntimeError):
+            for _ in items[1:limit]:
+                thread = threading.Thread(target=work, name="synod-client", daemon=True)
+                thread.start()
+                threads.append(thread)
+        work()
+        for thread in threads:
+            thread.join()
+    finally:
+        waiting.clear()
+    if errors:
+        raise errors[0]
 
 
 def sleep(seconds: float) -> None:
@@ -135,9 +166,9 @@ def _transport_error(error: OSError) -> TransportError:
     return TransportTimeout("timed out") if isinstance(error, TimeoutError) else TransportError(describe(error))
 
 
-def _pop(idle: deque[Connection]) -> Connection | None:
+def _pop(items: deque[Item]) -> Item | None:
     try:
-        return idle.pop()
+        return items.pop()
     except IndexError:
         return None
 

@@ -4,11 +4,13 @@ import hashlib
 import math
 from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from synod._clock import monotonic_seconds
+from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.client._async.exchange import AsyncExchange
-from synod.client._async_io import AsyncPool, sleep
+from synod.client._async_io import AsyncPool, run_in_parallel, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._http import TransportError
@@ -19,6 +21,9 @@ from synod.client._settings import Settings
 from synod.client._surplus_payloads import detach_surplus, is_size_refusal
 from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError
 from synod.models import NotKept, ValueRef
+
+_PARALLEL_SMALL_UPLOADS = 16
+"""Half of what a coordinator serves for one caller at a time."""
 
 
 class AsyncCalls:
@@ -45,8 +50,7 @@ class AsyncCalls:
             uploaded = len(refs.hashes)
             content = request.encode_body(refs)
             if refs.hashes and not request.is_dry_run:
-                for payload in list(refs.hashes)[uploaded:]:
-                    await self._upload_payload(payload, refs, refusal)
+                await self._upload_payloads(list(refs.hashes)[uploaded:], refs, refusal)
             started_at = monotonic_seconds()
             turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
             async with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
@@ -118,6 +122,17 @@ class AsyncCalls:
     def check_open(self) -> None:
         if self.pool.is_closed:
             raise ClientClosedError("this client is closed: create a new one")
+
+    async def _upload_payloads(self, payloads: list[bytes], refs: PayloadRefs, refusal: SynodError | None) -> None:
+        """A batch may have thousands of small payloads. Each waits for two log entries, which uploads can share."""
+        upload = partial(self._upload_payload, refs=refs, refusal=refusal)
+        small = []
+        for payload in payloads:
+            if len(payload) > MAX_INLINE_PAYLOAD_BYTES:
+                await upload(payload)
+            else:
+                small.append(payload)
+        await run_in_parallel(upload, small, _PARALLEL_SMALL_UPLOADS)
 
     async def _upload_payload(self, payload: bytes, refs: PayloadRefs, refusal: SynodError | None) -> None:
         """`refusal` is the cluster's answer to the request while this payload was inline."""
