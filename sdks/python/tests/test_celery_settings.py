@@ -36,7 +36,7 @@ WORKING_SETTINGS = """
     task_store_eager_result task_store_errors_even_if_ignored task_time_limit task_track_started
     worker_deduplicate_successful_tasks worker_direct worker_disable_rate_limits worker_hijack_root_logger
     worker_log_* worker_max_*_per_child worker_redirect_stdouts* worker_soft_shutdown_timeout worker_task_log_*
-    worker_disable_prefetch worker_prefetch_multiplier
+    worker_concurrency worker_disable_prefetch worker_prefetch_multiplier
 """
 #: These tune a broker's connections and queues, or what Celery's worker holds in its memory.
 MEANINGLESS_SETTINGS = """

@@ -19,10 +19,13 @@ app = Celery("lifecycle", broker="synod://")
 app.conf.update(
     broker_transport="synod.celery:Transport",
     result_backend=f"file://{os.getcwd()}",
+    worker_concurrency=os.environ.get("CONCURRENCY", "5"),
+    worker_max_memory_per_child=int(os.environ.get("MAX_KIB", "0")) or None,
     worker_max_tasks_per_child=int(os.environ.get("MAX_TASKS", "0")) or None,
     worker_soft_shutdown_timeout=int(os.environ.get("SOFT_TIMEOUT", "0")),
 )
 tenant = ContextVar("tenant", default="")
+leaked: list[bytes] = []
 
 
 def note(text: str) -> None:
@@ -80,6 +83,12 @@ def leave_traces() -> None:
     script = "until [ -e proceed ]; do sleep 0.02; done; echo alive; echo program finished >> notes"
     subprocess.Popen(["timeout", "300", "sh", "-c", script])
     raise ValueError
+
+
+@app.task(name="leak")
+def leak() -> int:
+    leaked.append(b"x" * 1024 * app.conf.worker_max_memory_per_child)
+    return os.getpid()
 
 
 @app.task(name="hold", bind=True)

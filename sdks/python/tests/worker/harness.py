@@ -35,6 +35,7 @@ class Harness:
 
     def __init__(self, cluster: LocalCluster, directory: Path) -> None:
         self.directory = directory
+        self.default_flags = ["--processes=1"]
         self.client = synod.Client(cluster.http_urls)
         self._environment = {name: value for name, value in os.environ.items() if not is_setting(name)} | cluster.env
         if os.environ.get("SYNOD_TEST_SYSTEM") == "posix":
@@ -50,7 +51,7 @@ class Harness:
 
     def spawn(self, *arguments: str, output: int | None = None) -> subprocess.Popen[bytes]:
         worker_id = f"python-{os.urandom(4).hex()}"
-        command = [sys.executable, "-m", "synod", "worker", "--processes=1", f"--id={worker_id}", *arguments]
+        command = [sys.executable, "-m", "synod", "worker", *self.default_flags, f"--id={worker_id}", *arguments]
         self._workers[worker_id] = subprocess.Popen(
             command, cwd=self.directory, env=self._environment, stdout=output, stderr=output and subprocess.STDOUT
         )

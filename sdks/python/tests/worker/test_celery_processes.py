@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 from celery import Celery
-from celery.exceptions import WorkerLostError
+from celery.exceptions import TimeLimitExceeded, WorkerLostError
 
 import synod
 from synod.testing.cluster import LocalCluster
@@ -26,6 +26,8 @@ class Project(Harness):
     def __init__(self, cluster: LocalCluster, directory: Path, *flags: str, **variables: str) -> None:
         super().__init__(cluster, directory)
         self._environment |= variables
+        if "CONCURRENCY" in variables:
+            self.default_flags = []
         shutil.copy(Path(__file__).with_name("celery_lifecycle.py"), directory)
         (directory / "notes").touch()
         self.app = Celery(broker="synod://", backend=f"file://{directory}", set_as_current=False)
@@ -110,6 +112,13 @@ def test_terminate_sends_the_signal_that_was_asked_for(project: Project, name: s
     assert (errors, result.state) == ([error] if error else [], state)
 
 
+def test_a_process_sends_its_shutdown_signal_at_a_hard_time_limit(project: Project) -> None:
+    result = project.app.send_task("hold", time_limit=1)
+    assert isinstance(outcome_of(result), TimeLimitExceeded)
+    notes = [line for line in project.notes() if line.startswith("ForkPoolWorker")]
+    assert notes[notes.index(f"ForkPoolWorker SystemExit in {result.id}") + 1].endswith("worker_process_shutdown")
+
+
 def test_an_unknown_signal_is_refused(project: Project) -> None:
     with pytest.raises(ValueError, match="no signal 'SIGNAL'"):
         project.app.control.terminate("any", signal="SIGNAL")
@@ -153,6 +162,26 @@ def test_what_a_task_leaves_stays_and_its_program_outlives_the_recycled_process(
 
     os.kill(new["parent"], signal.SIGKILL)
     assert exit_status(project.worker) == 1
+
+
+def test_worker_concurrency_sizes_the_pool_without_the_flag(start: Start) -> None:
+    project = start(CONCURRENCY="3")
+    for _ in range(3):
+        project.hold()
+    assert project.notes().count("ForkPoolWorker worker_process_init") == 3
+    project.release()
+    project.worker.terminate()
+    assert exit_status(project.worker) == 0
+
+
+def test_a_process_is_replaced_after_the_task_that_takes_it_over_its_memory_limit(
+    start: Start, capfd: pytest.CaptureFixture[str]
+) -> None:
+    project = start(CONCURRENCY="1", MAX_KIB="150000")
+    pid = project.call("describe")["pid"]
+    assert project.call("leak") == pid
+    assert project.call("describe")["pid"] != pid
+    assert "more than worker_max_memory_per_child" in project.stop_and_read(capfd)
 
 
 @pytest.mark.parametrize("flag", ["--preload", "--concurrency=2"])

@@ -19,15 +19,16 @@ from datetime import timedelta
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import pytest
 
 import synod
+from synod.celery._control import run_command
 from synod.celery._messages import TaskMessage
 from synod.celery._transport import publisher
 from synod.errors import FieldViolation
-from synod.models import Job
+from synod.models import Attempt, Job, Worker
 from synod.testing.cluster import LocalCluster
 from synod.worker.core.supervisor import _SWEEP_INTERVAL_SECONDS
 
@@ -168,6 +169,20 @@ def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: P
     project.finished_jobs()
     notes = project.notes()
     assert [notes[later], notes[prefetched], notes[retried]] == [["revoked"], ["revoked"], ["ran", "revoked"]]
+
+
+@pytest.mark.parametrize(("method", "task_ids"), [("active", ["1", "2"]), ("reserved", ["3"])])
+def test_the_tasks_beyond_a_workers_capacity_are_reserved_and_not_active(method: str, task_ids: list[str]) -> None:
+    def assigned(token: int) -> Job:
+        message = TaskMessage(headers={"id": token, "task": "late"}, properties={}, queue="q", body="[[], {}, {}]")
+        return Job(spec=message.job_spec(), attempts=[Attempt(worker_id="w", fencing_token=token)])
+
+    worker = Worker(worker_id="w", host="h", state="online", capacity=2, labels={"celery.queue/q": "q"})
+    client = Mock(workers=lambda: [worker], list=lambda **_: map(assigned, [3, 1, 2]))
+    with patch("synod.default_client", return_value=client):
+        (reply,) = run_command({"method": method, "arguments": {}, "reply_to": {}, "destination": None})
+    listed: Any = reply["celery@h"]
+    assert [task["id"] for task in listed] == task_ids
 
 
 def test_a_task_that_has_waited_for_its_rate_limit_is_not_redelivered(project: Project) -> None:

@@ -56,9 +56,22 @@ def _queues(worker: Worker) -> list[dict[str, str]]:
     return [{"name": queue} for label, queue in worker.labels.items() if label.startswith(QUEUE_LABEL_PREFIX)]
 
 
-def _active_tasks(worker: Worker) -> list[dict[str, object]]:
+def _held_jobs(worker: Worker) -> list[Job]:
+    """Returns the jobs in the order in which the worker starts them, so those beyond its capacity are prefetched.
+
+    Their states can't tell, because a worker reports the start of a short task only with its end.
+    """
     jobs = synod.default_client().list(worker=worker.worker_id, labels=TASK_LABELS, states=["assigned", "running"])
-    return [_task_info(job) for job in jobs if job.attempts[-1].worker_id == worker.worker_id]
+    held = (job for job in jobs if job.attempts[-1].worker_id == worker.worker_id)
+    return sorted(held, key=lambda job: job.attempts[-1].fencing_token)
+
+
+def _active_tasks(worker: Worker) -> list[dict[str, object]]:
+    return [_task_info(job) for job in _held_jobs(worker)[: worker.capacity]]
+
+
+def _reserved_tasks(worker: Worker) -> list[dict[str, object]]:
+    return [_task_info(job) | {"time_start": None} for job in _held_jobs(worker)[worker.capacity :]]
 
 
 def _task_info(job: Job) -> dict[str, object]:
@@ -82,6 +95,7 @@ _REPLIES: dict[str, Callable[[Worker], object]] = {
     "ping": lambda _: {"ok": "pong"},
     "revoke": lambda _: {"ok": "tasks flagged as revoked"},
     "active": _active_tasks,
+    "reserved": _reserved_tasks,
     "active_queues": _queues,
     "registered": lambda worker: [name for name in worker.handlers if not name.startswith("celery.")],
     "stats": lambda worker: {"pool": {"max-concurrency": worker.capacity}},

@@ -15,6 +15,7 @@ from celery.exceptions import SoftTimeLimitExceeded
 from celery.utils.time import rate
 
 import synod
+from synod.celery._pool_process import announce_exit
 from synod.celery._worker_state import WorkerState
 
 NO_LIMITS_IN_THREADS = "time_limit and soft_time_limit need --processes: as in Celery, they don't apply to threads"
@@ -59,6 +60,10 @@ def time_limits(request: Any) -> Iterator[None]:
         request.on_timeout(soft=True, timeout=soft)
         raise SoftTimeLimitExceeded
 
+    def announce_hard_exit() -> None:
+        if is_over.is_set():
+            announce_exit(1)
+
     timers = [threading.Timer(soft, signal.pthread_kill, (thread_id, signal.SIGUSR1))] if soft else []
     try:
         with ExitStack() as stack:
@@ -67,6 +72,7 @@ def time_limits(request: Any) -> Iterator[None]:
                 # This timer ends the process even if the task holds the GIL, and logs where the task was.
                 faulthandler.dump_traceback_later(hard + _UNWIND_SECONDS, file=_STDERR_FD, exit=True)
                 stack.callback(faulthandler.cancel_dump_traceback_later)
+                stack.callback(announce_hard_exit)
             stack.callback(signal.signal, signal.SIGUSR1, signal.signal(signal.SIGUSR1, interrupt))
             for timer in timers:
                 timer.start()

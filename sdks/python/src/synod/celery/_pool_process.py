@@ -19,6 +19,14 @@ _GROUP_SIGNAL_SECONDS = 1
 _POLL_SECONDS = 0.01
 
 
+def announce_exit(exit_code: int) -> None:
+    """Sends `worker_process_shutdown`."""
+    process_destructor(os.getpid(), exit_code)
+    # Sentry sends its last events from a patch of billiard's loop, which doesn't run here.
+    if sentry := sys.modules.get("sentry_sdk"):
+        sentry.flush()
+
+
 class PoolProcess:
     def __init__(self, worker: Any, process: Process) -> None:
         self._worker = worker
@@ -37,16 +45,10 @@ class PoolProcess:
             for task in app.tasks.values():
                 task.__trace__ = partial(self._trace, task.__trace__)
 
-    def stop(self, exit_code: int) -> None:
-        process_destructor(os.getpid(), exit_code)
-        # Sentry sends its last events from a patch of billiard's loop, which doesn't run here.
-        if sentry := sys.modules.get("sentry_sdk"):
-            sentry.flush()
-
     def exit(self, exit_code: int) -> NoReturn:
         """Waits for no thread, and leaves the `atexit` functions to the main process."""
         try:
-            self.stop(exit_code)
+            announce_exit(exit_code)
             self._process.output.flush()
         finally:
             os._exit(exit_code)

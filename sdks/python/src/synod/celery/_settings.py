@@ -39,7 +39,6 @@ ADVICE_BY_SETTING = {
     "worker_agent": _NO_CONSUMER,
     "worker_autoscaler": "use --processes",
     "worker_cancel_long_running_tasks_on_connection_loss": "tasks run on while the cluster is unreachable",
-    "worker_concurrency": "use --processes",
     "worker_consumer": _NO_CONSUMER,
     "worker_enable_remote_control": "access tokens decide who may revoke tasks",
     "worker_pool": "use --processes, and --concurrency for threads",
@@ -59,6 +58,15 @@ def check_settings(app: Any) -> None:
         raise ImproperlyConfigured("The result_backend rpc:// needs a message broker: use a database, Redis or none")
     if app.conf.task_protocol != 2:
         raise ImproperlyConfigured("Set task_protocol to 2, which is Celery's default")
+
+
+def configured_processes(app: Any) -> int | None:
+    """With another pool than prefork, `worker_concurrency` counts threads or greenlets, of which there may be many."""
+    if app.conf.worker_pool not in ("prefork", "processes"):
+        return None
+    text = str(app.conf.worker_concurrency).strip()
+    # As in Celery, any other value, such as "auto", stands for the number of processors.
+    return int(text) if text.isdecimal() else None
 
 
 def version_warning() -> str | None:

@@ -19,9 +19,9 @@ from synod.celery._lifecycle import Lifecycle
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
 from synod.celery._messages import handler_name, queue_label
-from synod.celery._pool_process import PoolProcess
+from synod.celery._pool_process import PoolProcess, announce_exit
 from synod.celery._revocations import revocation
-from synod.celery._settings import check_settings, differences_from_celery, version_warning
+from synod.celery._settings import check_settings, configured_processes, differences_from_celery, version_warning
 from synod.celery._tries import Tries, needs_of
 from synod.celery._worker_state import WorkerState
 from synod.client import Client
@@ -54,13 +54,16 @@ class CeleryApplication(Application):
         self._has_threads = load.concurrency > 1
         self._state = WorkerState(load.worker_file_fd)
         check_settings(app)
+        self._processes = load.processes
+        if load.has_default_processes and not self._has_threads:
+            self._processes = configured_processes(app) or load.processes
         # Creating Celery's worker imports the tasks, sets up logging and sends the signals on which other packages
         # install themselves. That worker is never started.
         self._worker = app.Worker(
             queues=load.queues,
             loglevel=load.log_level,
             pool_cls="threads" if self._has_threads else "prefork",
-            concurrency=load.processes * load.concurrency,
+            concurrency=self._processes * load.concurrency,
             use_eventloop=load.preload,
             statedb="",
         )
@@ -94,7 +97,9 @@ class CeleryApplication(Application):
     def with_settings(self, ready: Ready) -> Ready:
         soft_shutdown_seconds = float(self._app.conf.get("worker_soft_shutdown_timeout") or 0)
         needs = tuple(needs_of(self._app))
-        ready = ready._replace(labels=self.labels, needs=needs, soft_shutdown_seconds=soft_shutdown_seconds)
+        ready = ready._replace(
+            labels=self.labels, needs=needs, processes=self._processes, soft_shutdown_seconds=soft_shutdown_seconds
+        )
         if self._has_threads:
             return ready
         return ready._replace(
@@ -108,7 +113,7 @@ class CeleryApplication(Application):
             self._lifecycle.stop()
         if self._load.preload or request.is_replaced:
             self._pool_process.exit(EX_RECYCLE if request.is_replaced else 0)
-        self._pool_process.stop(0)
+        announce_exit(0)
 
     def _handler_for(self, task: Any) -> synod.Handler[Any, None]:
         def run_task(payload: Any, context: synod.Context) -> None:

@@ -5,12 +5,14 @@ import logging
 import os
 import signal
 from collections import Counter
+from dataclasses import replace
 from typing import Any
 
 from synod.worker.core import messages
 from synod.worker.core.child_process import ChildProcess
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.supervisor import EXIT_TIMEOUT_SECONDS, Supervisor, Urgency
+from synod.worker.core.tasks import race
 from synod.worker.core.termination import signal_in
 from synod.worker.generated import wire
 
@@ -28,6 +30,7 @@ class CelerySupervisor(Supervisor):
         self._pool.starts_successors_early = False
         self._is_on_terminal = os.isatty(1)
         self._has_connected = False
+        self._knows_pool_size = asyncio.Event()
         self._is_cold = False
         self._soft_shutdown_seconds = 0.0
         self._own_signals: Counter[int] = Counter()
@@ -46,6 +49,18 @@ class CelerySupervisor(Supervisor):
                     attempt.requested_signal = signal_in(reason)
         super().received(response, address)
 
+    async def _keep_children(self) -> None:
+        if self._options.has_default_processes:
+            # The first child reports how many the application's settings ask for.
+            await race(self._pool.run(1, self._spawn), self._keep_further_children())
+        else:
+            await super()._keep_children()
+
+    async def _keep_further_children(self) -> None:
+        await self._knows_pool_size.wait()
+        further = self._options.processes - 1
+        await (self._pool.run(further, self._spawn) if further else asyncio.Future())
+
     def _spawn(self) -> ChildProcess:
         if self._fork_server and self._fork_server.process.poll() is not None:
             raise WorkerError(self._fork_server.load_error or "Celery's main process has died.")
@@ -53,6 +68,10 @@ class CelerySupervisor(Supervisor):
 
     def _child_ready(self, ready: messages.Ready) -> None:
         self._soft_shutdown_seconds = ready.soft_shutdown_seconds
+        if self._options.has_default_processes:
+            self._options = replace(self._options, processes=ready.processes, has_default_processes=False)
+            self.capacity = self._runner.capacity = self._options.capacity
+            self._knows_pool_size.set()
         super()._child_ready(ready)
 
     def _received_from_fork_server(self, message: messages.Message) -> None:

@@ -65,6 +65,8 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     values: dict[str, Any] = {option.name: parsed.get(option.name) for option in fields(WorkerOptions)}
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
+    values["has_default_processes"] = values["processes"] is None
+    values["processes"] = values["processes"] or host.usable_processors()
     if values["preload"] is None:
         # In Celery's thread pool, tasks run in the process that has imported them.
         is_thread_pool = values["processes"] == 1 and values["concurrency"] > 1
@@ -88,9 +90,9 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
     add(
         "--processes",
         type=_count,
-        default=host.usable_processors(),
         metavar="N",
-        help="child processes (default: one a processor, within the CPU quota: %(default)s here)",
+        help="child processes (default: Celery's worker_concurrency, or one a processor, within the CPU quota: "
+        f"{host.usable_processors()} here)",
     )
     add("--concurrency", type=_count, default=1, metavar="N", help="attempts that share a process (default: 1)")
     add("--max-jobs-per-process", type=_count, metavar="N", help="replace a process after this many attempts")

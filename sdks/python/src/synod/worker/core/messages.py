@@ -16,6 +16,7 @@ class Load(NamedTuple):
 
     modules: list[str]
     processes: int
+    has_default_processes: bool
     concurrency: int
     log_level: str
     connection: dict[str, Any]
@@ -65,6 +66,8 @@ class Ready(NamedTuple):
     soft_shutdown_seconds: float = 0
     needs: tuple[Any, ...] = ()
     """The fields of `Needs`."""
+    processes: int = 0
+    """The size of Celery's pool."""
 
 
 class Connected(NamedTuple):

@@ -10,6 +10,8 @@ class WorkerOptions:
     modules: list[str]
     celery: str | None
     processes: int
+    has_default_processes: bool
+    """Whether `--processes` was left out, so that Celery's settings may replace the number."""
     concurrency: int
     max_jobs_per_process: int | None
     max_memory_bytes: int | None

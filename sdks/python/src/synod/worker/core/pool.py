@@ -40,9 +40,10 @@ class Pool:
         return bool(self.children) and all(child.is_stuck for child in self.children)
 
     async def run(self, size: int, spawn: Callable[[], ChildProcess]) -> None:
-        """Raises `WorkerError` if a child can't be started. The other children run on until `close`."""
-        self._tasks = [asyncio.create_task(self._keep_child(spawn)) for _ in range(size)]
-        done, _ = await asyncio.wait(self._tasks, return_when=asyncio.FIRST_COMPLETED)
+        """Adds `size` children. Raises `WorkerError` if one can't be started. The others run on until `close`."""
+        added = [asyncio.create_task(self._keep_child(spawn)) for _ in range(size)]
+        self._tasks += added
+        done, _ = await asyncio.wait(added, return_when=asyncio.FIRST_COMPLETED)
         done.pop().result()
 
     def grow(self, size: int, spawn: Callable[[], ChildProcess]) -> None:

@@ -15,6 +15,9 @@ class ProcessLimits:
     def __init__(self, max_jobs: int | None, max_memory_bytes: int | None) -> None:
         self._max_jobs = max_jobs
         self._max_memory_bytes = max_memory_bytes
+        # Only Celery's settings supply a limit that no flag has set.
+        self._jobs_setting = "--max-jobs-per-process" if max_jobs else "worker_max_tasks_per_child"
+        self._memory_setting = "--max-memory" if max_memory_bytes else "worker_max_memory_per_child"
         self._has_warned = False
 
     def set_defaults(self, max_jobs: int | None, max_memory_bytes: int | None) -> None:
@@ -35,11 +38,11 @@ class ProcessLimits:
         """Returns why a child that has taken this many jobs must take no more, or None if it may."""
         if self._max_jobs is None or jobs < self._max_jobs:
             return None
-        return f"it has reached --max-jobs-per-process ({self._max_jobs})"
+        return f"it has reached {self._jobs_setting} ({self._max_jobs})"
 
     def memory_excess(self, pid: int) -> str | None:
         """Returns why the child must take no more jobs, or None if it may."""
         if self._max_memory_bytes is None or (used_bytes := host.resident_bytes(pid)) <= self._max_memory_bytes:
             return None
         limit_mib = self._max_memory_bytes / _MIB
-        return f"the process uses {used_bytes / _MIB:.1f} MiB, more than --max-memory ({limit_mib:.1f} MiB)"
+        return f"the process uses {used_bytes / _MIB:.1f} MiB, more than {self._memory_setting} ({limit_mib:.1f} MiB)"

@@ -42,12 +42,12 @@ class Runner:
         safeguards: Collection[SupervisorSafeguard],
     ) -> None:
         self.needs = Needs()
+        self.capacity = capacity
         self._pool = pool
         self._lease = lease
         self._outbox = outbox
         self._events = events
         self._transfers = transfers
-        self._capacity = capacity
         self._safeguards = safeguards
         self._lives: dict[Attempt, _Life] = {}
         """The attempts that have not been reported, each with its paused call of `_run`."""
@@ -155,7 +155,7 @@ class Runner:
             # The report leaves with that journal write, or else with the next `sweep`.
             return
         # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
-        if len(self._waiting) <= self._capacity:
+        if len(self._waiting) <= self.capacity:
             self._outbox.flush()
 
     def _records_start(self, attempt: Attempt) -> bool:

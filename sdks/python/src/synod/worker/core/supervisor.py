@@ -249,7 +249,7 @@ class Supervisor:
 
     async def _run_pool(self) -> None:
         try:
-            await self._pool.run(self._options.processes, self._spawn)
+            await self._keep_children()
         except WorkerError as error:
             if self._urgency == Urgency.NONE:
                 self._pool_error = error
@@ -261,11 +261,15 @@ class Supervisor:
             # The other children may finish their attempts. The end of the drain cancels this wait.
             await asyncio.Future()
 
+    async def _keep_children(self) -> None:
+        await self._pool.run(self._options.processes, self._spawn)
+
     def _spawn(self) -> ChildProcess:
         options = self._options
         load = messages.Load(
             options.modules,
             options.processes,
+            options.has_default_processes,
             options.concurrency,
             options.log_level,
             options.client_arguments,
