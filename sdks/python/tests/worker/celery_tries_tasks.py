@@ -40,7 +40,7 @@ def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = No
 
 app.task(name="early", bind=True)(_work)
 app.task(name="late", bind=True, acks_late=True)(_work)
-app.task(name="limited", bind=True, acks_late=True, rate_limit="2/s")(_work)
+app.task(name="limited", bind=True, shared=False, acks_late=True, rate_limit="2/s")(_work)
 
 
 class FaultyRequest(Request):

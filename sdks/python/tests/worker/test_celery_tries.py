@@ -171,6 +171,22 @@ def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: P
     assert [notes[later], notes[prefetched], notes[retried]] == [["revoked"], ["revoked"], ["ran", "revoked"]]
 
 
+def test_cancellations_in_another_queue_cost_a_worker_no_requests(project: Project) -> None:
+    def revoke_and_await_report() -> None:
+        result = app.send_task("late", countdown=3600, queue=project.queue)
+        result.revoke()
+        until(lambda: project.notes()[result.id] == ["revoked"])
+
+    project.start_worker()
+    revoke_and_await_report()
+    before = project.metric("synod_http_requests_total")
+    other = uuid.uuid4().hex
+    project.client.submit_many({"handler": {"handler": "unknown"}, "queue": other} for _ in range(BACKLOG))
+    project.client.cancel_many(queue=other)
+    revoke_and_await_report()
+    assert project.metric("synod_http_requests_total") - before < BACKLOG / 2
+
+
 @pytest.mark.parametrize(("method", "task_ids"), [("active", ["1", "2"]), ("reserved", ["3"])])
 def test_the_tasks_beyond_a_workers_capacity_are_reserved_and_not_active(method: str, task_ids: list[str]) -> None:
     def assigned(token: int) -> Job:
