@@ -1,45 +1,21 @@
 import { ROOT } from '@synod/e2e';
-import { loadPackage } from '../peers/load-package.js';
-import { connectToRedis } from '../peers/redis-client.js';
 import { redisServer } from '../peers/replica-sets.js';
 import { installPeers } from '../peers/servers.js';
 import { Program } from '../programs.js';
 import { installPeerPackages, installSynod } from '../python/environment.js';
 import { PythonProcess } from '../python/python-process.js';
+import { bullMqContender } from './bullmq-program.js';
 import { CAPACITIES } from './contender.js';
 import type { Contender, Testbed, WorkerSettings } from './contender.js';
-
-interface BullMq {
-  readonly Queue: new (name: string, options: object) => Queue;
-}
-
-interface Queue {
-  addBulk(jobs: readonly object[]): Promise<unknown>;
-  pause(): Promise<void>;
-  resume(): Promise<void>;
-  close(): Promise<void>;
-}
 
 const CELERY_WORKER = ['-m', 'celery', '--app=ordinary_celery', 'worker', '--without-gossip', '--without-mingle'];
 
 export async function startBullMq({ endsFile, route, keep }: Testbed): Promise<Contender> {
   const { servers, packages } = installPeers('redis');
   const { address } = keep(await redisServer(servers.redis, []));
-  const settings: WorkerSettings = { kind: 'bullmq', address: await route(address), packages, endsFile };
+  const settings: WorkerSettings = { kind: 'bullmq-redis', address: await route(address), packages, endsFile };
   keep(await Program.start('ordinary-workers', [JSON.stringify(settings)]));
-  const { Queue } = loadPackage<BullMq>('bullmq', packages);
-  const connection = connectToRedis(address, packages);
-  keep({ stop: () => connection.quit().then(() => undefined) });
-  return {
-    name: 'BullMQ, 1 Redis that flushes always',
-    async releaseBacklog(capacity, payloads) {
-      const queue = new Queue(`bullmq-${capacity}`, { connection });
-      await queue.pause();
-      await queue.addBulk(payloads.map((data) => ({ name: 'wait', data, opts: { attempts: 3 } })));
-      await queue.resume();
-      await queue.close();
-    },
-  };
+  return bullMqContender('BullMQ, 1 Redis that flushes always', { ...settings, address });
 }
 
 export async function startCelery({ endsFile, route, keep }: Testbed): Promise<Contender[]> {

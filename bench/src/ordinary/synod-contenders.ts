@@ -1,10 +1,13 @@
 import { defineHandler } from '@synod/client';
 import { LocalCluster, ROOT, until } from '@synod/e2e';
 import type { Setup } from '../one-at-a-time/setups.js';
+import { bundleBullMqBackend } from '../peers/bundle-client.js';
 import type { Keep } from '../peers/resources.js';
+import { installPeers } from '../peers/servers.js';
 import { Program } from '../programs.js';
 import { installSynod } from '../python/environment.js';
 import { PythonProcess } from '../python/python-process.js';
+import { bullMqContender } from './bullmq-program.js';
 import { CAPACITIES } from './contender.js';
 import type { Contender, Language, Payload, QueueKind, Testbed, WorkerSettings } from './contender.js';
 import { routedNetwork } from './network.js';
@@ -38,12 +41,22 @@ export class SynodSystem {
     const contenders = queues.map((queue) =>
       this.contender(queue === 'fair' ? `${name}, fair queue` : name, kind, queue),
     );
-    // The library of another checkout may lack the option.
+    // The library of another checkout may lack prefetching and the BullMQ backend.
     if (language === 'typescript' && queues.includes('plain') && checkout === ROOT) {
       await this.startTypeScriptWorkers('prefetch', testbed);
       contenders.push(this.contender(`${name}, prefetch`, 'prefetch', 'plain'));
+      contenders.push(...(await this.startBullMq(testbed)));
     }
     return contenders;
+  }
+
+  private async startBullMq(testbed: Testbed): Promise<Contender[]> {
+    const name = `BullMQ on ${this.setup.name}`;
+    const packages = bundleBullMqBackend(installPeers('redis').packages);
+    return [
+      bullMqContender(name, await this.startTypeScriptWorkers('bullmq-synod', testbed, packages)),
+      bullMqContender(`${name}, prefetch`, await this.startTypeScriptWorkers('bullmq-prefetch', testbed, packages)),
+    ];
   }
 
   private contender(name: string, workerKind: string, queue: QueueKind): Contender {
@@ -62,14 +75,14 @@ export class SynodSystem {
     };
   }
 
-  private async startTypeScriptWorkers(kind: WorkerSettings['kind'], { endsFile, keep }: Testbed): Promise<void> {
-    const settings: WorkerSettings = {
-      kind,
-      address: await this.leaderAddress(),
-      packages: this.setup.packages,
-      endsFile,
-    };
+  private async startTypeScriptWorkers(
+    kind: WorkerSettings['kind'],
+    { endsFile, keep }: Testbed,
+    packages = this.setup.packages,
+  ): Promise<WorkerSettings> {
+    const settings = { kind, address: await this.leaderAddress(), packages, endsFile };
     keep(await Program.start('ordinary-workers', [JSON.stringify(settings)]));
+    return settings;
   }
 
   private async startPythonWorkers({ endsFile, keep }: Testbed): Promise<void> {

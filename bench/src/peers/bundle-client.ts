@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onProcessExit, ROOT } from '@synod/e2e';
@@ -10,12 +10,24 @@ import { onProcessExit, ROOT } from '@synod/e2e';
  * as it is created. The package names only its classes.
  */
 export function bundleClient(checkout: string): string {
+  return bundleEntryPoint(checkout, 'index');
+}
+
+/** Returns a temporary folder with this checkout's `@synod/client/bullmq`, and with the BullMQ of `peerPackages`. */
+export function bundleBullMqBackend(peerPackages: string): string {
+  const packages = bundleEntryPoint(ROOT, 'bullmq');
+  symlinkSync(join(peerPackages, 'node_modules/bullmq'), join(packages, 'node_modules/bullmq'));
+  return packages;
+}
+
+function bundleEntryPoint(checkout: string, name: string): string {
   const packages = mkdtempSync(join(tmpdir(), 'synod-bench-'));
   onProcessExit(() => rmSync(packages, { recursive: true, force: true }));
   const args = [
-    'libs/client/src/index.ts',
-    `--outfile=${join(packages, 'node_modules/@synod/client/index.js')}`,
+    `libs/client/src/${name}.ts`,
+    `--outfile=${join(packages, 'node_modules/@synod/client', name)}.js`,
     '--bundle',
+    '--external:bullmq',
     '--platform=node',
     '--format=cjs',
     '--target=node20',

@@ -1,0 +1,66 @@
+// The BullMQ program, which is the same on Redis and on Synod.
+import { loadPackage } from '../peers/load-package.js';
+import { connectToRedis } from '../peers/redis-client.js';
+import type { Contender, Payload, WorkerSettings } from './contender.js';
+
+interface BullMq {
+  readonly Queue: new (name: string, options: object) => Queue;
+  readonly Worker: new (
+    name: string,
+    run: (job: { data: Payload }) => Promise<void>,
+    options: object,
+  ) => { waitUntilReady(): Promise<unknown> };
+  setDefaultBackendFactory(factory: undefined): void;
+}
+
+interface Queue {
+  addBulk(jobs: readonly object[]): Promise<unknown>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  close(): Promise<void>;
+}
+
+interface SynodBackend {
+  useSynod(options: object): void;
+}
+
+/** Chooses the backend of the queues and workers that are created next. Returns the connection to Redis, if any. */
+function selectBackend({ kind, address, packages }: WorkerSettings) {
+  if (kind === 'bullmq-redis') {
+    loadPackage<BullMq>('bullmq', packages).setDefaultBackendFactory(undefined);
+    return connectToRedis(address, packages);
+  }
+  const backend = loadPackage<SynodBackend>('@synod/client/bullmq', packages);
+  backend.useSynod({ addresses: [address], prefetch: kind === 'bullmq-prefetch' });
+  return undefined;
+}
+
+export function startBullMqWorker(
+  settings: WorkerSettings,
+  concurrency: number,
+  run: (payload: Payload) => Promise<void>,
+): Promise<unknown> {
+  const { Worker } = loadPackage<BullMq>('bullmq', settings.packages);
+  const options = { connection: selectBackend(settings) ?? {}, concurrency };
+  return new Worker(`${settings.kind}-${concurrency}`, ({ data }) => run(data), options).waitUntilReady();
+}
+
+/** Returns the contender that feeds the workers with these settings. */
+export function bullMqContender(name: string, settings: WorkerSettings): Contender {
+  const { Queue } = loadPackage<BullMq>('bullmq', settings.packages);
+  return {
+    name,
+    async releaseBacklog(capacity, payloads) {
+      const redis = selectBackend(settings);
+      const queue = new Queue(`${settings.kind}-${capacity}`, { connection: redis ?? {} });
+      try {
+        await queue.pause();
+        await queue.addBulk(payloads.map((data) => ({ name: 'wait', data, opts: { attempts: 3 } })));
+        await queue.resume();
+      } finally {
+        await queue.close();
+        await redis?.quit();
+      }
+    },
+  };
+}
