@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { SynodClient, type JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster, ROOT } from '../index.js';
+import { expectOneJobForEachId } from './bullmq-race.spec-support.js';
 
 const execute = promisify(execFile);
 
@@ -115,4 +116,7 @@ describe('cluster (3 coordinators) and the calls of submit', () => {
       expect(answered.filter(isOrdinary)).toEqual(stored.filter(isOrdinary));
     },
   );
+
+  it("BullMQ's add and addBulk create one job for each of 10,000 jobIds, and all complete, through killed leaders and workers", () =>
+    expectOneJobForEachId(cluster, { rounds: 4, idsPerRound: 2_500, callsPerClient: 64 }));
 });

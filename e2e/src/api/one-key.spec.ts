@@ -3,6 +3,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
 import { loseAnswerTo } from '../harness/lost-answer.js';
 import { until } from '../harness/until.js';
+import { expectOneJobForEachId } from './bullmq-race.spec-support.js';
 import { order, ORDER_KEYS, ORDER_QUEUE, OrderCallers, orderJob, type RoundAnswers } from './order-callers.js';
 
 const CLIENTS = 50;
@@ -92,6 +93,9 @@ describe('one job for each key (3 coordinators)', () => {
       expect(await submit(client)).toEqual({ jobId: answers[0]?.jobId, replayed: true });
     }
   });
+
+  it("BullMQ's add and addBulk create one job for each jobId, and all complete, through a killed leader and worker", () =>
+    expectOneJobForEachId(cluster, { rounds: 1, idsPerRound: 200, callsPerClient: 2 }));
 
   async function roundWithFailover(callers: OrderCallers): Promise<RoundAnswers> {
     await cluster.allHealthy();
