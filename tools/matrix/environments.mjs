@@ -20,12 +20,14 @@ const NODE_TESTS = {
 };
 
 const MONITORING_TESTS = { e2e: ['manual/node-app'] };
+const BULLMQ_TESTS = { e2e: ['integrations/bullmq'] };
 
 /**
  * An environment has one of two forms:
  *
  * - `node`, and in `jest` the patterns of each project's spec files, where none means all. With `packages`,
- *   examples/node-app uses these packages, which the file of the environment's name in `monitoring` sets up.
+ *   examples/node-app uses these packages, which the file of the environment's name in `monitoring` sets up. If they
+ *   include `bullmq`, the end-to-end specs import that version instead.
  * - `python`, which end of each range its `libraries` are, the packages that it goes `without`, and the arguments
  *   for `pytest`.
  */
@@ -70,6 +72,9 @@ export const ENVIRONMENTS = {
     },
     jest: MONITORING_TESTS,
   },
+
+  'bullmq-oldest': { node: '20.19', packages: { bullmq: '6.0.0' }, jest: BULLMQ_TESTS },
+  'bullmq-newest': { node: '26', packages: { bullmq: '6.9.0' }, jest: BULLMQ_TESTS },
 
   'python-oldest': { python: '3.10', libraries: 'oldest', pytest: ['tests'] },
   'python-newest': { python: '3.14', libraries: 'newest', pytest: ['tests'] },

@@ -19,6 +19,9 @@ export function prepareNode({ name, node, packages, jest }, folder) {
   if (packages === undefined) {
     // Users would see a warning. Here it ends the process that causes it, and so fails a test.
     env.NODE_OPTIONS = '--throw-deprecation';
+  } else if ('bullmq' in packages) {
+    install(packages, folder);
+    env.SYNOD_E2E_BULLMQ = join(folder, 'node_modules/bullmq');
   } else {
     install(packages, folder);
     copyFileSync(join(ROOT, 'tools/matrix/monitoring', `${name}.mjs`), join(folder, 'monitoring.mjs'));

@@ -47,6 +47,7 @@ describe("the manual's table of supported versions", () => {
       Node: rangeOf(environments.map(({ node }) => node)),
       '@opentelemetry/api': rangeOfPackage('@opentelemetry/api'),
       '@sentry/node': rangeOfPackage('@sentry/node'),
+      bullmq: rangeOfPackage('bullmq'),
       Python: rangeOf(environments.map(({ python }) => python)),
       ...matrix.PYTHON_LIBRARIES,
     });
