@@ -17,7 +17,7 @@ function filesIn(folder: string, name: RegExp): string[] {
 type NamedText = [name: string, text: string];
 
 const EXAMPLES = filesIn('examples', FILE_NAME)
-  .filter((path) => !path.startsWith('examples/node-app/') && !path.endsWith('tsconfig.json'))
+  .filter((path) => !/^examples\/(node-app|nestjs)\//.test(path) && !path.endsWith('tsconfig.json'))
   .map((path): NamedText => [path, read(path)]);
 
 /** The YAML blocks of the manual, except the configuration files of programs. */

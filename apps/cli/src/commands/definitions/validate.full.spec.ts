@@ -115,7 +115,7 @@ describe('validate', () => {
   it('accepts each example without a notice', async () => {
     const examples = join(__dirname, '../../../../../examples');
     const names = readdirSync(examples, { recursive: true, encoding: 'utf8' }).filter(
-      (name) => /\.(yaml|json)$/.test(name) && !name.startsWith('node-app/') && !name.endsWith('tsconfig.json'),
+      (name) => /\.(yaml|json)$/.test(name) && !/^(node-app|nestjs)\//.test(name) && !name.endsWith('tsconfig.json'),
     );
     expect(names.length).toBeGreaterThan(30);
     for (const name of names) {
