@@ -191,7 +191,7 @@ describe('group (N=3)', () => {
           },
         });
         const { labels, ...facts } = aWorker(id, { capacity: 100 });
-        const hello = { ...facts, incarnation: '1', labels, held: [] };
+        const hello = { ...facts, incarnation: '1', labels, held: [], stoppedHandlers: [] };
         watched(this.session.receive({ hello, reports: null, goodbye: null } as unknown as WireSessionRequest));
       }
 

@@ -48,6 +48,8 @@ async function fuzz(options: FuzzerArguments): Promise<number> {
     campaign.add(report);
     const { seed, failure } = report;
     if (failure !== undefined) print(`seed ${seed}, after ${campaign.commands} commands: ${failure.fault.kind}`);
+    const gaps = campaign.logs % 10 === 0 ? neverReached() : [];
+    if (gaps.length > 0) print(`not reached after ${campaign.logs} logs: ${gaps.join(', ')}`);
   };
   const thread = { file: __filename, kind: options.kind, nextSeed, onReport };
   await Promise.all(Array.from({ length: Math.min(options.jobs, options.logs) }, () => runLogsInThread(thread)));

@@ -22,6 +22,7 @@ export class RunModel {
   readonly runs = new Map<string, Run>();
   /** The run and the step of each step's job. */
   private readonly steps = new Map<string, { readonly run: Run; readonly name: string }>();
+  private readonly finished = new Set<Run>();
   private readonly repairs = new RepairChecker();
   /** The feature level before the current entry. */
   private level = 0;
@@ -69,6 +70,10 @@ export class RunModel {
     const run = this.runs.get(event.jobId);
     if (run === undefined) return;
     if (event.type === 'attemptAssigned') run.hasBegunWork = true;
+    if (event.type === 'jobFinished') this.finished.add(run);
+    if (event.type === 'jobReopened') this.finished.delete(run);
+    // A finished run stays finished when its payload is corrected.
+    if (event.type === 'jobChanged' && this.finished.has(run)) return;
     if (event.type === 'jobChanged' || event.type === 'jobReopened') this.redefine(run, event.type, entry);
     if (event.type === 'jobFinished') this.finishRun(run, event.state, entry);
   }

@@ -224,6 +224,7 @@ const CODES: Readonly<
       PendingReason['code'],
       | 'resourcesTaken'
       | 'workerHeld'
+      | 'handlerRunning'
       | 'needs'
       | 'arrayFull'
       | 'clusterFull'

@@ -20,6 +20,7 @@ import { cutJournal } from '../durable-steps/retry/cut-journal.js';
 import { retryStamp } from '../durable-steps/retry/reopen-with-journals.js';
 import { noteWaitEnd } from '../notifications/alerts.js';
 import { refuseForeignValues } from '../values/check-specs.js';
+import { keepValuesOfFinishedJob } from '../values/finished-jobs.js';
 import { isStored } from '../values/uploaders.js';
 import { checkFence } from './fence.js';
 
@@ -86,6 +87,7 @@ export function correctPayload(
   if (FINAL_JOB_STATES.has(job.state)) {
     redefineJob(state, job, { shared, journal });
     state.jobs.touch(job);
+    keepValuesOfFinishedJob(state, job);
   } else {
     // A ready job that needs other workers than before belongs to another class, and so can't keep its place.
     const keepsPlace = job.state !== 'ready' || spec.workerLabels === job.spec.workerLabels;

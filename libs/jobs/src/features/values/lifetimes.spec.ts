@@ -153,6 +153,15 @@ describe('the values of schedules', () => {
     expect(survivors()).toEqual([SECOND, THIRD]);
   });
 
+  it('a kept run keeps the payload that it was corrected to after its end', () => {
+    define({});
+    const jobId = run(THIRD);
+    const correction = { payload: '', payloadRef: driver.upload(SECOND) };
+    const unchanged = { ifRevision: undefined, priority: undefined, queue: undefined };
+    driver.command({ type: 'changeJob', jobId, ended: driver.job(jobId), correction, ...unchanged });
+    expect(survivors()).toEqual([SECOND, THIRD]);
+  });
+
   it('a run keeps its result until newer runs displace it, or it is deleted', () => {
     define({});
     const [, second] = [FIRST, SECOND, THIRD].map(run);
