@@ -79,7 +79,7 @@ describe('cluster (3 coordinators) and the calls of submit', () => {
         queue,
         handler: { handler: 'nobody', json: index },
         labels: { index: String(index) },
-        priority: index === INVALID ? 1_000_000 : 0,
+        priority: index === INVALID ? 5_000_000 : 0,
       });
 
       const abort = new AbortController();
