@@ -616,6 +616,7 @@ it('a worker with a capacity of 0 gives an assignment back unstarted, and an old
   expect(bench.reports[0]?.end?.errorType).toBe('notStarted');
   expect(bench.events.slice(-2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
   expect(handler).not.toHaveBeenCalled();
+  expect(emitWarning).not.toHaveBeenCalled();
   worker.setCapacity(20);
   expect((await bench.session(3)).hello.capacity).toBe(20);
 });

@@ -27,7 +27,7 @@ import {
 } from './outcome.js';
 import { RecentLogs } from './recent-logs.js';
 import type { Safeguard } from './safeguard.js';
-import type { StartQueue } from './start-queue.js';
+import { ROUTINE_REASONS, type StartQueue } from './start-queue.js';
 import type { StoppedHandlers } from './stopped-handlers.js';
 
 export interface RunnerModules {
@@ -303,7 +303,8 @@ export class AttemptRunner {
   }
 
   private warnOfLoss(attempt: HeldAttempt, cause: string): void {
-    if (!this.isFreeToGiveBack(attempt.fencingToken)) this.modules.warnings?.lost(attempt, cause);
+    if (ROUTINE_REASONS.has(cause) || this.isFreeToGiveBack(attempt.fencingToken)) return;
+    this.modules.warnings?.lost(attempt, cause);
   }
 
   /** Whether the attempt was prefetched and has not started. Giving it back is routine, and costs its job nothing. */

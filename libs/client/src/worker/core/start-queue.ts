@@ -32,6 +32,10 @@ const FIRST_WAIT_MS = 1_000;
 const MAX_WAIT_MS = 30_000;
 
 const STAYED_FULL = 'the worker stayed busy with other jobs';
+const NO_CAPACITY = "the worker's capacity was set to 0";
+
+/** The reasons for giving an attempt back that a correct program causes, for example by lowering its capacity. */
+export const ROUTINE_REASONS: ReadonlySet<string> = new Set([STAYED_FULL, NO_CAPACITY]);
 
 /**
  * Decides when assigned attempts start. No more handlers run than the capacity allows, and never two with one key, even
@@ -225,7 +229,7 @@ export class StartQueue {
   private whyNoRoomFor({ exclusionKey }: HeldAttempt): string {
     if (this.running.has(exclusionKey))
       return "the handler of the job's previous attempt is still running on this worker";
-    if (this.usualCapacity === 0) return "the worker's capacity was set to 0";
+    if (this.usualCapacity === 0) return NO_CAPACITY;
     return this.overdue.size > 0 ? 'handlers that ignore their signals have filled this worker' : STAYED_FULL;
   }
 
