@@ -58,6 +58,8 @@ export interface SynodClientErrorFacts {
   readonly retryAfterMs: number | undefined;
   /** Set if a submission failed but may have been accepted anyway. Retry with this key to avoid a duplicate job. */
   readonly idempotencyKey: string | undefined;
+  /** Set if the events after a watch's cursor are no longer kept. A new watch can start from this cursor. */
+  readonly oldestCursor?: string | undefined;
 }
 
 /** The error class of this library. The message says what to do next. */

@@ -50,6 +50,7 @@ export function toClientError(error: unknown): SynodClientError {
     reason,
     violations,
     retryAfterMs,
+    ...(reason === 'CURSOR_OUTDATED' && { oldestCursor: facts.metadata['oldestCursor'] }),
     cause: error,
   });
 }

@@ -23,6 +23,7 @@ export function eventRpcs(modules: EventsRouteModules) {
           modules.eventWatch.watch(query, call.signal, queuesOf(call)),
           call,
           modules.findJob,
+          query.queue,
         );
         const responses = request.withJobs ? withJobs(modules, visible, call) : visible;
         for await (const response of responses) {

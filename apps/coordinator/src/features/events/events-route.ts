@@ -68,7 +68,12 @@ async function watchEvents(
   // A watch without a cursor starts at this coordinator's latest event. It must not deliver events from writes that
   // were acknowledged before the request. So first let this coordinator catch up with the leader.
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  const visible = visibleEvents(modules.eventWatch.watch(watch, signal, queuesOf(call)), call, modules.findJob);
+  const visible = visibleEvents(
+    modules.eventWatch.watch(watch, signal, queuesOf(call)),
+    call,
+    modules.findJob,
+    watch.queue,
+  );
   const responses = request.withJobs ? withJobs(modules, visible, call) : visible;
   // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.
   const first = await responses.next();
