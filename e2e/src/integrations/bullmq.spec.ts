@@ -12,6 +12,8 @@ import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
 const HOUR_MS = 3_600_000;
 const REFUSAL = { code: 'SYNOD_UNSUPPORTED' };
+/** No coordinator has the events after this position, which is beyond the end of the log. */
+const LOST_CURSOR = Buffer.from(`1-${Number.MAX_SAFE_INTEGER}-0`).toString('base64url');
 const connection = {};
 
 describe('BullMQ on a cluster that requires tokens', () => {
@@ -239,6 +241,77 @@ describe('BullMQ on a cluster that requires tokens', () => {
       )[0],
     ).toMatchObject({ name: 'tick' });
     await queue.removeJobScheduler('tick');
+  });
+
+  test('removing a scheduler removes the job that waits behind its unfinished one', async () => {
+    await queue.upsertJobScheduler('tick', { every: 1_000 });
+    await untilCounts({ waiting: 1, delayed: 1 });
+    await queue.removeJobScheduler('tick');
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 1, delayed: 0 });
+  });
+
+  test("the jobId of a flow's removed root is free for a single job", async () => {
+    const flows = open(new FlowProducer({ connection }));
+    const node = (opts: JobsOptions = {}) => ({ name: 'job', data: {}, queueName: queue.name, opts });
+    await flows.addBulk(
+      ['a', 'b', 'c', 'kept'].map((jobId) => ({
+        ...node({ jobId, removeOnComplete: jobId !== 'kept' }),
+        children: [node()],
+      })),
+    );
+    const worker = work(async () => undefined);
+    await untilCounts({ completed: 5, waiting: 0, active: 0, 'waiting-children': 0 });
+    await worker.close();
+    await queue.add('job', {}, { jobId: 'a' });
+    await queue.addBulk([node({ jobId: 'b' }), node({ jobId: 'kept' })]);
+    await flows.add({ ...node({ jobId: 'c' }), children: [] });
+    expect((await queue.getWaiting()).map(({ id }) => id)).toEqual(['a', 'b', 'c']);
+  });
+
+  test('an age of null is no limit on the age of kept jobs', async () => {
+    await queue.add('job', {}, { removeOnComplete: { age: null as never, count: 5 } });
+    await once(
+      work(async () => undefined),
+      'completed',
+    );
+    expect(await queue.getCompletedCount()).toBe(1);
+  });
+
+  test('progress outlasts the attempts that a record keeps', async () => {
+    const worker = work(async (job, token) => {
+      if (job.attemptsStarted === 1) await job.updateProgress({ page: 7 });
+      if (job.attemptsStarted === 18) return;
+      await job.moveToWait(token);
+      throw new WaitingError();
+    });
+    const [job] = await Promise.all([queue.add('poll', {}), once(worker, 'completed')]);
+    expect((await read(job)).progress).toEqual({ page: 7 });
+  });
+
+  test("a token for one queue gets that queue's paused event", async () => {
+    const { token } = await cluster.client.access.createToken({ role: 'reader', queues: [queue.name] });
+    useSynod({ addresses: cluster.addresses, token });
+    const paused = once(await watch(), 'paused');
+    await cluster.client.queues.pause(queue.name);
+    await expect(paused).resolves.toBeDefined();
+  });
+
+  test('when events were lost, QueueEvents says so, goes on with the oldest, and answers those who wait', async () => {
+    const [job] = await Promise.all([
+      queue.add('job', {}, { removeOnComplete: true }),
+      once(
+        work(async () => 5),
+        'completed',
+      ),
+    ]);
+    const events = open(new QueueEvents(queue.name, { connection, lastEventId: LOST_CURSOR }));
+    const next = (name: string) => new Promise((resolve) => events.once(name as 'error', resolve));
+    void next('completed:gone');
+    expect(await Promise.all(['error', 'completed', 'failed:gone'].map(next))).toMatchObject([
+      { cause: { code: 'outOfRange' } },
+      { jobId: job.id, returnvalue: 5 },
+      { failedReason: expect.stringContaining('is unknown') as string },
+    ]);
   });
 
   test('a sandboxed processor reports its progress and its result', async () => {

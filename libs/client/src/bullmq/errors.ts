@@ -25,6 +25,17 @@ export function ignoring(...codes: SynodClientErrorCode[]): (error: unknown) => 
   };
 }
 
+/** Returns a rejection handler that replaces a value that the value store no longer keeps, and warns. */
+export function ifExpired<Value>(replacement: Value): (error: unknown) => Value {
+  return (error) => {
+    if (!hasCode(error, 'notFound') || error.facts.reason !== 'VALUE_EXPIRED') throw error;
+    warn(
+      "A finished job's large data or return value has expired, and reads as null. Raise --keep-values-for to keep it longer.",
+    );
+    return replacement;
+  };
+}
+
 const MAX_CONFLICTS = 20;
 
 /** Repeats a read and its conditional write while somebody else changes the same thing in between. */

@@ -32,6 +32,11 @@ export function keyOf(kind: 'id' | 'dedup' | 'throttle', id: string): string {
   return fits ? `${kind}:${text}` : `${kind}#${hashOf(text, 32)}`;
 }
 
+/** Returns the `jobId` that a unique key stands for, unless the key has only its hash. */
+export function idOfKey(key = ''): string | undefined {
+  return /^id:(.*)$/s.exec(key)?.[1];
+}
+
 /** Returns the start of a text, as a label can hold it. */
 export function labelOf(text: string): string {
   return String(text)

@@ -126,7 +126,14 @@ export function schedulerMethods(scope: Scope) {
 
     /** BullMQ expects 0 if the scheduler has existed. */
     async removeJobScheduler(id) {
-      return (await client.schedules.delete(scheduleIdOf(id)).catch(ignoring('notFound'))) ? 0 : 1;
+      const schedule = scheduleIdOf(id);
+      if (!(await client.schedules.delete(schedule).catch(ignoring('notFound')))) return 1;
+      // BullMQ removes the next job too, which here is the one that waits behind an unfinished run.
+      for await (const { jobId, revision, waitReason } of client.list({ queue, schedule, states: ['waiting'] })) {
+        if (waitReason === 'overlap')
+          await client.cancel(jobId, { ifRevision: revision }).catch(ignoring('aborted', 'notFound'));
+      }
+      return 0;
     },
 
     isJobScheduler: async (id) => (await find(id)) !== undefined,

@@ -8,6 +8,7 @@ import { readQueue, type Scope } from '../scope.js';
 import { WakeUp } from '../wake-up.js';
 import { ProgressFollower } from './progress.js';
 import { JOB_EVENT_TYPES, translate, type Fields } from './translate.js';
+import { settleWaiters } from './waiters.js';
 
 /** The events for which the cluster records nothing, with their alternatives. */
 const MISSING_EVENTS = new Map([
@@ -28,6 +29,8 @@ export class EventFeed {
   private failure: Error | undefined;
   private isPaused = false;
   private cursor: string;
+  /** True from a loss of events until the watch has started again. */
+  private hasGap = false;
   private wantsProgress = false;
   /** True if a job has finished since the queue was last seen drained. */
   private mayBeDrained = false;
@@ -63,9 +66,8 @@ export class EventFeed {
   async start(): Promise<void> {
     if (!this.listener) return;
     this.started ??= new Promise((resolve, reject) => {
-      this.watch(resolve).catch((error: Error) => {
+      this.watchAcrossGaps(resolve).catch((error: Error) => {
         if (this.stop.signal.aborted) return resolve();
-        if (hasCode(error, 'outOfRange')) this.cursor = '';
         this.started = undefined;
         this.failure = error;
         this.wakeUp.notify();
@@ -91,6 +93,31 @@ export class EventFeed {
     this.stop.abort();
     for (const follower of this.followers.values()) follower.close();
     this.wakeUp.notify();
+  }
+
+  /** Goes on at once if the cluster no longer has the next events, as after a restart of its only coordinator. */
+  private async watchAcrossGaps(onStart: () => void): Promise<void> {
+    const onEachStart = () => {
+      if (this.hasGap && this.listener) settleWaiters(this.scope, this.listener).catch(this.onError);
+      this.hasGap = false;
+      onStart();
+    };
+    while (true) {
+      try {
+        return await this.watch(onEachStart);
+      } catch (error) {
+        if (!hasCode(error, 'outOfRange')) throw error;
+        // A busy queue may drop its oldest events faster than a watch can start there.
+        this.cursor = this.hasGap ? '' : (error.facts.oldestCursor ?? '');
+        this.hasGap = true;
+        this.onError(
+          new Error(
+            'QueueEvents may have missed events, because a coordinator has restarted or this process has fallen behind',
+            { cause: error },
+          ),
+        );
+      }
+    }
   }
 
   private async watch(onStart: () => void): Promise<void> {

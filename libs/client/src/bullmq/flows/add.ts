@@ -5,6 +5,7 @@ import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { findHolder, findJob } from '../jobs/find.js';
 import { keepOf, specOf } from '../jobs/spec.js';
+import { submitJobs } from '../jobs/submit.js';
 import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS } from '../refusals.js';
@@ -117,7 +118,10 @@ export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise
     return (await claimRootId(rootScope, root.jobId)) ? [{ root, spec: workflowOf(root), submit: undefined }] : [];
   });
   const batch = planned.flat().filter(({ submit }) => !submit);
-  const jobIds = await scope.client.submitMany(batch.map(({ spec }) => spec));
+  const jobIds = await submitJobs(
+    scope,
+    batch.map(({ spec }) => spec),
+  );
   const added = new Map(batch.map(({ root }, index) => [root, jobIds[index]]));
   for (const { root, submit } of planned.flat()) if (submit) added.set(root, await submit());
   return nodes.map((node) => [null, node.jobData.opts.jobId || added.get(node) || node.jobId]);

@@ -6,6 +6,7 @@ import type { Scope } from '../scope.js';
 import { deduplicationOf, findDeduplicated, type Addition } from './deduplication.js';
 import { envelopeOf, type Envelope } from './envelope.js';
 import { singleSpecOf } from './spec.js';
+import { submitJob, submitJobs } from './submit.js';
 
 /** These keep a batch within the cluster's limits on one submission that has unique keys. */
 const MAX_BATCH_JOBS = 1_000;
@@ -20,12 +21,12 @@ export function additionOf(scope: Scope, envelope: Envelope): Addition {
 }
 
 /** Adds jobs in their order, with as few requests as possible. Returns Synod's ids. */
-async function submitAll({ client }: Scope, additions: readonly Addition[]): Promise<string[]> {
+async function submitAll(scope: Scope, additions: readonly Addition[]): Promise<string[]> {
   const jobIds: string[] = [];
   let batch: HandlerJob[] = [];
   let batchBytes = 0;
   const flush = async () => {
-    jobIds.push(...(await client.submitMany(batch)));
+    jobIds.push(...(await submitJobs(scope, batch)));
     batch = [];
     batchBytes = 0;
   };
@@ -47,7 +48,7 @@ export function addMethods(scope: Scope) {
   return {
     async addJob(job, id) {
       const { spec, submit } = translate(job);
-      const jobId = submit ? await submit() : (await scope.client.submit(spec)).jobId;
+      const jobId = submit ? await submit() : await submitJob(scope, spec);
       return id || jobId;
     },
 

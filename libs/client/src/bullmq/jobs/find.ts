@@ -1,8 +1,8 @@
 import type { JobState } from 'bullmq';
 import type { Job } from '../../index.js';
-import { ignoring, missingJob, wrongState } from '../errors.js';
+import { ifExpired, ignoring, missingJob, wrongState } from '../errors.js';
 import { ROOT_STEP, parseChildId } from '../flows/ids.js';
-import { handlerOf, keyOf } from '../names.js';
+import { handlerOf, idOfKey, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
 import { idOf, stateOf } from './json.js';
@@ -66,6 +66,15 @@ export function readEnvelope({ client }: Scope, { jobId, spec }: Job): Promise<E
   return loadEnvelope(client, { jobId }, spec);
 }
 
+/** Like {@link readEnvelope}, but a job that has outlived its stored payload can still be listed and cleaned. */
+export function readShownEnvelope(scope: Scope, job: Job): Promise<Envelope> {
+  const jobId = idOfKey(job.spec.uniqueKey);
+  const name = job.spec.labels?.['name'] ?? '';
+  return readEnvelope(scope, job).catch(
+    ifExpired({ name, data: null, opts: jobId ? { jobId } : {}, timestamp: job.submittedAtMs }),
+  );
+}
+
 export async function readId(scope: Scope, job: Job): Promise<string> {
-  return job.spec.uniqueKey || job.parent ? idOf(await readEnvelope(scope, job), job.jobId) : job.jobId;
+  return job.spec.uniqueKey || job.parent ? idOf(await readShownEnvelope(scope, job), job.jobId) : job.jobId;
 }

@@ -1,10 +1,10 @@
 import type { IQueueBackend, JobJson, JobProgress } from 'bullmq';
 import type { Job } from '../../index.js';
-import { ignoring, missingJob } from '../errors.js';
+import { ifExpired, ignoring, missingJob } from '../errors.js';
 import { collect, rangeOf } from '../lists.js';
 import type { Scope } from '../scope.js';
 import { textOf } from './envelope.js';
-import { findJob, readEnvelope } from './find.js';
+import { findJob, readShownEnvelope } from './find.js';
 import { jobJson, stateOf } from './json.js';
 import { readRows } from './log-lines.js';
 
@@ -16,8 +16,8 @@ const STATUS = { missing: -1, unfinished: 0, completed: 1, failed: 2 };
 
 /** Describes a job to BullMQ, with its stored values and its current progress. */
 export async function readJson(scope: Scope, job: Job): Promise<JobJson> {
-  const json = jobJson(job, await readEnvelope(scope, job));
-  if (job.state === 'succeeded') json.returnvalue = await readResult(scope, job);
+  const json = jobJson(job, await readShownEnvelope(scope, job));
+  if (job.state === 'succeeded') json.returnvalue = await readResult(scope, job).catch(ifExpired('null'));
   if (stateOf(job) === 'active') json.progress = (await readProgress(scope, job, json.id)) ?? json.progress;
   return json;
 }
@@ -65,7 +65,7 @@ export function readMethods(scope: Scope, qualifiedName: string) {
     async getJobLogs(id, start, end, ascending) {
       const job = await findJob(scope, id);
       if (!job) return { logs: [], count: 0 };
-      const { keepLogs } = (await readEnvelope(scope, job)).opts;
+      const { keepLogs } = (await readShownEnvelope(scope, job)).opts;
       const rows = (await readRows(scope.client, job)).slice(-(keepLogs || Infinity));
       return { logs: rangeOf(ascending ? rows : rows.toReversed(), start, end), count: rows.length };
     },

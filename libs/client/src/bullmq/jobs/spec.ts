@@ -60,8 +60,9 @@ export function keepOf({ removeOnComplete, removeOnFail }: Removal): Pick<Keep, 
 
 function ruleOf(removal: Removal['removeOnFail']): NonNullable<Keep['failed']> {
   if (typeof removal === 'boolean') return removal ? { forMs: 0 } : {};
-  const { count = Infinity, age = Infinity }: { count?: number; age?: number } =
-    typeof removal === 'number' ? { count: removal } : (removal ?? {});
+  const limits: { count?: number; age?: number } = typeof removal === 'number' ? { count: removal } : (removal ?? {});
+  const count = limits.count ?? Infinity;
+  const age = limits.age ?? Infinity;
   if (count === 0 || age === 0) return { forMs: 0 };
   return {
     ...(count > 0 && count < 2 ** 32 && { maxJobs: Math.ceil(count) }),

@@ -8,6 +8,8 @@ import type { Scope } from '../scope.js';
 import { ActiveJob, type Context } from './active-job.js';
 
 const READ_AGAIN_MS = 5_000;
+/** A record keeps only 16 attempts, so progress that is in none of these last ones is reported again. */
+const RECENT_ATTEMPTS = 12;
 
 /** Describes an assigned job to BullMQ. A first attempt needs no request for that. */
 export async function prepareJob(
@@ -26,6 +28,12 @@ export async function prepareJob(
   }
   json.processedOn = Date.now();
   if (name) json.processedBy = name;
+  if (
+    json.progress !== 0 &&
+    record?.attempts.slice(-RECENT_ATTEMPTS).every(({ progressValue }) => progressValue === undefined)
+  ) {
+    context.progress(0, '', json.progress);
+  }
 
   // BullMQ fails a job that has a deferred failure without calling its processor.
   const earlier = record?.attempts.filter(({ attempt }) => attempt < context.attempt) ?? [];

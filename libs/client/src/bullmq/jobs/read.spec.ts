@@ -1,0 +1,24 @@
+import { clientError } from '../../errors.js';
+import type { Job } from '../../index.js';
+import type { Scope } from '../scope.js';
+import { readEnvelope, readId } from './find.js';
+import { readJson } from './read.js';
+
+it('a job whose stored values have expired is shown without them, with a warning', async () => {
+  const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const downloadValue = () => {
+    throw clientError('notFound', 'the value has expired', { reason: 'VALUE_EXPIRED' });
+  };
+  const scope = { client: { downloadValue } } as unknown as Scope;
+  const job = {
+    state: 'succeeded',
+    spec: { uniqueKey: 'id:order-7', labels: { name: 'bill' }, handler: { payloadRef: {} } },
+    attempts: [{ state: 'succeeded', resultRef: {} }],
+  } as unknown as Job;
+  expect(await readId(scope, job)).toBe('order-7');
+  expect(await readJson(scope, job)).toMatchObject({ id: 'order-7', name: 'bill', data: 'null', returnvalue: 'null' });
+  expect(emitWarning).toHaveBeenCalledTimes(1);
+  // A change must never write the replacement back.
+  await expect(readEnvelope(scope, job)).rejects.toThrow('expired');
+  emitWarning.mockRestore();
+});
