@@ -123,6 +123,10 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       const leader = await cluster.leader();
       const alone = cluster.coordinatorIds().find((id) => (id === leader) === (role === 'leader')) ?? '';
       const others = cluster.coordinatorIds().filter((id) => id !== alone);
+      // A member that has just restarted may still be catching up, which it can't finish on its own.
+      await untilPasses('the member to be ready', async () => {
+        expect((await fetch(`${cluster.httpOf(alone)}/readyz`)).status).toBe(200);
+      });
       for (const id of others) cluster.process(id).kill('SIGSTOP');
       try {
         const base = cluster.httpOf(alone);

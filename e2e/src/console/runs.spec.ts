@@ -111,6 +111,8 @@ describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
     await page.goto(`${base}/schedules`);
     await follow(page.getByRole('toolbar', { name: `Last runs of ${scheduleId}` }), /failed/);
     await see(page.getByRole('log'), 'disk full');
+    // A success ends this schedule's alert. The overview unfolds only five, and later tests look for theirs.
+    await runOnce(scheduleId, sh('true'));
   });
 
   it('a grid of 100 runs by 50 steps comes from one URL, and older runs are a page further', async () => {
