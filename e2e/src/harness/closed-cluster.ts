@@ -116,6 +116,7 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
   };
   const overrides: Readonly<Record<string, object>> = {
     sendMessage: { spec: null, topic: 'add' },
+    changeJob: { fencingToken: undefined },
     downloadValue: { scheduleId: '' },
   };
   const methods = [...METHODS].map(([name, { path, requestSerialize }]) => ({

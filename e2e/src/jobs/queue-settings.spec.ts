@@ -44,6 +44,8 @@ describe('the settings of queues that share a cluster', () => {
     expect(await synod(`job change ${jobId} --payload 3`)).toMatchObject({ status: 0 });
     await client.retry(jobId);
     expect(await payload()).toBe('3');
+    // A ready job would take part in the fair shares that a later test checks.
+    await client.cancel(jobId);
   });
 
   it('`queue set` sets them, keeps them and removes them', async () => {

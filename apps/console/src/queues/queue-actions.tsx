@@ -12,8 +12,7 @@ import { QueueEditor } from './queue-editor.js';
 
 export function PauseOrResume({ queue, paused, pausedUntilMs }: Queue) {
   const at = path`/v1/queues/${queue}`;
-  // A manual pause needs the same role as resuming. Other roles may call `pauseQueue` only with a duration.
-  if (!may('resumeQueue', queue)) return null;
+  if (!may(paused ? 'resumeQueue' : 'pauseQueue', queue)) return null;
   const resume = <Action run={() => change('POST', `${at}:resume`, {})}>Resume</Action>;
   if (paused) return resume;
   const dialog = (

@@ -12,8 +12,8 @@ import type { Command, QueueRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { queueShares } from '@synod/scheduling';
-import { checkQueue, checkRole, maySee } from '../../api/access/caller.js';
-import { OPERATE_QUEUE, READ, SUBMIT } from '../../api/access/permissions.js';
+import { checkQueue, maySee } from '../../api/access/caller.js';
+import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
 import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -125,8 +125,7 @@ export function queueRpcs(modules: QueueRpcModules) {
     },
 
     pauseQueue: {
-      // An application pauses its own queue for a while when a service that it calls is overloaded.
-      permission: SUBMIT,
+      permission: OPERATE_QUEUE,
       http: {
         method: 'POST',
         path: '/v1/queues/{queue}:pause',
@@ -136,10 +135,7 @@ export function queueRpcs(modules: QueueRpcModules) {
         problems: [409],
         example: { reason: 'the server is down' },
       },
-      handler: unary((request, call) => {
-        if (request.forMs === undefined) checkRole(call, OPERATE_QUEUE.roles, 'A pause without a duration');
-        return change(pauseQueueFromWire(request), call);
-      }),
+      handler: unary((request, call) => change(pauseQueueFromWire(request), call)),
     },
 
     resumeQueue: {
