@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { findS3Server, S3Server } from '@synod/conformance';
 import { systemTimers } from '@synod/observability';
 import { openValueStore, parseLocation } from '@synod/value-store';
@@ -71,9 +72,10 @@ test.each('missing' in found ? ['a directory'] : ['a directory', 'S3'])(
     expect((await restored.fetch('/v1/audit')).bytes.toString()).toContain('adopted');
 
     // Nothing downloads the value before the status names it.
+    const encrypted = await buffer(store.read(inheritedKey));
     await store.delete({ key: inheritedKey });
     await eventually(async () => expect(await warnings()).toEqual([expect.stringContaining(inheritedKey)]));
-    await store.write(inheritedKey, Readable.from([inherited]), inherited.length);
+    await store.write(inheritedKey, Readable.from([encrypted]), encrypted.length);
     expect(await restored.download(jobId, inherited)).toMatchObject({ status: 200 });
     expect(await warnings()).toEqual([]);
 
