@@ -94,6 +94,11 @@ export default tseslint.config(
     },
   },
   {
+    // This example is no project of the workspace. It imports the packed client, as a user's application does.
+    files: ['examples/nestjs/**/*.ts'],
+    rules: { '@nx/enforce-module-boundaries': 'off' },
+  },
+  {
     // Enforces the coordinator's internal layers. Tests are exempt, so that they can assemble a coordinator from real
     // components.
     files: ['apps/coordinator/src/**/*.ts'],

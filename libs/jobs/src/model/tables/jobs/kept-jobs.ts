@@ -12,7 +12,7 @@ import { Blocks } from '../../rows/blocks.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
-import { JobIdColumn } from './job-id-column.js';
+import { JobIdColumn } from '../../storage/job-id-column.js';
 
 const keptJobsRow = record({ order: count, jobs: list(keptJob) });
 type KeptJobsRow = ValueOf<typeof keptJobsRow>;

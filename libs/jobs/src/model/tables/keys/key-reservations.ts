@@ -11,7 +11,7 @@ import { Blocks } from '../../rows/blocks.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import { Fingerprints } from './fingerprints.js';
-import { JobIdColumn } from '../jobs/job-id-column.js';
+import { JobIdColumn } from '../../storage/job-id-column.js';
 
 const reservationsRow = record({ order: count, reservations: list(keyReservation) });
 type ReservationsRow = ValueOf<typeof reservationsRow>;

@@ -1,8 +1,8 @@
-import { Column } from '../../../collections/column.js';
-import { HandleIndex } from '../../../collections/handle-index.js';
-import { NO_HANDLE } from '../../../collections/handles.js';
-import { HashLanes } from '../../../record-declarations/hash-lanes.js';
-import type { JobOrder } from '../../storage/ordered-jobs.js';
+import { Column } from '../../collections/column.js';
+import { HandleIndex } from '../../collections/handle-index.js';
+import { NO_HANDLE } from '../../collections/handles.js';
+import { HashLanes } from '../../record-declarations/hash-lanes.js';
+import type { JobOrder } from './ordered-jobs.js';
 
 /** A column of job ids with an index, outside the JavaScript heap. Several handles may have the same id. */
 export class JobIdColumn {
