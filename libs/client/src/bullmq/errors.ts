@@ -25,7 +25,7 @@ export function ignoring(...codes: SynodClientErrorCode[]): (error: unknown) => 
   };
 }
 
-/** Returns a rejection handler that replaces a value that the value store no longer keeps, and warns. */
+/** Returns a rejection handler that warns and returns `replacement` if a stored value has expired. */
 export function ifExpired<Value>(replacement: Value): (error: unknown) => Value {
   return (error) => {
     if (!hasCode(error, 'notFound') || error.facts.reason !== 'VALUE_EXPIRED') throw error;

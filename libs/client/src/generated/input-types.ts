@@ -738,8 +738,8 @@ export interface KeepPolicy {
 }
 
 /**
- * What is kept when a job ends. The limits on its queue reach only the jobs that have the same outcome, and
- * that have ended with a keep policy or under a queue's limit on their number.
+ * The retention rule for one outcome of a job. Its limits on number and age remove other jobs of the same queue
+ * and outcome, but only jobs that had a keep policy, or whose queue limited its finished jobs when they ended.
  */
 export interface KeepRule {
   /**

@@ -70,7 +70,7 @@ export function forgetKeptJob(state: JobsState, entry: EntryContext, jobId: JobI
   else remove(state, entry, kept);
 }
 
-/** Whether a finished job is no longer kept. The record may be from before a retry that is still under way. */
+/** Whether a finished job is no longer kept. False for the old record of a job whose retry is unfinished. */
 export function isRemoved(state: JobsState, { jobId, keptForMs }: RemovableJob): boolean {
   const id = keptForMs === undefined ? undefined : parseJobId(jobId);
   if (id === undefined || state.keptJobs.find(id) !== undefined) return false;

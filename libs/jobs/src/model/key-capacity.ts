@@ -11,7 +11,7 @@ const HEAP_FRACTION = 1 / 16;
 /** Half of a default history, so that the history seldom drops the record of a job that still counts as kept. */
 const MAX_KEPT_JOBS = 500_000;
 
-/** Returns how many keys a pool may hold. The result doesn't depend on the jobs, so neither can push out the other. */
+/** Returns how many keys a pool may hold. Reserved unique keys and kept jobs reduce the room for users' keys. */
 export function keyCapacity(state: JobsState, kind: KeyPoolKind): number {
   if (kind === 'generated') return state.options.maxIdempotencyKeys;
   const reserved = Math.min(state.keyReservations.size, reservationCapacity(state));

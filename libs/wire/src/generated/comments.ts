@@ -524,7 +524,7 @@ export const comments: Readonly<Record<string, string>> = {
   "KeepPolicy.failed": "The rule for a job that has failed or expired.",
   "KeepPolicy.cancelled": "The rule for a job that was cancelled.",
   "KeepPolicy.freesKey": "If true, the job's removal also frees the key that unique_for_ms has reserved. By default, the key stays reserved.",
-  "KeepRule": "What is kept when a job ends. The limits on its queue reach only the jobs that have the same outcome, and that have ended with a keep policy or under a queue's limit on their number.",
+  "KeepRule": "The retention rule for one outcome of a job. Its limits on number and age remove other jobs of the same queue and outcome, but only jobs that had a keep policy, or whose queue limited its finished jobs when they ended.",
   "KeepRule.forMs": "How long this job is kept, from 0 (not at all) to 366 days. Defaults to its queue's retention, or else 30 days.",
   "KeepRule.maxJobs": "The queue keeps only this many jobs, including this one, and removes the oldest.",
   "KeepRule.maxAgeMs": "The queue removes the jobs that ended at least this long before this one. At most 366 days.",

@@ -781,8 +781,9 @@ class KeepPolicy(TypedDict, total=False):
 
 
 class KeepRule(TypedDict, total=False):
-    """What is kept when a job ends. The limits on its queue reach only the jobs that have the same outcome,
-    and that have ended with a keep policy or under a queue's limit on their number."""
+    """The retention rule for one outcome of a job. Its limits on number and age remove other jobs of the
+    same queue and outcome, but only jobs that had a keep policy, or whose queue limited its finished
+    jobs when they ended."""
 
     duration: dt.timedelta
     """How long this job is kept, from 0 (not at all) to 366 days. Defaults to its queue's retention, or

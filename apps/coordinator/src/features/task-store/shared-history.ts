@@ -76,7 +76,7 @@ export class SharedHistory {
     limit: number,
     countLoaded?: CountLoaded,
   ): Promise<HistoryPage> {
-    // Every open console repeats this search, which would scan the store each time.
+    // The task store is skipped, because it has no index for this filter, and every open console polls with it.
     if (filter.needsAttention) return EMPTY_PAGE;
     const records: JobRecord[] = [];
     let from = beforeJobId;

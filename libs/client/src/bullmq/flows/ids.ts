@@ -12,7 +12,7 @@ const GENERATED_PREFIX = 'synod-flow-';
 export function withIds(flow: FlowJob): FlowJob {
   if (!flow.children?.length) return flow;
   const rootId = flow.opts?.jobId || GENERATED_PREFIX + randomUUID();
-  // Roots in different queues may have the same id, and their children may share a queue.
+  // The hash keeps the children's ids distinct when roots in different queues have the same id.
   const queueHash = hashOf(`${flow.prefix ?? ''}:${flow.queueName}`, 6);
   let count = 0;
   function copy(node: FlowJob, jobId: string): FlowJob {

@@ -5,7 +5,7 @@ import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
 import { exclusiveKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { handlerHashOf, originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
 
-/** Stands for the handler of a job that has ended, because its reservation has only a hash of the name. */
+/** The handler name that is reported for a finished job, because a key's reservation stores only the name's hash. */
 const UNKNOWN_HANDLER = '(unknown)';
 
 /**

@@ -14,7 +14,7 @@ interface UnfinishedJob {
   hasActiveAttempt: boolean;
   /** The latest time at which the clean-up must end. Undefined until the job is cancelled. */
   deadlineMs?: number;
-  /** Since when the job has waited for an attempt to clean up, at the earliest. That wait puts off its deadline. */
+  /** The earliest time at which the clean-up may have begun to wait for a worker. Waiting extends its deadline. */
   heldSinceMs?: number | undefined;
   /** Whether the deadline's timer or a forced cancellation has stopped the clean-up. */
   isTerminated?: boolean;

@@ -22,7 +22,7 @@ const valueObject = record({
    * upload, the first use ends that. After several, a use doesn't show that all uploaders are done.
    */
   grace: word(...GRACES),
-  /** The object's key, which has the form of a hash. An object from before feature level 16 is not encrypted. */
+  /** The encryption key, as 64 hexadecimal digits. Objects from before feature level 16 have none. */
   encryptionKey: added(text, 'encryptionKey'),
 });
 /** The object that holds a value in the store. */
