@@ -221,6 +221,7 @@ const INPUTS = {
       rate: 'RateLimit | undefined',
       weight: 'number | undefined',
       ratePerKey: 'RateLimit | undefined',
+      defaultRate: 'RateLimit | undefined',
       maxPriority: 'number | undefined',
       keepSucceededMs: 'number | undefined',
       keepFailedMs: 'number | undefined',

@@ -277,6 +277,42 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getCompletedCount()).toBe(1);
   });
 
+  test('a limiter starts all jobs of a period at once, and no more', async () => {
+    useRole('operator');
+    await queue.addBulk(Array.from({ length: 25 }, () => ({ name: 'job', data: {} })));
+    work(async () => undefined, { limiter: { max: 20, duration: HOUR_MS } });
+    await untilCounts({ completed: 20, waiting: 5, active: 0 });
+    expect(await queue.getRateLimitTtl()).toBeGreaterThan(HOUR_MS / 2);
+  });
+
+  test("a job's delay reads back as it was last asked for, by a back-off or by changeDelay", async () => {
+    work(() => Promise.reject(new Error('not yet')));
+    const job = await queue.add('job', {}, { attempts: 2, backoff: HOUR_MS });
+    await untilCounts({ delayed: 1 });
+    expect(await read(job)).toMatchObject({ delay: HOUR_MS });
+    await job.changeDelay(2 * HOUR_MS);
+    expect(await read(job)).toMatchObject({ delay: 2 * HOUR_MS, attemptsMade: 1 });
+  });
+
+  test('a processor clears the log rows of its own and of earlier attempts', async () => {
+    const events = await watch();
+    work(async (job) => {
+      await job.log(`first ${job.attemptsMade}`);
+      if (job.attemptsMade === 0) throw new Error('again');
+      await job.clearLogs(1);
+      return job.log('last');
+    });
+    const job = await queue.add('job', {}, { attempts: 2 });
+    expect(await job.waitUntilFinished(events)).toBe(2);
+    expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['first 1', 'last'], count: 2 });
+  });
+
+  test.each([3, 150])('jobs with %d different priorities are counted for each', async (priorities) => {
+    const jobs = Array.from({ length: 2 * priorities }, (_, index) => ({ priority: Math.floor(index / 2) }));
+    await queue.addBulk(jobs.slice(1).map((opts) => ({ name: 'job', data: {}, opts })));
+    expect(await queue.getCountsPerPriority([0, 2, 999])).toEqual({ 0: 1, 2: 2, 999: 0 });
+  });
+
   test('progress outlasts the attempts that a record keeps', async () => {
     const worker = work(async (job, token) => {
       if (job.attemptsStarted === 1) await job.updateProgress({ page: 7 });
@@ -330,9 +366,9 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const managed = open(new Queue(queue.name, { connection }));
     await managed.setGlobalConcurrency(3);
     await work(null, { limiter }).waitUntilReady();
-    expect((await settings()).rate).toEqual({ tokens: 5, perMs: 1_000, burst: 1 });
+    expect((await settings()).defaultRate).toEqual({ tokens: 5, perMs: 1_000, burst: 5, fixedWindow: true });
     await work(null).waitUntilReady();
-    expect((await settings()).rate).toBeUndefined();
+    expect((await settings()).defaultRate).toBeUndefined();
     await managed.setGlobalRateLimit(100, 1_000);
     await work(null).waitUntilReady();
     expect(await queue.getMeta()).toMatchObject({ concurrency: 3, max: 100, duration: 1_000 });

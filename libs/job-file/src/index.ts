@@ -36,6 +36,14 @@ export { shellTask } from './values/shell-text.js';
 export { plainDate } from './values/spellings.js';
 export { parseStatuses } from './values/statuses.js';
 export { anyDelay, parseRate, parseTime } from './values/times.js';
-export { exportedFile, fieldsOf, jobFields, queueFields, scheduleFields, stepFields } from './write/exported-file.js';
+export {
+  exportedFile,
+  fieldsOf,
+  formatRate,
+  jobFields,
+  queueFields,
+  scheduleFields,
+  stepFields,
+} from './write/exported-file.js';
 export { isKnown } from './write/exported-tasks.js';
 export { yamlText } from './write/yaml-text.js';

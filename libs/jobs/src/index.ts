@@ -301,7 +301,7 @@ export type {
 } from './model/records/cluster/notification.js';
 export { successOwedAfterMs } from './model/records/schedules/schedule.js';
 export { LONG_LIST_ITEMS } from './record-declarations/records.js';
-export { isPaused } from './model/records/queues/queue.js';
+export { isPaused, rateOf } from './model/records/queues/queue.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,

@@ -7,6 +7,15 @@ import { POLICIES } from '../placement/policies.js';
 import { navigate } from '../shell/router.js';
 import { durationField, exactly, parseDuration } from '../text/durations.js';
 
+type Rate = NonNullable<Queue['settings']>['rate'];
+
+/** Returns the rate that the form describes. A fixed window stays unless the form gives a burst, which excludes it. */
+function editedRate(before: Rate, tokens: string, readPeriodMs: () => number | undefined, burst: string) {
+  if (tokens === '') return undefined;
+  const fixedWindow = before?.fixedWindow && burst === '';
+  return { tokens: Number(tokens), perMs: readPeriodMs(), burst: Number(burst), ...(fixedWindow && { fixedWindow }) };
+}
+
 /**
  * A dialog that edits a queue, or creates one if `queue` is absent. Settings that the form doesn't show are preserved.
  */
@@ -40,18 +49,8 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
       ...before,
       maxRunning: Number(form.maxRunning),
       maxRunningPerKey: Number(form.perKey),
-      rate:
-        form.tokens === ''
-          ? undefined
-          : { tokens: Number(form.tokens), perMs: parseDuration(form.per, 'In'), burst: Number(form.burst) },
-      ratePerKey:
-        form.keyTokens === ''
-          ? undefined
-          : {
-              tokens: Number(form.keyTokens),
-              perMs: parseDuration(form.keyPer, 'Period by key'),
-              burst: Number(form.keyBurst),
-            },
+      rate: editedRate(rate, form.tokens, () => parseDuration(form.per, 'In'), form.burst),
+      ratePerKey: editedRate(keyRate, form.keyTokens, () => parseDuration(form.keyPer, 'Period by key'), form.keyBurst),
       weight: form.weight === '' ? undefined : Number(form.weight),
       fair: form.keyOrder === 'turns',
       maxUnfinished: Number(form.maxUnfinished),

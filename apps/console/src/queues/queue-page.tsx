@@ -46,13 +46,13 @@ async function loadQueue(queue: string, stop: AbortSignal): Promise<Queue> {
     return await read<Queue>(path`/v1/queues/${queue}`, stop);
   } catch (error) {
     if (!(error instanceof Problem) || error.status !== 404) throw error;
-    const counts = { waiting: 0, ready: 0, running: 0, deadLetters: 0, waitingForKey: 0 };
+    const counts = { waiting: 0, ready: 0, running: 0, deadLetters: 0, waitingForKey: 0, readyByPriority: {} };
     return { queue, settings: undefined, paused: false, pauseReason: '', revision: '0', ...counts };
   }
 }
 
 function Standing({ settings, ...it }: Queue) {
-  const rate = settings?.rate;
+  const rate = settings?.rate ?? settings?.defaultRate;
   const keyRate = settings?.ratePerKey;
   return (
     <>

@@ -7,48 +7,11 @@ import { readQueue, type Scope } from './scope.js';
 
 export const WORKER_NAME_LABEL = 'bullmq.name';
 
-/**
- * The queue's `rate` enforces both the global rate limit and the workers' `limiter`, but only a limiter goes when it is
- * removed from the code. So a limiter is also noted in `ratePerKey`, with this burst. BullMQ's jobs have no limit key.
- */
-const LIMITER_BURST = 1_000_000;
-
 /** What Redis answers for the time to live of a key that doesn't exist. */
 const NO_TTL = -2;
 
-interface Limits {
-  readonly global: RateLimit | undefined;
-  readonly limiter: RateLimiterOptions | undefined;
-}
-
-/** A bucket refills while its burst is used, so both together must stay within `max`. A tenth goes to the burst. */
 function rateOf({ max, duration }: RateLimiterOptions): RateLimit {
-  const burst = Math.ceil(max / 10);
-  return { tokens: max - burst + 1, perMs: Number(duration), burst };
-}
-
-function limitsOf({ rate, ratePerKey }: QueueSettings): Limits {
-  const limiter =
-    ratePerKey?.burst === LIMITER_BURST ? { max: ratePerKey.tokens, duration: ratePerKey.perMs } : undefined;
-  return { limiter, global: limiter && isSameRate(rate, rateOf(limiter)) ? undefined : rate };
-}
-
-function isSameRate(left: RateLimit | undefined, right: RateLimit | undefined): boolean {
-  return left?.tokens === right?.tokens && left?.perMs === right?.perMs && left?.burst === right?.burst;
-}
-
-/** The global limit takes precedence, as it does in BullMQ. */
-function withLimits(settings: QueueSettings, change: Partial<Limits>): QueueSettings {
-  const before = limitsOf(settings);
-  const { global, limiter } = { ...before, ...change };
-  const rate = global ?? (limiter && rateOf(limiter));
-  let ratePerKey = before.limiter ? undefined : settings.ratePerKey;
-  if (limiter && !isSameRate(global, rateOf(limiter))) {
-    ratePerKey ??= { tokens: Number(limiter.max), perMs: Number(limiter.duration), burst: LIMITER_BURST };
-  }
-  return isSameRate(rate, settings.rate) && isSameRate(ratePerKey, settings.ratePerKey)
-    ? settings
-    : { ...settings, rate, ratePerKey };
+  return { tokens: Number(max), perMs: Number(duration), burst: Number(max), fixedWindow: true };
 }
 
 /** Writes only if something changes, because a write needs the role `operator`. */
@@ -61,16 +24,21 @@ function configure(scope: Scope, change: (settings: QueueSettings) => QueueSetti
   });
 }
 
-/** Sets or removes the workers' limiter. The worker that has started last decides. */
+/**
+ * Sets or removes the workers' limiter. The worker that has started last decides. The limiter is the queue's default
+ * rate, so the global rate limit takes precedence, as it does in BullMQ.
+ */
 export function applyLimiter(scope: Scope, limiter: RateLimiterOptions | undefined): Promise<void> {
-  return configure(scope, (settings) => withLimits(settings, { limiter }));
+  return configure(scope, ({ defaultRate: _, ...others }) =>
+    limiter ? { ...others, defaultRate: rateOf(limiter) } : others,
+  );
 }
 
 /** Resumes the queue and removes its settings, except for the limiter, which belongs to the workers. */
 export async function resetSettings(scope: Scope): Promise<void> {
-  const { limiter } = limitsOf((await readQueue(scope))?.settings ?? {});
+  const { defaultRate } = (await readQueue(scope))?.settings ?? {};
   await scope.client.queues.reset(scope.queue);
-  if (limiter) await applyLimiter(scope, limiter);
+  if (defaultRate) await configure(scope, (settings) => ({ ...settings, defaultRate }));
 }
 
 function isMaxed(queue: Queue | undefined): boolean {
@@ -96,15 +64,11 @@ export function settingsMethods(scope: Scope) {
 
   async function getQueueMeta(): Promise<Record<string, string>> {
     const { paused, settings = {} } = (await readQueue(scope)) ?? {};
-    const { global } = limitsOf(settings);
     return {
       ...localMeta,
       ...(paused && { paused: '1' }),
       ...(settings.maxRunning && { concurrency: String(settings.maxRunning) }),
-      ...(global && {
-        max: String(global.tokens + (global.burst || global.tokens) - 1),
-        duration: String(global.perMs),
-      }),
+      ...(settings.rate && { max: String(settings.rate.tokens), duration: String(settings.rate.perMs) }),
     };
   }
 
@@ -130,8 +94,8 @@ export function settingsMethods(scope: Scope) {
         await configure(scope, (settings) => ({ ...settings, maxRunning: Number(concurrency) }));
       }
       if (max !== undefined) {
-        const global = rateOf({ max: Number(max), duration: Number(duration) });
-        await configure(scope, (settings) => withLimits(settings, { global }));
+        const rate = rateOf({ max: Number(max), duration: Number(duration) });
+        await configure(scope, (settings) => ({ ...settings, rate }));
       }
       return Object.keys(values).length;
     },
@@ -140,7 +104,7 @@ export function settingsMethods(scope: Scope) {
       const meta = await getQueueMeta();
       const present = fields.filter((field) => field in meta);
       if (present.includes('concurrency')) await configure(scope, (settings) => ({ ...settings, maxRunning: 0 }));
-      if (present.includes('max')) await configure(scope, (settings) => withLimits(settings, { global: undefined }));
+      if (present.includes('max')) await configure(scope, (settings) => ({ ...settings, rate: undefined }));
       return present.length;
     },
 
@@ -148,7 +112,7 @@ export function settingsMethods(scope: Scope) {
       const { pausedUntilMs = 0, nextTokenMs = 0, settings = {} } = (await readQueue(scope)) ?? {};
       const remainingMs = Math.max(pausedUntilMs, nextTokenMs) - Date.now();
       if (remainingMs > 0) return remainingMs;
-      return maxJobs || limitsOf(settings).global ? 0 : NO_TTL;
+      return maxJobs || settings.rate ? 0 : NO_TTL;
     },
 
     async removeRateLimitKey() {

@@ -17,7 +17,6 @@ export const refusedMethods = {
   removeUnprocessedChildren: refused('removeUnprocessedChildren', "remove the flow's root"),
   removeDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
   deleteDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
-  clearLogs: refused('clearLogs', 'set keepLogs, or remove the job'),
   publishEvent: refused('Publishing a custom event', 'report it as progress, or add a job for it'),
 } satisfies Partial<IQueueBackend>;
 

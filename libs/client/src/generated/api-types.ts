@@ -1074,6 +1074,8 @@ export interface JobEvent {
   readonly job?: Job | undefined;
   /** On a jobWaits event, when the wait ends, in Unix milliseconds. Unset if that is not known. */
   readonly waitsUntilMs?: number | undefined;
+  /** On a queueChanged event, whether the queue is paused until somebody resumes it. */
+  readonly paused: boolean | undefined;
 }
 
 /** A range of lines from a job's output. */
@@ -1481,6 +1483,8 @@ export interface Queue {
   readonly keptFailed: number | undefined;
   /** The number of ready jobs whose priority is not 0. Unset if there are none. */
   readonly readyWithPriority: number | undefined;
+  /** The number of those jobs for each priority. Empty if they have more than 100 different priorities. */
+  readonly readyByPriority: Readonly<Record<string, number>>;
 }
 
 /**

@@ -931,6 +931,11 @@ export interface QueueSettings {
    * cancelled jobs besides. Needs feature level 16.
    */
   readonly keepFailedJobs?: number | undefined;
+  /**
+   * The rate limit that applies while `rate` is unset. A program can keep its own limit here, and change or
+   * remove it without touching an operator's. Needs feature level 16.
+   */
+  readonly defaultRate?: RateLimit | undefined;
 }
 
 /**
@@ -947,6 +952,11 @@ export interface RateLimit {
    * `tokens`.
    */
   readonly burst?: number;
+  /**
+   * If true, a period begins with its first start, and all tokens come back together at its end. Not together
+   * with another `burst` than `tokens`. Needs feature level 16.
+   */
+  readonly fixedWindow?: boolean;
 }
 
 /**

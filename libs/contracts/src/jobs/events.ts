@@ -95,6 +95,7 @@ function withDetails(wire: WireEventInput, event: JobEvent): WireEventInput | un
       wire.message = `priority ${event.priority}, queue ${event.queue}`;
       return wire;
     case 'queueChanged':
+      wire.paused = event.paused;
       wire.message = `${event.queue}: revision ${event.revision}${event.paused ? ', paused' : ''}`;
       return wire;
     case 'workerChanged':

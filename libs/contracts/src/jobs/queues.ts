@@ -75,6 +75,7 @@ function readSettings(wire: WireQueueSettings, violations: Violations): QueueSet
     lostAfterMs,
     ...readSharingSettings(wire, violations),
     ...readRetention(wire, violations),
+    ...(wire.defaultRate && { defaultRate: readRate(wire.defaultRate, 'default_rate', violations) }),
   };
 }
 
@@ -122,11 +123,11 @@ function readRate(wire: WireRateLimit, name: string, violations: Violations): Ra
   const integer = (field: string, value: unknown, max: number) =>
     violations.integer('settings', `${name}.${field}`, value, { min: 1, max });
   const tokens = integer('tokens', wire.tokens, RATE_TOKENS_MAX);
-  return {
-    tokens,
-    perMs: integer('per_ms', wire.perMs, RATE_PER_MAX_MS),
-    burst: wire.burst === 0 ? tokens : integer('burst', wire.burst, RATE_TOKENS_MAX),
-  };
+  const perMs = integer('per_ms', wire.perMs, RATE_PER_MAX_MS);
+  const burst = wire.burst === 0 ? tokens : integer('burst', wire.burst, RATE_TOKENS_MAX);
+  if (!violations.flag('settings', `${name}.fixed_window`, wire.fixedWindow)) return { tokens, perMs, burst };
+  if (burst !== tokens) violations.add('settings', `${name}.burst`, 'must be left out with a fixed window');
+  return { tokens, perMs, burst, fixedWindow: true };
 }
 
 function readRevision(value: unknown, violations: Violations): number | undefined {

@@ -29,7 +29,7 @@ export function parseQueues(queues: unknown, place: FilePlace): QueueOfFile[] {
       place: at,
       ...parseSet(fields, at),
       queue,
-      settings: messageOf('QueueSettings', fields, at, { rate, ratePerKey: rate, placementOptions }),
+      settings: messageOf('QueueSettings', fields, at, { rate, ratePerKey: rate, defaultRate: rate, placementOptions }),
       paused,
     };
   });

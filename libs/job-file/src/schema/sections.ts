@@ -18,6 +18,7 @@ const QUEUE = messageSchema('QueueSettings', {
   ratePerKey: described('How many attempts of each limit key may start in a period, such as `10/1s`.', {
     type: 'string',
   }),
+  defaultRate: described('The rate that applies while `rate` is unset.', { type: 'string' }),
   paused: PAUSED,
   set: SET,
 });

@@ -29,6 +29,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   keptSucceeded: undefined,
   keptFailed: undefined,
   readyWithPriority: undefined,
+  readyByPriority: {},
   ...more,
 });
 
@@ -187,6 +188,7 @@ const SETTINGS = {
   maxPriority: 0,
   keepSucceededMs: 0,
   keepFailedMs: 86_400_000,
+  defaultRate: { tokens: 5, perMs: 60_000, fixedWindow: true },
   keepSucceededJobs: 0,
   keepFailedJobs: 100,
 };

@@ -63,14 +63,18 @@ export function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
 
 export function queueFields(settings: QueueSettings): Fields {
   return fieldsOf('QueueSettings', settings, {
-    rate: (rate) => rateText(rate as RateLimit),
-    ratePerKey: (rate) => rateText(rate as RateLimit),
+    rate: (rate) => formatRate(rate as RateLimit),
+    ratePerKey: (rate) => formatRate(rate as RateLimit),
+    defaultRate: (rate) => formatRate(rate as RateLimit),
     placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
   });
 }
 
-function rateText({ tokens, perMs, burst = 0 }: RateLimit): string {
-  return `${tokens}/${formatDuration(perMs)}${burst === 0 || burst === tokens ? '' : `/${burst}`}`;
+/** Formats a rate limit as `parseRate` reads it. */
+export function formatRate({ tokens, perMs, burst, fixedWindow }: RateLimit): string {
+  const rate = `${tokens}/${formatDuration(perMs)}`;
+  if (fixedWindow) return `${rate}/window`;
+  return burst && burst !== tokens ? `${rate}/${burst}` : rate;
 }
 
 export function scheduleFields({ spec, ...schedule }: Omit<ExportedSchedule, 'scheduleId'>): Fields {

@@ -1,4 +1,4 @@
-import { isPaused, MAX_REFILLING_KEYS } from '@synod/jobs';
+import { isPaused, MAX_REFILLING_KEYS, rateOf } from '@synod/jobs';
 import type { JobRecord, JobsView, KeyPlace, QueueRecord, RateLimit, ReadyPlace } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
@@ -50,12 +50,13 @@ function queueLimitReasons(view: JobsView, record: QueueRecord): PendingReason[]
       untilMs: undefined,
     });
   }
-  if (tokens === 0 && settings.rate !== undefined) {
-    const { tokens: starts, perMs } = settings.rate;
+  const rate = rateOf(settings);
+  if (tokens === 0 && rate !== undefined) {
+    const { tokens: starts, perMs } = rate;
     found.push({
       code: 'rateLimited',
       message: `queue ${queue} starts ${starts} jobs in ${perMs} ms, and has used them`,
-      remedy: waitOrRaiseBurst(queue, '--rate', settings.rate),
+      remedy: waitOrRaiseBurst(queue, '--rate', rate),
       untilMs: nextTokenMs,
     });
   }
@@ -77,8 +78,8 @@ function keyRateReasons({ queue, settings: { ratePerKey } }: QueueRecord, key: K
   return [{ code: 'keyRateLimited', message, remedy, untilMs: key.nextTokenMs }];
 }
 
-function waitOrRaiseBurst(queue: string, flag: string, { tokens, perMs, burst }: RateLimit): string {
-  if (burst >= MAX_BURST) return 'wait';
+function waitOrRaiseBurst(queue: string, flag: string, { tokens, perMs, burst, fixedWindow }: RateLimit): string {
+  if (burst >= MAX_BURST || fixedWindow) return 'wait';
   return `wait, or let more start at once: synod queue set ${queue} ${flag} ${tokens}/${perMs}ms/${burst + 1}`;
 }
 

@@ -1641,6 +1641,7 @@ export interface ReadEvent {
   readonly part: string | undefined;
   readonly job: ReadJob | undefined;
   readonly waitsUntilMs: number | undefined;
+  readonly paused: boolean | undefined;
 }
 
 export function readEvent(wire: WireEvent): ReadEvent {
@@ -1664,6 +1665,7 @@ export function readEvent(wire: WireEvent): ReadEvent {
     part: wire.part,
     job: wire.job ? readJob(wire.job) : undefined,
     waitsUntilMs: wire.waitsUntilMs === undefined ? undefined : Number(wire.waitsUntilMs),
+    paused: wire.paused,
   };
 }
 
@@ -1808,6 +1810,7 @@ export interface ReadQueue {
   readonly keptSucceeded: number | undefined;
   readonly keptFailed: number | undefined;
   readonly readyWithPriority: number | undefined;
+  readonly readyByPriority: Readonly<Record<string, number>>;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1834,6 +1837,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     keptSucceeded: wire.keptSucceeded,
     keptFailed: wire.keptFailed,
     readyWithPriority: wire.readyWithPriority,
+    readyByPriority: wire.readyByPriority,
   };
 }
 
@@ -1853,6 +1857,7 @@ export interface ReadQueueSettings {
   readonly keepFailedMs?: number;
   readonly keepSucceededJobs?: number;
   readonly keepFailedJobs?: number;
+  readonly defaultRate?: ReadRateLimit;
 }
 
 export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
@@ -1870,6 +1875,7 @@ export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
   if (wire.keepFailedMs !== undefined) read.keepFailedMs = Number(wire.keepFailedMs);
   if (wire.keepSucceededJobs !== undefined) read.keepSucceededJobs = wire.keepSucceededJobs;
   if (wire.keepFailedJobs !== undefined) read.keepFailedJobs = wire.keepFailedJobs;
+  if (wire.defaultRate) read.defaultRate = readRateLimit(wire.defaultRate);
   return read;
 }
 
@@ -1877,6 +1883,7 @@ export interface ReadRateLimit {
   readonly tokens: number;
   readonly perMs: number;
   readonly burst: number;
+  readonly fixedWindow: boolean;
 }
 
 export function readRateLimit(wire: WireRateLimit): ReadRateLimit {
@@ -1884,6 +1891,7 @@ export function readRateLimit(wire: WireRateLimit): ReadRateLimit {
     tokens: wire.tokens,
     perMs: wire.perMs,
     burst: wire.burst,
+    fixedWindow: wire.fixedWindow,
   };
 }
 
@@ -3936,6 +3944,7 @@ export interface GivenQueueSettings {
   readonly keepFailedMs?: number | string | undefined;
   readonly keepSucceededJobs?: number | undefined;
   readonly keepFailedJobs?: number | undefined;
+  readonly defaultRate?: GivenRateLimit | null | undefined;
 }
 
 export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettingsInput {
@@ -3955,6 +3964,7 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
     keepFailedMs: given.keepFailedMs,
     keepSucceededJobs: given.keepSucceededJobs,
     keepFailedJobs: given.keepFailedJobs,
+    defaultRate: given.defaultRate && writeRateLimit(given.defaultRate),
   };
 }
 
@@ -3963,6 +3973,7 @@ export interface GivenRateLimit {
   readonly tokens?: number | undefined;
   readonly perMs?: number | undefined;
   readonly burst?: number | undefined;
+  readonly fixedWindow?: boolean | undefined;
 }
 
 export function writeRateLimit(given: GivenRateLimit): WireRateLimitInput {
@@ -3970,6 +3981,7 @@ export function writeRateLimit(given: GivenRateLimit): WireRateLimitInput {
     tokens: given.tokens,
     perMs: given.perMs,
     burst: given.burst,
+    fixedWindow: given.fixedWindow,
   };
 }
 
@@ -4639,6 +4651,7 @@ export interface GivenQueue {
   readonly keptSucceeded?: number | undefined;
   readonly keptFailed?: number | undefined;
   readonly readyWithPriority?: number | undefined;
+  readonly readyByPriority?: Readonly<Record<string, number>> | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -4665,6 +4678,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     keptSucceeded: given.keptSucceeded,
     keptFailed: given.keptFailed,
     readyWithPriority: given.readyWithPriority,
+    readyByPriority: given.readyByPriority,
   };
 }
 

@@ -767,6 +767,10 @@ const schema: unknown = {
                 "burst": {
                   "type": "uint32",
                   "id": 3
+                },
+                "fixedWindow": {
+                  "type": "bool",
+                  "id": 330
                 }
               }
             },
@@ -881,6 +885,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "defaultRate": {
+                  "type": "RateLimit",
+                  "id": 330
                 }
               }
             },
@@ -1071,6 +1079,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "readyByPriority": {
+                  "keyType": "string",
+                  "type": "uint32",
+                  "id": 330
                 }
               }
             },
@@ -3452,6 +3465,11 @@ const schema: unknown = {
                   "oneof": [
                     "waitsUntilMs"
                   ]
+                },
+                "_paused": {
+                  "oneof": [
+                    "paused"
+                  ]
                 }
               },
               "fields": {
@@ -3542,6 +3560,13 @@ const schema: unknown = {
                 "waitsUntilMs": {
                   "type": "int64",
                   "id": 301,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "paused": {
+                  "type": "bool",
+                  "id": 330,
                   "options": {
                     "proto3_optional": true
                   }

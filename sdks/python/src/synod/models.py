@@ -1326,6 +1326,9 @@ class QueueSettings(TypedDict, total=False):
     keep_failed_jobs: int
     """How many failed or expired jobs the queue keeps, of those that end while this is set. It keeps as
     many cancelled jobs besides. Needs feature level 16."""
+    default_rate: RateLimit
+    """The rate limit that applies while `rate` is unset. A program can keep its own limit here, and change
+    or remove it without touching an operator's. Needs feature level 16."""
 
 
 class RateLimit(TypedDict, total=False):
@@ -1339,6 +1342,9 @@ class RateLimit(TypedDict, total=False):
     burst: int
     """The most attempts that may start at once after an idle period, from 1 to 1,000,000. The default (0)
     is `tokens`."""
+    fixed_window: bool
+    """If true, a period begins with its first start, and all tokens come back together at its end. Not
+    together with another `burst` than `tokens`. Needs feature level 16."""
 
 
 class ScheduleSpec(TypedDict, total=False):
@@ -2110,6 +2116,8 @@ class JobEvent:
     later state. Unset if the job is gone or takes more than 1 MiB."""
     waits_until: dt.datetime | None = None
     """On a jobWaits event, when the wait ends. Unset if that is not known."""
+    paused: bool | None = None
+    """On a queueChanged event, whether the queue is paused until somebody resumes it."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2577,6 +2585,8 @@ class Queue:
     there are none."""
     ready_with_priority: int | None = None
     """The number of ready jobs whose priority is not 0. Unset if there are none."""
+    ready_by_priority: Mapping[str, int] = dataclasses.field(default_factory=dict)
+    """The number of those jobs for each priority. Empty if they have more than 100 different priorities."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

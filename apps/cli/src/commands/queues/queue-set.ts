@@ -33,6 +33,7 @@ interface SetFlags {
   readonly weight?: number | 'none';
   readonly fair?: boolean;
   readonly ratePerKey?: RateLimit | 'none';
+  readonly defaultRate?: RateLimit | 'none';
   readonly maxUnfinished?: number | 'none';
   readonly maxPriority?: number | 'none';
   readonly keepSucceeded?: number | 'none';
@@ -62,13 +63,18 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
     )
     .option(
       '--rate <rate>',
-      'rate limit on job starts, such as 10/1s, or 10/1s/20 with a burst of 20; none removes it',
+      'rate limit on job starts, such as 10/1s, 10/1s/20 with a burst of 20, or 10/1s/window; none removes it',
       rateFlag('--rate'),
     )
     .option(
       '--rate-per-key <rate>',
       'like --rate, for each --limit-key separately; none removes it',
       rateFlag('--rate-per-key'),
+    )
+    .option(
+      '--default-rate <rate>',
+      'like --rate, and applies only while that is unset; none removes it',
+      rateFlag('--default-rate'),
     )
     .option(
       '--weight <weight>',
@@ -147,7 +153,7 @@ async function current(session: CliSession, name: string): Promise<Pick<Queue, '
 function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
   const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
-  const { keepSucceededJobs, keepFailedJobs } = flags;
+  const { keepSucceededJobs, keepFailedJobs, defaultRate } = flags;
   return {
     ...settings,
     ...(most === undefined ? {} : { maxRunning: most }),
@@ -159,6 +165,7 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(lostAfterMs === undefined ? {} : { lostAfterMs }),
     ...(weight === undefined ? {} : { weight: unlessNone(weight) }),
     ...(fair === undefined ? {} : { fair }),
+    ...(defaultRate === undefined ? {} : { defaultRate: unlessNone(defaultRate) }),
     ...(ratePerKey === undefined ? {} : { ratePerKey: unlessNone(ratePerKey) }),
     ...(maxUnfinished === undefined ? {} : { maxUnfinished: unlessNone(maxUnfinished) ?? 0 }),
     ...(maxPriority === undefined ? {} : { maxPriority: unlessNone(maxPriority) }),

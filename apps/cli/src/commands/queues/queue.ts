@@ -1,7 +1,7 @@
 import { SynodClientError } from '@synod/client';
-import type { Job, Queue, QueueSettings, RateLimit } from '@synod/client';
+import type { Job, Queue, QueueSettings } from '@synod/client';
 import { formatDuration, option, type UsageCommand } from '@synod/config';
-import { anyDelay } from '@synod/job-file';
+import { anyDelay, formatRate } from '@synod/job-file';
 import { checked, withExamples } from '../../flags/flags.js';
 import { duration, localTime, shortLocalTime } from '../../output/times.js';
 import { purposeColumns } from '../../output/parameter-text.js';
@@ -54,13 +54,14 @@ function runningText({ running, settings }: Queue): string {
 function limitsText(settings: QueueSettings): string {
   const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
   const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
-  const { keepSucceededJobs, keepFailedJobs } = settings;
+  const { keepSucceededJobs, keepFailedJobs, defaultRate } = settings;
   const parts = [
     ...(weight === undefined ? [] : [`weight ${weight}`]),
     ...(fair ? ['keys take turns'] : []),
     ...(perKey === 0 ? [] : [`${perKey} a key`]),
-    ...(rate === undefined ? [] : [rateText(rate)]),
-    ...(ratePerKey === undefined ? [] : [`${rateText(ratePerKey)} a key`]),
+    ...(rate === undefined ? [] : [formatRate(rate)]),
+    ...(defaultRate === undefined ? [] : [`${formatRate(defaultRate)} by default`]),
+    ...(ratePerKey === undefined ? [] : [`${formatRate(ratePerKey)} a key`]),
     ...(maxUnfinished === 0 ? [] : [`at most ${maxUnfinished} unfinished`]),
     ...(maxPriority === undefined ? [] : [`priority at most ${maxPriority}`]),
     ...(placement === undefined ? [] : [placement]),
@@ -71,11 +72,6 @@ function limitsText(settings: QueueSettings): string {
     ...(keepFailedJobs === undefined ? [] : [`last ${keepFailedJobs} failed kept`]),
   ];
   return parts.join('; ') || '-';
-}
-
-/** Formats a rate limit in the syntax of `queue set --rate`. */
-function rateText({ tokens, perMs, burst = tokens }: RateLimit): string {
-  return `${tokens}/${formatDuration(perMs)}${burst === tokens ? '' : `/${burst}`}`;
 }
 
 function addShow(queue: UsageCommand, session: CliSession): void {

@@ -239,6 +239,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'QueueSettings.keepFailedJobs': { values: [0, 3] },
   'RateLimit.tokens': ALWAYS,
   'RateLimit.perMs': ALWAYS,
+  'RateLimit.fixedWindow': { chance: 0.3 },
 
   'SetNotificationRequest.name': { ...ALWAYS, values: NOTIFICATIONS },
   'SetNotificationRequest.spec': ALWAYS,

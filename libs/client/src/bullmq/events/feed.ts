@@ -138,8 +138,7 @@ export class EventFeed {
     }
   }
 
-  private onQueueChanged({ message }: JobEvent): void {
-    const isPaused = message.endsWith(', paused');
+  private onQueueChanged({ paused: isPaused = false }: JobEvent): void {
     if (isPaused !== this.isPaused) this.push({ event: isPaused ? 'paused' : 'resumed' });
     this.isPaused = isPaused;
   }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IQueueBackend } from 'bullmq';
 import type { Job } from '../../index.js';
-import { ignoring, refuse, retryOnConflict } from '../errors.js';
+import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
 import { checkRetryInFlow } from '../flows/changes.js';
 import { collect, mapInParallel } from '../lists.js';
 import { USE_PRIORITIES } from '../refusals.js';
@@ -37,13 +37,6 @@ function changedPayload(envelope: Envelope, change: Partial<Envelope>): Uint8Arr
 export function changeMethods(scope: Scope) {
   const { client } = scope;
 
-  function setDelay(id: string, delayMs: number, command: string): Promise<void> {
-    return retryOnConflict(async () => {
-      const { jobId, revision } = await requireJob(scope, id, command, 'delayed');
-      await client.change(jobId, { delayMs: Math.max(0, Math.ceil(delayMs)), ifRevision: revision });
-    });
-  }
-
   async function rewrite(job: Job, change: Partial<Envelope>): Promise<void> {
     const payload = changedPayload(await readEnvelope(scope, job), change);
     await client.change(job.jobId, { payload, ifRevision: job.revision });
@@ -59,8 +52,24 @@ export function changeMethods(scope: Scope) {
   }
 
   return {
-    promote: (id) => setDelay(id, 0, 'promote'),
-    changeDelay: (id, delayMs) => setDelay(id, delayMs, 'changeDelay'),
+    promote(id) {
+      return retryOnConflict(async () => {
+        const { jobId, revision } = await requireJob(scope, id, 'promote', 'delayed');
+        await client.change(jobId, { delayMs: 0, ifRevision: revision });
+      });
+    },
+
+    changeDelay(id, delay) {
+      const delayMs = Math.max(0, Math.ceil(delay));
+      return retryOnConflict(async () => {
+        const job = await requireJob(scope, id, 'changeDelay', 'delayed');
+        const changedDelay = { delayMs, attempts: job.attempts.at(-1)?.attempt ?? 0 };
+        if (job.parent)
+          warn("On Synod, changeDelay moves a flow's job, but its property delay keeps the earlier value.");
+        const payload = job.parent ? undefined : encode({ ...(await readEnvelope(scope, job)), changedDelay });
+        await client.change(job.jobId, { delayMs, ...(payload && { payload }), ifRevision: job.revision });
+      });
+    },
 
     async promoteJobs() {
       await mapInParallel(await collect(jobsIn(scope, 'delayed')), ({ jobId }) =>

@@ -15,6 +15,8 @@ export interface Envelope {
   readonly madeResetAt?: number;
   /** The last attempt before a retry reset `attemptsStarted`. */
   readonly startedResetAt?: number;
+  /** What `changeDelay` has set, and how many attempts the job had had by then. */
+  readonly changedDelay?: { readonly delayMs: number; readonly attempts: number };
 }
 
 /** What a job in a flow knows about one of its children. */

@@ -2,7 +2,7 @@
 import type { JobJson, JobProgress, JobState } from 'bullmq';
 import type { Attempt, Job } from '../../index.js';
 import { textOf, type Envelope } from './envelope.js';
-import { LOCK_EXPIRED, NOT_STARTED, hasNote } from './log-lines.js';
+import { LOCK_EXPIRED, NOT_STARTED, hasNote, requestedDelayMs } from './log-lines.js';
 import { negated } from './spec.js';
 
 /** The error types of lost attempts that never reached a handler. */
@@ -121,11 +121,13 @@ function attemptsStarted({ attempts }: Job, { startedResetAt = 0 }: Envelope): n
   return (attempts.at(-1)?.attempt ?? startedResetAt) - startedResetAt - givenBack.length;
 }
 
-function delayOf({ state, waitsUntilMs, attempts, submittedAtMs, parent }: Job, envelope: Envelope): number {
+/** Returns the delay that was last asked for. The cluster records only when a wait ends. */
+function delayOf({ state, attempts, waitsUntilMs, parent }: Job, { opts, timestamp, changedDelay }: Envelope): number {
   if (state !== 'waiting') return 0;
   const last = attempts.at(-1);
-  if (!waitsUntilMs || (parent && !last)) return envelope.opts.delay ?? 0;
-  return last?.snoozeMs ?? waitsUntilMs - (last?.finishedAtMs ?? envelope.timestamp ?? submittedAtMs);
+  if (changedDelay?.attempts === (last?.attempt ?? 0)) return changedDelay.delayMs;
+  if (last) return requestedDelayMs(last) ?? 0;
+  return waitsUntilMs && timestamp && !parent ? waitsUntilMs - timestamp : (opts.delay ?? 0);
 }
 
 function stacksOf({ attempts }: Job, { opts: { stackTraceLimit = Infinity } }: Envelope): string[] {

@@ -130,12 +130,16 @@ export function listMethods(scope: Scope) {
     },
 
     async getCountsPerPriority(priorities) {
-      const { ready = 0, readyWithPriority = 0 } = (await readQueue(scope)) ?? {};
-      const counts = new Map([[0, ready - readyWithPriority]]);
-      for await (const { spec } of jobsIn(scope, 'prioritized')) {
-        const priority = negated(spec.priority);
-        counts.set(priority, (counts.get(priority) ?? 0) + 1);
+      const { ready = 0, readyWithPriority = 0, readyByPriority = {} } = (await readQueue(scope)) ?? {};
+      const counts = new Map(Object.entries(readyByPriority).map(([priority, jobs]) => [-Number(priority), jobs]));
+      // The queue's record leaves the counts out if there are very many priorities.
+      if (readyWithPriority > 0 && counts.size === 0) {
+        for await (const { spec } of jobsIn(scope, 'prioritized')) {
+          const priority = negated(spec.priority);
+          counts.set(priority, (counts.get(priority) ?? 0) + 1);
+        }
       }
+      counts.set(0, ready - readyWithPriority);
       return priorities.map((priority) => counts.get(priority) ?? 0);
     },
   } satisfies Partial<IQueueBackend>;

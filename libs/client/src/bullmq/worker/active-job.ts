@@ -16,8 +16,7 @@ export class ActiveJob {
   /** True if the last check for stalled jobs has found the lock expired. */
   wasLockExpired = false;
   hasEnded = false;
-  logRows = 0;
-  earlierLogRows: Promise<number> | undefined;
+  logRows: Promise<number> | undefined;
   onRecorded!: (recorded: Recorded) => void;
   private resolveEnding!: (ending: Ending) => void;
   private lastWrite: Promise<unknown> | undefined;

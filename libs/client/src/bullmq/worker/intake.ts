@@ -98,7 +98,7 @@ export class Intake {
       await applyLimiter(this.scope, limiter);
     } catch (error) {
       if (!hasCode(error, 'permissionDenied', 'unauthenticated')) throw error;
-      const advice = `give useSynod() a token with the role operator, or set the rate of the queue ${this.scope.queue} with "synod queue set"`;
+      const advice = `give useSynod() a token with the role operator, or set the --default-rate of the queue ${this.scope.queue} with "synod queue set"`;
       if (limiter)
         throw new Error(`The worker takes no jobs, because it may not set its limiter: ${advice}`, { cause: error });
       // If the token may read the queue, it was the removal of a limiter that failed.

@@ -3,9 +3,9 @@ import type { IQueueBackend } from 'bullmq';
 import { UnrecoverableError } from '../../index.js';
 import { missingJob, missingLock, refuse } from '../errors.js';
 import { requireJob } from '../jobs/find.js';
-import { lineOfRow, readRows } from '../jobs/log-lines.js';
+import { backOffNote, clearedNote, lineOfRow, readRows } from '../jobs/log-lines.js';
 import type { Scope } from '../scope.js';
-import type { Ending, Recorded } from './active-job.js';
+import type { ActiveJob, Ending, Recorded } from './active-job.js';
 import type { Intake } from './intake.js';
 
 interface Failure {
@@ -21,7 +21,10 @@ function withStack(error: Error, { stacktrace = '[]' }: Failure = {}): Error {
 }
 
 function retrying(delayMs: number, failure: Failure | undefined): Ending {
-  return ({ retry }) => retry(delayMs, withStack(new Error(failure?.failedReason), failure));
+  return ({ log, retry }) => {
+    if (delayMs > 0) log(backOffNote(delayMs));
+    retry(delayMs, withStack(new Error(failure?.failedReason), failure));
+  };
 }
 
 export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
@@ -74,6 +77,17 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     return job.hasEnded || !job.context.signal.aborted;
   }
 
+  /** Updates the number of a job's log rows. The first call reads the rows of the earlier attempts. */
+  function countRows(job: ActiveJob, change: (rows: number) => number): Promise<number> {
+    job.logRows ??= readRows(scope.client, { jobId: job.context.jobId, attempts: job.earlierAttempts }).then(
+      (earlier) => earlier.length,
+      // A log that is gone has no rows to count, and must not fail this attempt.
+      () => 0,
+    );
+    job.logRows = job.logRows.then(change);
+    return job.logRows;
+  }
+
   return {
     async moveToCompleted({ id = '' }, value, _removal, token, fetchNext) {
       const result = JSON.stringify(value) ?? 'null';
@@ -121,13 +135,13 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     async addLog(id, row, keepLogs) {
       const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'addLog', 'Adding a log row'));
       job.context.log(lineOfRow(row));
-      const rows = (job.logRows += 1);
-      job.earlierLogRows ??= readRows(scope.client, { jobId: job.context.jobId, attempts: job.earlierAttempts }).then(
-        (earlier) => earlier.length,
-        // A log that is gone has no rows to count, and must not fail this attempt.
-        () => 0,
-      );
-      return Math.min(rows + (await job.earlierLogRows), keepLogs || Infinity);
+      return Math.min(await countRows(job, (rows) => rows + 1), keepLogs || Infinity);
+    },
+
+    async clearLogs(id, keepLogs = 0) {
+      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'clearLogs', 'Clearing the log'));
+      job.context.log(clearedNote(Math.floor(keepLogs)));
+      await countRows(job, (rows) => Math.min(rows, keepLogs));
     },
   } satisfies Partial<IQueueBackend>;
 }

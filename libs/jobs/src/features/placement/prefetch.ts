@@ -3,6 +3,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
 import { placementOf } from '../../model/records/workers/placement.js';
+import { rateOf } from '../../model/records/queues/queue.js';
 import { supportsFeature } from './worker-features.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 
@@ -42,7 +43,7 @@ function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
 
 function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
   const settings = state.queues.find(terms.queue)?.setup?.settings;
-  if (settings !== undefined && (settings.maxRunning > 0 || settings.rate !== undefined)) return false;
+  if (settings !== undefined && (settings.maxRunning > 0 || rateOf(settings) !== undefined)) return false;
   // A prefetched job would take the next free capacity, which may be due to another queue or key.
   if (state.queues.isWeighted || settings?.fair) return false;
   // Every other policy promises a particular choice among the workers that have room.

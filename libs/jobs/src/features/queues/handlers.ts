@@ -82,7 +82,7 @@ function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply
 function copyOf(settings: QueueSettings): QueueSettings {
   const { maxRunning, maxRunningPerKey, rate, placement, lostAfterMs } = settings;
   const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceededMs, keepFailedMs } = settings;
-  const { keepSucceededJobs, keepFailedJobs } = settings;
+  const { keepSucceededJobs, keepFailedJobs, defaultRate } = settings;
   return {
     maxRunning,
     maxRunningPerKey,
@@ -98,11 +98,12 @@ function copyOf(settings: QueueSettings): QueueSettings {
     ...(keepFailedMs !== undefined && { keepFailedMs }),
     ...(keepSucceededJobs !== undefined && { keepSucceededJobs }),
     ...(keepFailedJobs !== undefined && { keepFailedJobs }),
+    ...(defaultRate && { defaultRate: copyOfRate(defaultRate) }),
   };
 }
 
-function copyOfRate({ tokens, perMs, burst }: RateLimit): RateLimit {
-  return { tokens, perMs, burst };
+function copyOfRate({ tokens, perMs, burst, fixedWindow }: RateLimit): RateLimit {
+  return { tokens, perMs, burst, ...(fixedWindow && { fixedWindow }) };
 }
 
 /**

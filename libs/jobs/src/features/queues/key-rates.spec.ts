@@ -23,6 +23,18 @@ describe('a rate per key', () => {
     expect(driver.startAll()).toBe('ab');
   });
 
+  it("returns all of a key's tokens at the end of a fixed window, which begins with that key's first start", () => {
+    const driver = new RateDriver();
+    driver.set({ ratePerKey: { ...TWO_A_SECOND, fixedWindow: true } });
+    driver.submitKeys('a');
+    expect(driver.startAll()).toBe('a');
+    driver.pass(600);
+    driver.submitKeys('aaaabbb');
+    expect(driver.startAll()).toBe('abb');
+    driver.pass(400);
+    expect(driver.startAll()).toBe('aa');
+  });
+
   it('remembers a key without jobs until its bucket is full, and no longer', () => {
     const driver = new RateDriver();
     driver.set({ ratePerKey: TWO_A_SECOND });

@@ -182,6 +182,28 @@ describe('the rate of a queue', () => {
     expect(driver.machine.queueRoom('default')).toBe(3);
   });
 
+  it('returns all tokens at the end of a fixed window, which begins with its first start', () => {
+    const driver = begun();
+    setQueue(driver, { rate: { tokens: 2, perMs: 1_000, burst: 2, fixedWindow: true } });
+    const jobIds = submit(driver, 5);
+    driver.nowMs += 5_300;
+    expect(assignAll(driver, jobIds.slice(0, 1))).toEqual(['assigned']);
+    driver.nowMs += 999;
+    expect(assignAll(driver, jobIds.slice(1, 3))).toEqual(['assigned', 'rateLimited']);
+    expect(driver.machine.nextDueMs).toBe(START_MS + 6_300);
+    driver.nowMs += 1;
+    expect(assignAll(driver, jobIds.slice(2))).toEqual(['assigned', 'assigned', 'rateLimited']);
+  });
+
+  it('is the default rate only while no other is set', () => {
+    const driver = begun();
+    const defaultRate = { tokens: 1, perMs: 1_000, burst: 1 };
+    setQueue(driver, { defaultRate, rate: { tokens: 3, perMs: 1_000, burst: 3 } });
+    expect(driver.machine.queueRoom('default')).toBe(3);
+    setQueue(driver, { defaultRate });
+    expect(assignAll(driver, submit(driver, 2))).toEqual(['assigned', 'rateLimited']);
+  });
+
   it('gives a token only when all of it has come: of three a second, the next after 334 ms', () => {
     const driver = begun();
     setQueue(driver, { rate: { tokens: 3, perMs: 1_000, burst: 1 } });

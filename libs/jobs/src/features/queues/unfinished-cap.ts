@@ -55,7 +55,7 @@ function estimateWaitMs({ setup, running }: QueueEntry, excess: number, timeMs: 
   const neededStarts = excess - running;
   if (setup === undefined || neededStarts <= 0) return MIN_RETRY_AFTER_MS;
   if (setup.paused) return MAX_RETRY_AFTER_MS;
-  const { rate } = setup.settings;
+  const { rate } = setup;
   if (rate === undefined) return MIN_RETRY_AFTER_MS;
   const missingTokens = neededStarts - (setup.tokensAt(timeMs) ?? 0);
   const waitMs = Math.ceil((missingTokens * rate.perMs) / rate.tokens);

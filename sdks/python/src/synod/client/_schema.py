@@ -422,11 +422,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "keep_failed": Field("keepFailedMs", "duration", has_presence=True),
         "keep_succeeded_jobs": Field("keepSucceededJobs", "int32", has_presence=True),
         "keep_failed_jobs": Field("keepFailedJobs", "int32", has_presence=True),
+        "default_rate": Field("defaultRate", "RateLimit", has_presence=True),
     },
     "RateLimit": {
         "tokens": Field("tokens", "int32"),
         "per": Field("perMs", "duration"),
         "burst": Field("burst", "int32"),
+        "fixed_window": Field("fixedWindow", "bool"),
     },
     "ScheduleSpec": {
         "timing": Field("timing", "Timing", has_presence=True),
@@ -759,6 +761,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "part": Field("part", "string", has_presence=True),
         "job": Field("job", "Job", has_presence=True),
         "waits_until": Field("waitsUntilMs", "time", has_presence=True),
+        "paused": Field("paused", "bool", has_presence=True),
     },
     "JobCounts": {
         "total": Field("total", "int64"),
@@ -950,6 +953,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "kept_succeeded": Field("keptSucceeded", "int32", has_presence=True),
         "kept_failed": Field("keptFailed", "int32", has_presence=True),
         "ready_with_priority": Field("readyWithPriority", "int32", has_presence=True),
+        "ready_by_priority": Field("readyByPriority", "int32", is_map=True),
     },
     "RedriveResult": {
         "redriven": Field("redriven", "int32"),

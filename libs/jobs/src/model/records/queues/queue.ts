@@ -12,6 +12,8 @@ const rateLimit = record({
   perMs: count,
   /** The most jobs that may start at once after an idle period (the token bucket's capacity). 1 to 1,000,000. */
   burst: count,
+  /** If true, a period begins with its first start, and the bucket is filled at its end. `burst` then equals `tokens`. */
+  fixedWindow: added(since(16, only(true)), 'fixedWindow'),
 });
 /**
  * A token bucket that allows `tokens` starts per `perMs`, and up to `burst` at once after an idle period. All values
@@ -55,6 +57,8 @@ export const queueSettings = record({
   /** How many finished jobs the queue keeps, of those that end while the limit is set. */
   keepSucceededJobs: added(since(16, count), 'keepSucceededJobs'),
   keepFailedJobs: added(since(16, count), 'keepFailedJobs'),
+  /** The rate limit that applies while `rate` is unset. */
+  defaultRate: added(since(16, rateLimit), 'defaultRate'),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;
@@ -66,6 +70,11 @@ export const NO_QUEUE_SETTINGS: QueueSettings = Object.freeze({
   placement: undefined,
   lostAfterMs: 0,
 });
+
+/** Returns the rate limit that applies to the queue as a whole, if it has one. */
+export function rateOf({ rate, defaultRate }: QueueSettings): RateLimit | undefined {
+  return rate ?? defaultRate;
+}
 
 /** A queue as returned by queries. A queue exists while it has jobs or settings. */
 export interface QueueRecord {
@@ -87,6 +96,8 @@ export interface QueueRecord {
   readonly waitingForKey: number;
   /** The number of ready jobs whose priority is not 0. Absent if there are none. */
   readonly readyWithPriority?: number;
+  /** The number of those jobs for each priority. Absent if there are none, or too many priorities to show. */
+  readonly readyByPriority?: Readonly<Record<string, number>>;
   /** How many more jobs the queue's rate limit allows to start right now. Undefined if the queue has no rate limit. */
   readonly tokens: number | undefined;
   /**

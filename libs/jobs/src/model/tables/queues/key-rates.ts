@@ -85,9 +85,10 @@ export class KeyRates {
       this.buckets.set(key, bucket);
       this.rows.add(bucket);
     }
-    const units = refilled(this.rate, bucket.level, timeMs).units - this.rate.perMs;
+    const level = refilled(this.rate, bucket.level, timeMs);
+    const units = level.units - this.rate.perMs;
     assert(units >= 0, 'J11 a rate is never exceeded', () => `${this.queue} ${key}`);
-    this.update(bucket, { units, atMs: timeMs });
+    this.update(bucket, { units, atMs: level.atMs });
   }
 
   /** Handles a bucket's timer, which is due when an empty bucket gains a token, and when a bucket is full. */

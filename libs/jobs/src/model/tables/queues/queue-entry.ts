@@ -10,6 +10,7 @@ import type { ReadyJobs } from './key-groups.js';
 import { MAX_REFILLING_KEYS } from './key-rates.js';
 import type { KeyRates } from './key-rates.js';
 import { KeyTurns } from './key-turns.js';
+import { PriorityCounts } from './priority-counts.js';
 import type { QueueSetup } from './queue-setup.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { QueueUsage } from './sharing.js';
@@ -46,7 +47,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
 
   /** How many of the jobs in `counts.waiting` are running workflows and arrays. */
   private runningParents = 0;
-  private readyWithPriority = 0;
+  private readyPriorities: PriorityCounts | undefined = undefined;
 
   constructor(
     readonly queue: string,
@@ -100,7 +101,10 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     if (to !== undefined) this.counts[to] += 1;
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
     const { resources, priority } = job.terms;
-    if (priority) this.readyWithPriority += Number(to === 'ready') - Number(from === 'ready');
+    if (priority && (from === 'ready') !== (to === 'ready')) {
+      this.readyPriorities ??= new PriorityCounts();
+      this.readyPriorities.add(priority, to === 'ready' ? 1 : -1);
+    }
     if (resources !== undefined && isActive(from) !== isActive(to)) {
       this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
     }
@@ -213,7 +217,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextTokenMs : undefined,
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
-      ...(this.readyWithPriority > 0 && { readyWithPriority: this.readyWithPriority }),
+      ...this.readyPriorities?.toRecord(),
       ...(this.unindexed && { jobsToReindex: countInRange(this.readyOrActive, this.unindexed) }),
     };
   }

@@ -1,5 +1,5 @@
-import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queues/queue.js';
-import type { QueueSettings } from '../../records/queues/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings, rateOf } from '../../records/queues/queue.js';
+import type { QueueSettings, RateLimit } from '../../records/queues/queue.js';
 import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
@@ -48,6 +48,10 @@ export class QueueSetup extends Row implements Timed {
     return 'queue';
   }
 
+  get rate(): RateLimit | undefined {
+    return rateOf(this.settings);
+  }
+
   firesBefore(other: QueueSetup): boolean {
     return this.queue < other.queue;
   }
@@ -57,8 +61,8 @@ export class QueueSetup extends Row implements Timed {
    * full bucket. A changed rate limit keeps the bucket's tokens, rounded down to a whole number.
    */
   set(settings: QueueSettings, timeMs: number): void {
-    const before = this.settings.rate;
-    const after = settings.rate;
+    const before = this.rate;
+    const after = rateOf(settings);
     if (after === undefined) this.bucket = EMPTY;
     else if (before === undefined) this.bucket = fullBucket(after, timeMs);
     else this.bucket = rebased(before, after, refilled(before, this.bucket, timeMs));
@@ -70,7 +74,7 @@ export class QueueSetup extends Row implements Timed {
    * if the queue has no rate limit.
    */
   tokensAt(timeMs: number): number | undefined {
-    const { rate } = this.settings;
+    const { rate } = this;
     return rate === undefined ? undefined : tokensOf(rate, refilled(rate, this.bucket, timeMs));
   }
 
@@ -79,7 +83,7 @@ export class QueueSetup extends Row implements Timed {
    * `taken` tokens.
    */
   settle(timeMs: number, taken: number): void {
-    const { rate } = this.settings;
+    const { rate } = this;
     if (rate === undefined) return;
     const { units, atMs } = refilled(rate, this.bucket, timeMs);
     this.bucket = { units: units - taken * rate.perMs, atMs };
@@ -90,7 +94,7 @@ export class QueueSetup extends Row implements Timed {
    * has no rate limit.
    */
   get nextTokenMs(): number | undefined {
-    const { rate } = this.settings;
+    const { rate } = this;
     return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
   }
 

@@ -141,7 +141,7 @@ export class QueueTable implements SharingView {
     entry.turns?.served(job);
     if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);
     const { setup } = entry;
-    if (setup?.settings.rate === undefined) return;
+    if (setup?.rate === undefined) return;
     setup.settle(timeMs, 1);
     assert(setup.bucket.units >= 0, 'J11 a rate is never exceeded', () => entry.queue);
     this.timers.set(setup, setup.nextDueMs);
@@ -157,7 +157,7 @@ export class QueueTable implements SharingView {
 
   /** Fills the queue's token bucket if it was last used after `timeMs`. */
   restartRate(setup: QueueSetup, timeMs: number): void {
-    const { rate } = setup.settings;
+    const { rate } = setup;
     if (rate === undefined || setup.bucket.atMs <= timeMs) return;
     setup.bucket = fullBucket(rate, timeMs);
     this.timers.set(setup, setup.nextDueMs);

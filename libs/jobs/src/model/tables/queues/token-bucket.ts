@@ -7,7 +7,7 @@ import type { RateLimit } from '../../records/queues/queue.js';
  */
 export interface BucketLevel {
   readonly units: number;
-  /** The time at which the bucket held `units`, on the state machine's clock. */
+  /** When the bucket held `units`, on the state machine's clock. With a fixed window, it is when the window began. */
   readonly atMs: number;
 }
 
@@ -17,7 +17,12 @@ export function fullBucket({ burst, perMs }: RateLimit, atMs: number): BucketLev
 
 /** Returns when the bucket will be full if no token is taken. */
 export function fullAtMs(rate: RateLimit, level: BucketLevel): number {
-  return level.atMs + Math.ceil((rate.burst * rate.perMs - level.units) / rate.tokens);
+  return level.atMs + refillMs(rate, rate.burst * rate.perMs - level.units);
+}
+
+/** Returns how long the bucket takes to gain a number of units. */
+function refillMs({ tokens, perMs, fixedWindow }: RateLimit, units: number): number {
+  return fixedWindow && units > 0 ? perMs : Math.ceil(units / tokens);
 }
 
 /** Returns the bucket's level at `atMs`. A bucket that is ahead of a time that was reset gains nothing. */
@@ -25,6 +30,7 @@ export function refilled(rate: RateLimit, level: BucketLevel, atMs: number): Buc
   const elapsedMs = Math.max(0, atMs - level.atMs);
   // Compare before multiplying: for a bucket that was idle for years, the product would exceed the safe integers.
   if (atMs >= fullAtMs(rate, level)) return fullBucket(rate, atMs);
+  if (rate.fixedWindow) return level;
   return { units: level.units + elapsedMs * rate.tokens, atMs };
 }
 
@@ -36,7 +42,7 @@ export function tokensOf(rate: RateLimit, level: BucketLevel): number {
 /** Returns when the bucket will have a whole token, or undefined if it already has one. */
 export function nextTokenMs(rate: RateLimit, level: BucketLevel): number | undefined {
   const missing = rate.perMs - level.units;
-  return missing <= 0 ? undefined : level.atMs + Math.ceil(missing / rate.tokens);
+  return missing <= 0 ? undefined : level.atMs + refillMs(rate, missing);
 }
 
 /**

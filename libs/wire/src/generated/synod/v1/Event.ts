@@ -25,11 +25,13 @@ export interface Event {
   'part'?: (string) | undefined;
   'job'?: (_synod_v1_Job | null) | undefined;
   'waitsUntilMs'?: (number | string | Long) | undefined;
+  'paused'?: (boolean) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_nominalMs'?: "nominalMs" | undefined;
   '_parent'?: "parent" | undefined;
   '_part'?: "part" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
+  '_paused'?: "paused" | undefined;
 }
 
 export interface Event__Output {
@@ -52,9 +54,11 @@ export interface Event__Output {
   'part'?: (string);
   'job': (_synod_v1_Job__Output | null);
   'waitsUntilMs'?: (string);
+  'paused'?: (boolean);
   '_exitCode'?: "exitCode";
   '_nominalMs'?: "nominalMs";
   '_parent'?: "parent";
   '_part'?: "part";
   '_waitsUntilMs'?: "waitsUntilMs";
+  '_paused'?: "paused";
 }

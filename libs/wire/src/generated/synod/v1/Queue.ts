@@ -26,6 +26,7 @@ export interface Queue {
   'keptSucceeded'?: (number) | undefined;
   'keptFailed'?: (number) | undefined;
   'readyWithPriority'?: (number) | undefined;
+  'readyByPriority'?: ({[key: string]: number}) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
@@ -63,6 +64,7 @@ export interface Queue__Output {
   'keptSucceeded'?: (number);
   'keptFailed'?: (number);
   'readyWithPriority'?: (number);
+  'readyByPriority': ({[key: string]: number});
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";

@@ -21,6 +21,7 @@ export interface QueueSettings {
   'keepFailedMs'?: (number | string | Long) | undefined;
   'keepSucceededJobs'?: (number) | undefined;
   'keepFailedJobs'?: (number) | undefined;
+  'defaultRate'?: (_synod_v1_RateLimit | null) | undefined;
   '_weight'?: "weight" | undefined;
   '_maxPriority'?: "maxPriority" | undefined;
   '_keepSucceededMs'?: "keepSucceededMs" | undefined;
@@ -45,6 +46,7 @@ export interface QueueSettings__Output {
   'keepFailedMs'?: (string);
   'keepSucceededJobs'?: (number);
   'keepFailedJobs'?: (number);
+  'defaultRate': (_synod_v1_RateLimit__Output | null);
   '_weight'?: "weight";
   '_maxPriority'?: "maxPriority";
   '_keepSucceededMs'?: "keepSucceededMs";

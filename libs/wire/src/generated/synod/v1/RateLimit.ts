@@ -5,10 +5,12 @@ export interface RateLimit {
   'tokens'?: (number) | undefined;
   'perMs'?: (number) | undefined;
   'burst'?: (number) | undefined;
+  'fixedWindow'?: (boolean) | undefined;
 }
 
 export interface RateLimit__Output {
   'tokens': (number);
   'perMs': (number);
   'burst': (number);
+  'fixedWindow': (boolean);
 }
