@@ -277,6 +277,27 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getCompletedCount()).toBe(1);
   });
 
+  test.each([false, true])('a job is no longer replaced once its ttl has passed (extend: %s)', async (extend) => {
+    const options = { deduplication: { id: 'a', ttl: 1, replace: true, extend }, delay: HOUR_MS };
+    await queue.add('first', {}, options);
+    await untilPasses('the ttl to pass', async () => expect(await queue.getDeduplicationJobId('a')).toBeNull());
+    await queue.add('second', {}, options);
+    expect((await queue.getDelayed()).map(({ name }) => name)).toEqual(['first', 'second']);
+  });
+
+  test('a processor that frees its deduplication id lets the next job with that id start beside it', async () => {
+    const options = { deduplication: { id: 'a' } };
+    work(
+      async (job) => {
+        if (job.name === 'first' && (await job.removeDeduplicationKey())) await queue.add('second', {}, options);
+        return never();
+      },
+      { concurrency: 2 },
+    );
+    await queue.add('first', {}, options);
+    await untilCounts({ active: 2 });
+  });
+
   test('a limiter starts all jobs of a period at once, and no more', async () => {
     useRole('operator');
     await queue.addBulk(Array.from({ length: 25 }, () => ({ name: 'job', data: {} })));

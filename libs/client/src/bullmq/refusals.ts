@@ -5,7 +5,6 @@ import { refuse } from './errors.js';
 export const FIXED_FLOWS =
   'add the whole flow at once with FlowProducer, or use a native handler that calls other jobs';
 export const USE_PRIORITIES = 'give the less urgent jobs a priority';
-const FREE_DEDUPLICATION_ID = 'remove the job, or use another deduplication id';
 
 function refused(what: string, alternative: string): () => Promise<never> {
   return async () => refuse(what, alternative);
@@ -15,8 +14,6 @@ export const refusedMethods = {
   moveToWaitingChildren: refused('moveToWaitingChildren', FIXED_FLOWS),
   removeChildDependency: refused('removeChildDependency', FIXED_FLOWS),
   removeUnprocessedChildren: refused('removeUnprocessedChildren', "remove the flow's root"),
-  removeDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
-  deleteDeduplicationKey: refused('removeDeduplicationKey', FREE_DEDUPLICATION_ID),
   publishEvent: refused('Publishing a custom event', 'report it as progress, or add a job for it'),
 } satisfies Partial<IQueueBackend>;
 

@@ -20,6 +20,8 @@ export interface JobChange {
   readonly fresh?: boolean;
   /** With its `context.fencingToken`, a running handler can change the payload for its job's later attempts. */
   readonly fencingToken?: string;
+  /** Makes an unfinished job give up its unique key, so that the next submission with that key adds a job. */
+  readonly releaseKey?: boolean;
   /** If set, the call rejects with `aborted` unless the job has this revision. */
   readonly ifRevision?: number;
 }
@@ -28,9 +30,20 @@ export interface JobChange {
 const NEW_PAYLOAD = { name: 'payload', owner: 'a changed job', isSecret: true };
 
 export async function changeJob(calls: Calls, jobId: string, change: CallOptions & JobChange): Promise<void> {
-  const { ifRevision = 0, priority, queue, delayMs, payload, json, fresh, fencingToken, ...options } = change;
+  const {
+    ifRevision = 0,
+    priority,
+    queue,
+    delayMs,
+    payload,
+    json,
+    fresh,
+    fencingToken,
+    releaseKey,
+    ...options
+  } = change;
   if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
-  checked('ChangeJobRequest', { delayMs, fresh });
+  checked('ChangeJobRequest', { delayMs, fresh, releaseKey });
   if (fencingToken !== undefined && !/^\d{1,20}$/.test(fencingToken))
     throw invalid('fencingToken', 'is not a fencing token: give context.fencingToken');
   const bytes = payloadBytes(payload, json);
@@ -42,6 +55,7 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     ...(delayMs !== undefined && { delayMs }),
     ...(bytes && (await inlineOrUpload(calls, jobId, bytes, options))),
     ...(fresh && { fresh }),
+    ...(releaseKey && { releaseKey }),
     ...(fencingToken && { fencingToken }),
   };
   // A resent request could empty the journal again, after the job has recorded new steps.

@@ -295,8 +295,10 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const delayMs = request.delayMs === undefined ? undefined : violations.unsigned('', 'delay_ms', request.delayMs);
   if ((delayMs ?? 0) > DELAY_MAX_MS) violations.add('', 'delay_ms', `must be at most ${DELAY_MAX_MS} ms`);
   const correction = readCorrection(request, violations);
-  if ((change.priority ?? change.queue ?? delayMs ?? correction) === undefined)
-    violations.add('', 'priority', 'is missing: give it, queue, delayMs or payload');
+  const releaseKey = violations.flag('', 'release_key', request.releaseKey);
+  const changesMore = (change.priority ?? change.queue ?? delayMs ?? correction) !== undefined;
+  if (!releaseKey && !changesMore) violations.add('', 'priority', 'is missing: give it, queue, delayMs or payload');
+  if (releaseKey && changesMore) violations.add('', 'release_key', 'excludes other changes: send it on its own');
   violations.throwIfAny();
   return {
     type: 'changeJob',
@@ -305,6 +307,7 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
     ...change,
     ...(delayMs === undefined ? {} : { delayMs }),
     ...(correction && { correction }),
+    ...(releaseKey && { releaseKey }),
   };
 }
 

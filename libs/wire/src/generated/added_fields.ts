@@ -114,6 +114,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ChangeJobRequest.fresh",
   "ChangeJobRequest.payload",
   "ChangeJobRequest.payloadRef",
+  "ChangeJobRequest.releaseKey",
   "ChangeJobsRequest.cursor",
   "CheckJobFileRequest.text",
   "CheckJobFileResponse.definitions",

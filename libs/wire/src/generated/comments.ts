@@ -1052,6 +1052,7 @@ export const comments: Readonly<Record<string, string>> = {
   "ChangeJobRequest.payloadRef": "A new payload that the caller has uploaded, in place of `payload`.",
   "ChangeJobRequest.fresh": "If true, the job's journal is emptied, so that all of its durable steps run again with the new payload and new keys. A job whose journal has entries needs this.",
   "ChangeJobRequest.fencingToken": "The fencing token of the job's running attempt. With it, a handler changes the payload for its job's later attempts.",
+  "ChangeJobRequest.releaseKey": "If true, an unfinished job gives up its unique key, as if it had the duplicate policy ALLOW. It may be running. Not together with other changes, and not for a reserved key, a consumer, a workflow, an array or a job with a journal. Needs feature level 16.",
   "DeleteJobRequest.ifRevision": "If not 0, the call fails with ABORTED unless the job has this revision.",
   "DeleteJobRequest.immediate": "If true, a job that has only just finished is deleted at once. A caller that waits for it may miss its result.",
   "DeleteJobResponse.parent": "Set if the job was a child job: the workflow or array that still holds the job's definition, and any result that later steps read. Delete that job to remove these too.",

@@ -7666,6 +7666,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "releaseKey": {
+                  "type": "bool",
+                  "id": 330
                 }
               }
             },

@@ -1188,6 +1188,10 @@ class ChangeOptions(TypedDict, total=False):
     fencing_token: int
     """The fencing token of the job's running attempt. With it, a handler changes the payload for its job's
     later attempts."""
+    release_key: bool
+    """If true, an unfinished job gives up its unique key, as if it had the duplicate policy ALLOW. It may
+    be running. Not together with other changes, and not for a reserved key, a consumer, a workflow, an
+    array or a job with a journal. Needs feature level 16."""
 
 
 class DeleteOptions(TypedDict, total=False):

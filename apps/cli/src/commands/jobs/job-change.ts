@@ -185,6 +185,7 @@ interface ChangeFlags extends PayloadFlags {
   readonly priority?: number;
   readonly queue?: string;
   readonly delay?: number;
+  readonly releaseKey?: boolean;
   readonly ifRevision?: number;
 }
 
@@ -201,6 +202,7 @@ function addChange(job: UsageCommand, session: CliSession): void {
     .option('--priority <number>', 'new priority; higher starts first', checked('--priority', priority))
     .option('--queue <name>', 'move the job to this queue')
     .option('--delay <duration>', 'start the job this long from now; 0s ends its wait', checked('--delay', anyDelay))
+    .option('--release-key', 'give up the unique key of an unfinished job, so that the next submission adds a job')
     .option(...IF_REVISION);
   addPayloadFlags(command);
   command.option('--fresh', 'with a new payload: empty the journal, so that all durable steps run again');
@@ -212,7 +214,7 @@ function addChange(job: UsageCommand, session: CliSession): void {
     const { delay, payload: _text, payloadFile: _file, ...given } = all;
     const payload = await payloadOf(session.io, all);
     const flags = { ...given, ...(delay === undefined ? {} : { delayMs: delay }) };
-    if ((flags.priority ?? flags.queue ?? delay ?? payload) === undefined) {
+    if ((flags.priority ?? flags.queue ?? delay ?? payload ?? flags.releaseKey) === undefined) {
       throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue, --delay or --payload');
     }
     await session.client.change(jobId, { ...flags, ...(payload && { payload }) });

@@ -65,6 +65,15 @@ export const JOB_ACTIONS: ActionTypes = {
     payloadRef: undefined,
   })),
 
+  releaseKey: rpcAction('changeJob', ifAnyJob(holdsKey, 2), (situation) => ({
+    jobId: idOf(someJob(situation, holdsKey)),
+    priority: undefined,
+    queue: undefined,
+    delayMs: undefined,
+    payloadRef: undefined,
+    releaseKey: true,
+  })),
+
   correctPendingPayload: correction(({ state }) => state === 'waiting' || state === 'ready', 2),
   correctRunningPayload: correction(({ state }) => state === 'assigned' || state === 'running', 3),
   correctFinishedPayload: correction(isFinished, 2),
@@ -144,4 +153,8 @@ function nameOfChild({ dice }: Situation, { jobId, spec, parts }: JobRecord): st
   if (step === undefined) return `${jobId}.${dice.integer(0, Math.max(0, parts.size - 1))}`;
   const hasItems = (step.items ?? step.forEach ?? step.job.array) !== undefined;
   return hasItems && dice.chance(0.5) ? `${jobId}.${step.name}.${dice.integer(0, 1)}` : `${jobId}.${step.name}`;
+}
+
+function holdsKey(job: JobRecord): boolean {
+  return !isFinished(job) && job.spec.uniqueKey !== undefined;
 }

@@ -184,6 +184,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'ChangeJobRequest.delayMs': { chance: 0.3, values: [0, 1_000, 60_000] },
   'ChangeJobRequest.payload': { chance: 0.03 },
   'ChangeJobRequest.payloadRef': { ...STORED_VALUE, chance: 0.4 },
+  'ChangeJobRequest.releaseKey': { chance: 0.02 },
   'ChangeJobRequest.fresh': { chance: 0.02 },
   'ChangeJobRequest.fencingToken': { chance: 0.01 },
   'SignalJobRequest.data': { values: RESULTS },

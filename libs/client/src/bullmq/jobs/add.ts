@@ -3,7 +3,7 @@ import type { HandlerJob } from '../../index.js';
 import { refuse } from '../errors.js';
 import { FIXED_FLOWS } from '../refusals.js';
 import type { Scope } from '../scope.js';
-import { deduplicationOf, findDeduplicated, type Addition } from './deduplication.js';
+import { deduplicationOf, findDeduplicated, freeDeduplicationId, type Addition } from './deduplication.js';
 import { envelopeOf, type Envelope } from './envelope.js';
 import { singleSpecOf } from './spec.js';
 import { submitJob, submitJobs } from './submit.js';
@@ -61,6 +61,9 @@ export function addMethods(scope: Scope) {
       for (const [index, id] of ids.entries()) onJobAdded?.(index, id);
       return ids;
     },
+
+    removeDeduplicationKey: (id, jobId) => freeDeduplicationId(scope, id, jobId),
+    deleteDeduplicationKey: (id) => freeDeduplicationId(scope, id),
 
     async getDeduplicationJobId(id) {
       return (await findDeduplicated(scope, id))?.jobId ?? null;

@@ -2,11 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
 import { SynodClientError, type HandlerJob, type Job } from '../../index.js';
-import { ignoring, refuse, warn } from '../errors.js';
+import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
-import { newestWithKey } from './find.js';
+import { newestWithKey, readEnvelope } from './find.js';
 import { stateOf } from './json.js';
 
 /** The range of an idempotency key's lifetime. */
@@ -31,9 +31,11 @@ export function deduplicationOf(scope: Scope, job: HandlerJob, options: Deduplic
       : { spec };
   }
   if (replace) {
-    if (ttl !== delayMs)
-      warn('On Synod, deduplication with replace lasts until the job starts. Give ttl and delay the same value.');
-    return { spec: { ...spec, onDuplicate: 'replace', ...(!extend && { maxDelayMs: Math.ceil(ttl + delayMs) }) } };
+    if (ttl > delayMs)
+      warn(
+        "On Synod, deduplication with replace ends with its job, even during its ttl. Give it a ttl of at most the job's delay.",
+      );
+    return { spec, submit: () => submitOrUpdate(scope, spec, options) };
   }
   if (extend) refuse('Deduplication with extend but without replace', 'add replace and a delay, or leave extend out');
   if (ttl < MIN_TTL_MS || ttl > MAX_TTL_MS)
@@ -47,6 +49,10 @@ async function submitOrUpdate(scope: Scope, spec: HandlerJob, options: Deduplica
   if (!duplicate) return jobId;
   const [holder] = await unfinishedHolders(scope, options.id);
   if (!holder) return submitOrUpdate(scope, spec, options);
+  if (await hasOutlivedTtl(scope, holder)) {
+    await releaseKey(scope, holder).catch(ignoring('aborted'));
+    return submitOrUpdate(scope, spec, options);
+  }
   const replacement: HandlerJob = { ...spec, onDuplicate: 'replace' };
   if (stateOf(holder) === 'active' && options.keepLastIfActive) {
     await scope.client.submit(replacement);
@@ -61,6 +67,28 @@ async function submitOrUpdate(scope: Scope, spec: HandlerJob, options: Deduplica
     await moveStart(scope, holder, spec);
   }
   return holder.jobId;
+}
+
+/** Whether a job that can be replaced has had its id for its whole `ttl`. With `extend`, each replacement renews it. */
+async function hasOutlivedTtl(scope: Scope, holder: Job): Promise<boolean> {
+  const { opts, timestamp = 0 } = await readEnvelope(scope, holder);
+  const { ttl = 0, extend, keepLastIfActive } = opts.deduplication ?? {};
+  return ttl > 0 && !keepLastIfActive && (extend ? timestamp : holder.submittedAtMs) + ttl <= Date.now();
+}
+
+async function releaseKey({ client }: Scope, { jobId, revision }: Job): Promise<void> {
+  await client.change(jobId, { releaseKey: true, ifRevision: revision }).catch(ignoring('notFound'));
+}
+
+/** Frees a deduplication id. Returns whether it was taken. */
+export function freeDeduplicationId(scope: Scope, id: string, onlyOfJobId?: string): Promise<number> {
+  return retryOnConflict(async () => {
+    const holder = await findDeduplicated(scope, id);
+    if (!holder || holder.jobId !== (onlyOfJobId ?? holder.jobId)) return 0;
+    if (isThrottling(holder)) refuse('Ending a deduplication ttl early', 'use another deduplication id');
+    await releaseKey(scope, holder);
+    return 1;
+  });
 }
 
 async function submitThrottled(
@@ -97,7 +125,8 @@ async function moveStart({ client }: Scope, job: Job, { runAtMs = 0 }: HandlerJo
 /** Returns the job that has the id, and then the job that is kept to run after it. */
 async function unfinishedHolders({ client, queue }: Scope, id: string): Promise<Job[]> {
   const states = ['waiting', 'ready', 'assigned', 'running'] as const;
-  return (await collect(client.list({ queue, uniqueKey: keyOf('dedup', id), states }))).reverse();
+  const jobs = await collect(client.list({ queue, uniqueKey: keyOf('dedup', id), states }));
+  return jobs.filter(({ spec }) => spec.onDuplicate !== 'allow').reverse();
 }
 
 /** Whether the job was added with a deduplication `ttl` that has not passed. */
@@ -107,7 +136,7 @@ export function isThrottling({ spec, submittedAtMs }: Job): boolean {
 
 export async function findDeduplicated(scope: Scope, id: string): Promise<Job | undefined> {
   const [holder] = await unfinishedHolders(scope, id);
-  if (holder) return holder;
+  if (holder && !(await hasOutlivedTtl(scope, holder))) return holder;
   const throttled = await newestWithKey(scope, keyOf('throttle', id));
   return throttled && isThrottling(throttled) ? throttled : undefined;
 }

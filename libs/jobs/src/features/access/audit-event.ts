@@ -151,13 +151,14 @@ function pauseDetail({ reason, forMs }: PauseQueue): string {
 }
 
 /** The payload itself is left out, because it may be secret. */
-function changeDetail({ priority, queue, delayMs, correction }: ChangeJob): string {
+function changeDetail({ priority, queue, delayMs, correction, releaseKey }: ChangeJob): string {
   return given({
     priority,
     queue,
     delayMs,
     payload: correction && 'replaced',
     journal: correction?.fresh && 'emptied',
+    key: releaseKey && 'released',
   });
 }
 

@@ -30,6 +30,7 @@ import { correctRound } from '../durable-steps/retry/retry-rounds.js';
 import { reopenWithJournals, retryStamp } from '../durable-steps/retry/reopen-with-journals.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.js';
+import { giveUpKey, mayGiveUpKey } from '../unique-jobs/give-up-key.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
@@ -189,6 +190,11 @@ export function changeJob(
   const job =
     correction === undefined ? findJob(state, command) : findCorrectable(state, command, correction, envelope);
   if ('type' in job) return job;
+  if (command.releaseKey) {
+    if (!mayGiveUpKey(state, job)) return unfit(job);
+    giveUpKey(state, entry, job);
+    return changed(job);
+  }
   if (correction !== undefined && changesOnlyPayload(command)) {
     correctPayload(state, entry, job, correction);
     return changed(job);

@@ -292,3 +292,20 @@ describe('the reply to a duplicate', () => {
     expect(submit([call('mail'), call('bill')])).not.toHaveProperty('handlerConflict');
   });
 });
+
+describe('releasing a unique key', () => {
+  it('lets the job that waited for a running job start, and makes the next submission a duplicate of that job', () => {
+    const running = driver.submitOne(KEEP);
+    driver.assign(running, 'w1');
+    const pending = driver.submitOne(KEEP);
+    expect(driver.job(pending)).toMatchObject(BLOCKED);
+    change(running, { releaseKey: true });
+    expect(driver.job(pending)).toMatchObject({ state: 'ready' });
+    expect(submit([KEEP])).toMatchObject({ duplicates: { 0: pending } });
+  });
+
+  it('is refused for a reserved key', () => {
+    const jobId = driver.submitOne({ ...KEEP, uniqueForMs: 1_000 });
+    expect(change(jobId, { releaseKey: true })).toEqual(refused({ code: 'jobStateUnfit', jobId, state: 'ready' }));
+  });
+});

@@ -228,6 +228,8 @@ const changeJob = record({
   /** For a correction, the job's record from the history. This field and the next work as they do in a retry. */
   ended: optional(since(16, fromCluster(jobRecord))),
   lastDeletion: optional(since(16, count)),
+  /** If true, the job gives up its unique key. The command then has no other change. */
+  releaseKey: optional(since(16, only(true))),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that

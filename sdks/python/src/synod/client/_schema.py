@@ -367,6 +367,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "payload_ref": Field("payloadRef", "ValueRef", has_presence=True),
         "fresh": Field("fresh", "bool"),
         "fencing_token": Field("fencingToken", "int64", has_presence=True),
+        "release_key": Field("releaseKey", "bool"),
     },
     "DeleteOptions": {
         "if_revision": Field("ifRevision", "int64"),

@@ -13,6 +13,7 @@ export interface ChangeJobRequest {
   'payloadRef'?: (_synod_v1_ValueRef | null) | undefined;
   'fresh'?: (boolean) | undefined;
   'fencingToken'?: (number | string | Long) | undefined;
+  'releaseKey'?: (boolean) | undefined;
   '_priority'?: "priority" | undefined;
   '_delayMs'?: "delayMs" | undefined;
   '_payload'?: "payload" | undefined;
@@ -29,6 +30,7 @@ export interface ChangeJobRequest__Output {
   'payloadRef': (_synod_v1_ValueRef__Output | null);
   'fresh': (boolean);
   'fencingToken'?: (string);
+  'releaseKey': (boolean);
   '_priority'?: "priority";
   '_delayMs'?: "delayMs";
   '_payload'?: "payload";
