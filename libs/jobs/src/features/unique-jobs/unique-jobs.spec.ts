@@ -301,7 +301,7 @@ describe('releasing a unique key', () => {
     expect(driver.job(pending)).toMatchObject(BLOCKED);
     change(running, { releaseKey: true });
     expect(driver.job(pending)).toMatchObject({ state: 'ready' });
-    expect(submit([KEEP])).toMatchObject({ duplicates: { 0: pending } });
+    expect(submit([KEEP])).toMatchObject({ jobIds: [pending], duplicates: [0] });
   });
 
   it('is refused for a reserved key', () => {
