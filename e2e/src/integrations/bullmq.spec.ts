@@ -201,9 +201,10 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await worker.close();
     await flows.add(flow);
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 0, completed: 2, failed: 0 });
-    await job.remove();
+    await job.remove({ removeChildren: false });
     await flows.add(flow);
-    expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, completed: 0 });
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, completed: 1 });
+    expect(await queue.getJob(children[2]?.job.id ?? '')).toMatchObject({ returnvalue: 'flaky' });
   });
 
   test('a job scheduler is a schedule, and upserting it again adds no run', async () => {
@@ -266,6 +267,9 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await queue.addBulk([node({ jobId: 'b' }), node({ jobId: 'kept' })]);
     await flows.add({ ...node({ jobId: 'c' }), children: [] });
     expect((await queue.getWaiting()).map(({ id }) => id)).toEqual(['a', 'b', 'c']);
+    await queue.remove('kept', { removeChildren: false });
+    await queue.add('job', {}, { jobId: 'kept' });
+    expect(await queue.getJobState('kept')).toBe('waiting');
   });
 
   test('an age of null is no limit on the age of kept jobs', async () => {

@@ -732,7 +732,7 @@ export interface KeepPolicy {
   readonly cancelled?: KeepRule;
   /**
    * If true, the job's removal also frees the key that `uniqueForMs` has reserved. By default, the key stays
-   * reserved.
+   * reserved. One step of a workflow may set it, to free the workflow's key.
    */
   readonly freesKey?: boolean;
 }

@@ -177,7 +177,7 @@ export function readJobSpec(
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   checkOptions('job', spec, prefix, violations);
   checkPoll(spec, prefix, violations);
-  if (step !== undefined) checkOptions('step', spec, prefix, violations);
+  checkOptions(step === undefined ? 'notStep' : 'step', spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {
     if (step === undefined) violations.add(prefix, 'wait', 'is only for the steps of a workflow: make it a named step');

@@ -88,15 +88,6 @@ export const OPTION_RULES = {
     },
     { option: 'uniqueForMs', when: [['uniqueKey', 'is', null]], problem: 'needs a unique key, which it reserves' },
     {
-      option: 'keep',
-      when: [
-        ['keep.freesKey', 'isNot', null],
-        ['uniqueForMs', 'is', null],
-      ],
-      field: 'keep.freesKey',
-      problem: 'frees a reserved key: give unique_for_ms too, or remove it',
-    },
-    {
       option: 'uniqueForMs',
       when: [['onDuplicate', 'is', 'allow']],
       problem: 'reserves the key, which the duplicate policy allow leaves free: keep one of the two',
@@ -143,6 +134,17 @@ export const OPTION_RULES = {
     { option: 'mode', when: [['mode', 'isNot', 'oneLiveHolder']], problem: NOT_FOR_WAITS },
   ],
   step: [{ option: 'uniqueKey', problem: 'is not for a step: give it to the workflow as a whole' }],
+  notStep: [
+    {
+      option: 'keep',
+      when: [
+        ['keep.freesKey', 'isNot', null],
+        ['uniqueForMs', 'is', null],
+      ],
+      field: 'keep.freesKey',
+      problem: 'frees a reserved key: give unique_for_ms too, or remove it',
+    },
+  ],
   onFailure: [
     {
       option: 'uniqueKey',

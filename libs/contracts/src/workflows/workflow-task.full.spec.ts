@@ -11,6 +11,7 @@ const job = { exec: { command: 'true' } };
 const flow = (...steps: WireStepInput[]) => ({
   workflow: { steps: steps.map((step, at) => ({ name: `s${at}`, job, ...step })) },
 });
+const FREES_KEY = { job: { ...job, keep: { freesKey: true } } };
 const after = (name: string) => ({ needs: { [name]: 'succeeded' } });
 
 it.each<[string, WireJobSpecInput]>([
@@ -26,6 +27,8 @@ it.each<[string, WireJobSpecInput]>([
   ['shorten it to 2048', flow({}, { when: `s0 == ${'x'.repeat(2_048)}` })],
   ['do not nest', flow({ job: flow({}) })],
   ['is empty', flow()],
+  ['step s0 frees a reserved key', flow(FREES_KEY)],
+  ['give it to one step', flow(FREES_KEY, FREES_KEY)],
   ['give it to its steps', { ...flow({}), retry: {} }],
   ['follows from forEach', flow({ items: ['a'], job: { ...job, array: { size: 2 } } })],
   ['from 1 to 1000000', { ...job, array: {} }],

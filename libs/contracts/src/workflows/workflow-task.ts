@@ -262,6 +262,11 @@ export function checkArray(
  */
 export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: string, violations: Violations): void {
   checkOptions('workflow', spec, prefix, violations);
+  const keySteps = steps.filter(({ job }) => job.keep?.freesKey).map(({ name }) => name);
+  if (keySteps.length > 1)
+    violations.add(prefix, 'workflow.steps', `have keep.frees_key in ${listed(keySteps, ', ')}: give it to one step`);
+  if (keySteps.length === 1 && spec.uniqueForMs === undefined)
+    violations.add(prefix, 'unique_for_ms', `is missing, but step ${keySteps[0]} frees a reserved key: give it too`);
   for (const [field, name] of [
     ['labels', 'labels'],
     ['worker_labels', 'workerLabels'],

@@ -8,6 +8,7 @@ import type { JobId } from '../model/records/jobs/job.js';
 import { keptOutcomeOf } from '../model/records/jobs/keep.js';
 import type { KeepRule, KeptJob, KeptOutcome } from '../model/records/jobs/keep.js';
 import { retentionMs } from '../model/records/queues/retention.js';
+import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobOrder } from '../model/storage/ordered-jobs.js';
 
@@ -56,6 +57,21 @@ export function keepFinishedJob(state: JobsState, entry: EntryContext, job: JobE
   removeWithinBudget(state, entry, nextSurplus);
 }
 
+/**
+ * Limits the reservation of a workflow that has just ended, if the step that should free its key has no job to be
+ * removed. A cancelled workflow frees the key at once, and any other keeps it for its queue's retention.
+ */
+export function limitKeyOfWorkflow(state: JobsState, job: JobEntry): void {
+  const step = job.parts && keyStepOf(job.parts.steps);
+  if (step === undefined || job.parts?.noteOf(step).jobId !== '') return;
+  if (job.state === 'cancelled') return freeKeys(state, job);
+  const { keyReservations, queues, timeMs } = state;
+  const keptForMs = retentionMs(queues.find(job.terms.queue)?.setup?.settings, job.state) ?? DEFAULT_KEPT_FOR_MS;
+  for (const reservation of keyReservations.ofJob(job, timeMs)) {
+    keyReservations.set({ ...reservation, expiresAtMs: timeMs + Math.min(reservation.uniqueForMs, keptForMs) });
+  }
+}
+
 /** Removes one slice of the kept jobs whose time is over. */
 export function expireKeptJobs(state: JobsState, entry: EntryContext): void {
   removeWithinBudget(state, entry, () => state.keptJobs.firstDue(entry.timeMs));
@@ -100,14 +116,26 @@ function removeWithinBudget(state: JobsState, entry: EntryContext, next: () => K
 
 /** The job's record still goes to the history, where waiting callers find it until it is pruned. */
 function remove(state: JobsState, entry: EntryContext, kept: KeptJob): void {
-  const { jobs, keptJobs, keyReservations, options, timeMs } = state;
+  const { jobs, keptJobs, options } = state;
   keptJobs.delete(kept);
-  if (kept.freesKey) for (const reservation of keyReservations.ofJob(kept, timeMs)) keyReservations.delete(reservation);
+  if (kept.freesKey && !isReplacedStep(state, kept)) freeKeys(state, kept.parent ?? kept);
   removeSteps(state, entry, kept);
   const job = jobs.find(mintJobId(options.groupId, kept.slot, kept.index));
   if (job === undefined || !jobs.retentionEnds.has(job)) return;
   budgetFor(state, entry, 'retention').spendOn(job);
   jobs.letLeave(job);
+}
+
+function freeKeys({ keyReservations, timeMs }: JobsState, job: JobOrder): void {
+  for (const reservation of keyReservations.ofJob(job, timeMs)) keyReservations.delete(reservation);
+}
+
+/** Whether a retry of its workflow has left this job behind, so that the step's next job stands for the key. */
+function isReplacedStep({ jobs, options: { groupId } }: JobsState, { parent, slot, index }: KeptJob): boolean {
+  const parts = parent && jobs.peek(mintJobId(groupId, parent.slot, parent.index))?.parts;
+  if (parts === undefined) return false;
+  const step = keyStepOf(parts.steps);
+  return step === undefined || parts.noteOf(step).jobId !== mintJobId(groupId, slot, index);
 }
 
 function removeSteps(state: JobsState, entry: EntryContext, parent: JobOrder): void {

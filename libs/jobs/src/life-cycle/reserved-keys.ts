@@ -4,6 +4,7 @@ import { fingerprintOf } from '../model/records/jobs/idempotency-key.js';
 import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
 import type { JobId, JobSpec } from '../model/records/jobs/job.js';
 import type { KeyReservation } from '../model/records/jobs/key-reservation.js';
+import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { exclusiveKey, hasStarted, scopedKey } from '../model/tables/jobs/unique-keys.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
@@ -39,7 +40,12 @@ export function originalOf(state: JobsState, spec: JobSpec): Original | undefine
   const reserved = reservedFor(state, spec);
   if (reserved !== undefined) return reserved;
   const job = state.jobs.unique.mergeTarget(spec);
-  return job && { jobId: job.jobId, job };
+  return job === undefined || hasFreedKey(job) ? undefined : { jobId: job.jobId, job };
+}
+
+/** Whether an unfinished job without a reservation is a workflow whose step has freed the key. */
+function hasFreedKey(job: JobEntry): boolean {
+  return job.parts !== undefined && hasStarted(job) && keyStepOf(job.parts.steps) !== undefined;
 }
 
 /** Whether a duplicate replaces its original. A job that has moved to another queue or key stays as it is. */

@@ -67,7 +67,7 @@ import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
 import { noteOvertaking } from './stopped-handlers.js';
-import { keepFinishedJob } from './keep-jobs.js';
+import { keepFinishedJob, limitKeyOfWorkflow } from './keep-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -488,6 +488,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.terms.uniqueKey !== undefined) startExpiryOfKeys(state, job);
+  if (job.parts !== undefined) limitKeyOfWorkflow(state, job);
   keepValuesOfFinishedJob(state, job);
   if (job.terms.keep !== undefined || state.queues.limitsKeptJobs) keepFinishedJob(state, entry, job);
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;

@@ -527,7 +527,7 @@ export const comments: Readonly<Record<string, string>> = {
   "KeepPolicy.succeeded": "The rule for a job that has succeeded.",
   "KeepPolicy.failed": "The rule for a job that has failed or expired.",
   "KeepPolicy.cancelled": "The rule for a job that was cancelled.",
-  "KeepPolicy.freesKey": "If true, the job's removal also frees the key that unique_for_ms has reserved. By default, the key stays reserved.",
+  "KeepPolicy.freesKey": "If true, the job's removal also frees the key that unique_for_ms has reserved. By default, the key stays reserved. One step of a workflow may set it, to free the workflow's key.",
   "KeepRule": "The retention rule for one outcome of a job. Its limits on number and age remove other jobs of the same queue and outcome, but only jobs that had a keep policy, or whose queue limited its finished jobs when they ended.",
   "KeepRule.forMs": "How long this job is kept, from 0 (not at all) to 366 days. Defaults to its queue's retention, or else 30 days.",
   "KeepRule.maxJobs": "The queue keeps only this many jobs, including this one, and removes the oldest.",

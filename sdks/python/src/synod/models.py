@@ -777,7 +777,7 @@ class KeepPolicy(TypedDict, total=False):
     """The rule for a job that was cancelled."""
     frees_key: bool
     """If true, the job's removal also frees the key that `unique_for` has reserved. By default, the key
-    stays reserved."""
+    stays reserved. One step of a workflow may set it, to free the workflow's key."""
 
 
 class KeepRule(TypedDict, total=False):

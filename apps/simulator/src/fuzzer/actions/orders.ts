@@ -18,6 +18,23 @@ export const ORDER_ACTIONS: ActionTypes = {
     return job === undefined ? {} : { spec: { ...jobSpecToWire(job.spec), keep } };
   }),
 
+  submitWorkflowWhoseStepFreesKey: rpcAction('submitJob', ifAnyJob(isEndedOrder, 1), (situation) => {
+    const job = someJob(situation, isEndedOrder);
+    if (job === undefined) return {};
+    const { queue, uniqueKey, uniqueForMs } = jobSpecToWire(job.spec);
+    const rule = situation.dice.pick([{ forMs: 0 }, { forMs: 1_000 }, { maxJobs: 1 }]);
+    const exec = { command: 'true' };
+    const steps = [
+      { name: 'first', job: { exec } },
+      {
+        name: 'keyed',
+        needs: situation.dice.pick([{}, { first: 'succeeded' }]),
+        job: { exec, keep: { succeeded: rule, failed: rule, freesKey: true } },
+      },
+    ];
+    return { spec: { queue, uniqueKey, uniqueForMs, workflow: { steps } } };
+  }),
+
   sendToEndedOrder: rpcAction('sendMessage', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
 
   deleteOrder: rpcAction('deleteJob', ifAnyJob(isEndedOrder, 1), (situation) => ({

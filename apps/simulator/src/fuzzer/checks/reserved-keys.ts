@@ -140,7 +140,7 @@ export class ReservedKeysModel {
   }
 
   /** No event says when a job is removed, so the keys that its removal frees are uncertain from its end. */
-  private stopChecking(job: KeyedJob): void {
+  private stopChecking(job: Pick<KeyedJob, 'jobId'>): void {
     for (const [key, { jobId }] of this.reservations) {
       if (jobId !== job.jobId) continue;
       this.reservations.delete(key);
@@ -154,6 +154,9 @@ export class ReservedKeysModel {
     if (spec.uniqueForMs === undefined || this.uncertainKeys.has(key)) return;
     this.reservations.set(key, { jobId, durationMs: spec.uniqueForMs, freeAtMs: Infinity });
     this.expiredKeys.delete(key);
+    // A step may be removed, and so free its workflow's key, at any time.
+    if (spec.task.kind === 'workflow' && spec.task.steps.some(({ job }) => job.keep?.freesKey))
+      this.stopChecking({ jobId });
   }
 
   private checkHolder(jobId: JobId, spec: JobSpec): void {

@@ -1,20 +1,14 @@
 import type { IQueueBackend, JobsOptions } from 'bullmq';
 import type { JobSpec, NeededEnd, StepSpec } from '../../index.js';
-import { ignoring, refuse, warn } from '../errors.js';
+import { refuse, warn } from '../errors.js';
 import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
-import { findHolder, findJob } from '../jobs/find.js';
-import { keepOf, specOf } from '../jobs/spec.js';
-import { submitJobs } from '../jobs/submit.js';
-import { mapInParallel } from '../lists.js';
+import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS } from '../refusals.js';
 import type { Scope } from '../scope.js';
-import { ROOT_STEP, isGenerated, parseChildId } from './ids.js';
+import { ROOT_STEP, isGenerated, parseChildId, tokenLabelOf } from './ids.js';
 import { FLOW_LABELS, parentLabelOf } from './parents.js';
-
-/** A finished flow is recognized by a read. Its key stays reserved long enough for any submission that raced with it. */
-const RESERVATION_MS = 600_000;
 
 type Entry = Parameters<IQueueBackend['addFlow']>[0][number];
 
@@ -65,6 +59,11 @@ function needsOf({ children }: FlowNode): [string, NeededEnd][] {
   });
 }
 
+/** Whether the node is a root whose id the application has chosen. That id is taken until the root is removed. */
+function reservesId({ jobId, jobData }: FlowNode): boolean {
+  return !jobData.parentKey && !isGenerated(jobId);
+}
+
 function stepsOf(node: FlowNode): StepSpec[] {
   const children = node.children.map((child) => ({
     step: stepNameOf(child),
@@ -78,8 +77,10 @@ function stepsOf(node: FlowNode): StepSpec[] {
     );
   }
   const { delay = 0 } = node.jobData.opts;
+  const spec = specOf(node.queue, envelopeOf(node.jobData, children));
   const job = {
-    ...specOf(node.queue, envelopeOf(node.jobData, children)),
+    ...spec,
+    ...(reservesId(node) && { keep: { freesKey: true, ...spec.keep } }),
     ...(delay > 0 && { delayMs: Math.ceil(delay) }),
   };
   return [...node.children.flatMap(stepsOf), { name: stepNameOf(node), needs: Object.fromEntries(needsOf(node)), job }];
@@ -92,37 +93,30 @@ function parentLabels({ queue, children }: FlowNode): [string, string][] {
 function workflowOf(root: FlowNode): JobSpec {
   return {
     queue: root.queue,
-    labels: { name: labelOf(root.jobData.name), ...FLOW_LABELS, ...Object.fromEntries(parentLabels(root)) },
+    labels: {
+      name: labelOf(root.jobData.name),
+      ...FLOW_LABELS,
+      ...tokenLabelOf(root.children.map(stepNameOf)[0]),
+      ...Object.fromEntries(parentLabels(root)),
+    },
     uniqueKey: keyOf('id', root.jobId),
-    ...(!isGenerated(root.jobId) && { uniqueForMs: RESERVATION_MS }),
+    ...(reservesId(root) && { uniqueForMs: MAX_DURATION_MS }),
     workflow: { steps: stepsOf(root) },
   };
-}
-
-/** Returns false if a job has the root's id. An earlier workflow whose root has been removed gives its key up. */
-async function claimRootId(scope: Scope, id: string): Promise<boolean> {
-  const holder = isGenerated(id) ? undefined : await findHolder(scope, id);
-  if (!holder) return true;
-  if (await findJob(scope, id)) return false;
-  await scope.client.delete(holder.jobId, { immediate: true }).catch(ignoring('notFound'));
-  return true;
 }
 
 /** Adds flows in one submission. Returns the id of each entry. */
 export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise<[null, string][]> {
   const nodes = nodesOf(entries);
   const roots = nodes.filter(({ jobData }) => !jobData.parentKey);
-  const planned = await mapInParallel(roots, async (root) => {
-    const rootScope = { ...scope, queue: root.queue };
-    if (!root.parentKeyOpts.addToWaitingChildren) return [{ root, ...additionOf(rootScope, envelopeOf(root.jobData)) }];
-    return (await claimRootId(rootScope, root.jobId)) ? [{ root, spec: workflowOf(root), submit: undefined }] : [];
-  });
-  const batch = planned.flat().filter(({ submit }) => !submit);
-  const jobIds = await submitJobs(
-    scope,
-    batch.map(({ spec }) => spec),
+  const planned = roots.map((root) =>
+    root.parentKeyOpts.addToWaitingChildren
+      ? { root, spec: workflowOf(root), submit: undefined }
+      : { root, ...additionOf({ ...scope, queue: root.queue }, envelopeOf(root.jobData)) },
   );
-  const added = new Map(batch.map(({ root }, index) => [root, jobIds[index]]));
-  for (const { root, submit } of planned.flat()) if (submit) added.set(root, await submit());
+  const batch = planned.filter(({ submit }) => !submit);
+  const results = await scope.client.submitBatch(batch.map(({ spec }) => spec));
+  const added = new Map(batch.map(({ root }, index) => [root, results[index]?.jobId]));
+  for (const { root, submit } of planned) if (submit) added.set(root, await submit());
   return nodes.map((node) => [null, node.jobData.opts.jobId || added.get(node) || node.jobId]);
 }

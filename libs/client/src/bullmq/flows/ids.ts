@@ -1,9 +1,8 @@
 // A workflow's step can't have a unique key. So a child's id is `ROOT~STEP`: the root's id finds the workflow by its
 // key, and the rest names the step.
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import type { FlowJob } from 'bullmq';
 import { refuse } from '../errors.js';
-import { hashOf } from '../names.js';
 
 export const ROOT_STEP = 'root';
 const GENERATED_PREFIX = 'synod-flow-';
@@ -12,15 +11,15 @@ const GENERATED_PREFIX = 'synod-flow-';
 export function withIds(flow: FlowJob): FlowJob {
   if (!flow.children?.length) return flow;
   const rootId = flow.opts?.jobId || GENERATED_PREFIX + randomUUID();
-  // The hash keeps the children's ids distinct when roots in different queues have the same id.
-  const queueHash = hashOf(`${flow.prefix ?? ''}:${flow.queueName}`, 6);
+  // The token keeps the children's ids distinct from those of other flows with the same root id, as in another queue.
+  const token = randomBytes(6).toString('hex');
   let count = 0;
   function copy(node: FlowJob, jobId: string): FlowJob {
     const children = (node.children ?? []).map((child) => {
       if (child.opts?.jobId)
         refuse("A jobId on a flow's child", 'give the jobId to the root, and identify the child by its name or data');
       count += 1;
-      return copy(child, `${rootId}~child${count}-${queueHash}`);
+      return copy(child, `${rootId}~child${count}-${token}`);
     });
     return { ...node, opts: { ...node.opts, jobId }, children };
   }
@@ -32,6 +31,11 @@ export function isGenerated(rootId: string): boolean {
 }
 
 export function parseChildId(id: string): { readonly rootId: string; readonly step: string } | undefined {
-  const [, rootId, step] = /^(.+)~(child\d+-[\da-f]{6})$/s.exec(id) ?? [];
+  const [, rootId, step] = /^(.+)~(child\d+-[\da-f]{12})$/s.exec(id) ?? [];
   return rootId && step ? { rootId, step } : undefined;
+}
+
+/** Returns the label that tells the flow of a child's step from other flows with the same root id. */
+export function tokenLabelOf(step = ''): Record<string, string> {
+  return { 'bullmq.token': step.slice(step.indexOf('-') + 1) };
 }

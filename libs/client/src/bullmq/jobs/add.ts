@@ -6,7 +6,6 @@ import type { Scope } from '../scope.js';
 import { deduplicationOf, findDeduplicated, freeDeduplicationId, type Addition } from './deduplication.js';
 import { envelopeOf, type Envelope } from './envelope.js';
 import { singleSpecOf } from './spec.js';
-import { submitJob, submitJobs } from './submit.js';
 
 /** These keep a batch within the cluster's limits on one submission that has unique keys. */
 const MAX_BATCH_JOBS = 1_000;
@@ -26,7 +25,7 @@ async function submitAll(scope: Scope, additions: readonly Addition[]): Promise<
   let batch: HandlerJob[] = [];
   let batchBytes = 0;
   const flush = async () => {
-    jobIds.push(...(await submitJobs(scope, batch)));
+    for (const { jobId } of await scope.client.submitBatch(batch)) jobIds.push(jobId);
     batch = [];
     batchBytes = 0;
   };
@@ -48,7 +47,7 @@ export function addMethods(scope: Scope) {
   return {
     async addJob(job, id) {
       const { spec, submit } = translate(job);
-      const jobId = submit ? await submit() : await submitJob(scope, spec);
+      const jobId = submit ? await submit() : (await scope.client.submit(spec)).jobId;
       return id || jobId;
     },
 

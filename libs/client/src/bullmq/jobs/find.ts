@@ -1,7 +1,7 @@
 import type { JobState } from 'bullmq';
 import type { Job } from '../../index.js';
 import { ifExpired, ignoring, missingJob, wrongState } from '../errors.js';
-import { ROOT_STEP, parseChildId } from '../flows/ids.js';
+import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
@@ -18,10 +18,8 @@ export async function findJob(scope: Scope, id: string): Promise<Job | undefined
   if (holder) return isVisible(scope, holder) ? holder : undefined;
   const child = parseChildId(id);
   if (!child) return undefined;
-  for await (const flow of scope.client.list({ uniqueKey: keyOf('id', child.rootId), view: 'summary' })) {
-    const step = flow.spec.workflow && (await findStep(scope, flow, child.step));
-    if (step) return step;
-  }
+  const filter = { uniqueKey: keyOf('id', child.rootId), labels: tokenLabelOf(child.step) };
+  for await (const flow of scope.client.list({ ...filter, view: 'summary' })) return findStep(scope, flow, child.step);
   return undefined;
 }
 
@@ -34,7 +32,7 @@ export async function requireJob(scope: Scope, id: string, command: string, stat
 }
 
 /** Returns the newest job or workflow that was added with this `jobId`. */
-export function findHolder(scope: Scope, id: string): Promise<Job | undefined> {
+function findHolder(scope: Scope, id: string): Promise<Job | undefined> {
   return newestWithKey(scope, keyOf('id', id));
 }
 

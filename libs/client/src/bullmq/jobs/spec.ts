@@ -7,7 +7,7 @@ import { encode, type Envelope } from './envelope.js';
 
 /** The cluster's limits on a job's tries and on durations. */
 const MAX_ATTEMPTS = 1_000;
-const MAX_DURATION_MS = 366 * 86_400_000;
+export const MAX_DURATION_MS = 366 * 86_400_000;
 
 type Keep = NonNullable<JobOptions['keep']>;
 type Removal = Pick<JobsOptions, 'removeOnComplete' | 'removeOnFail'>;

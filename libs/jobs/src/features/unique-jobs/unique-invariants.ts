@@ -5,6 +5,7 @@ import { hasStarted, hasUniqueKey } from '../../model/tables/jobs/unique-keys.js
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
 import { mintJobId } from '../../model/records/jobs/job-id.js';
+import { keyStepOf } from '../../model/records/workflows/step-graph.js';
 
 /**
  * Checks the invariants of unique jobs.
@@ -13,6 +14,7 @@ import { mintJobId } from '../../model/records/jobs/job-id.js';
  * - U2: A pending job waits while its key has a started job, and waits for its key no longer than that.
  * - U3: As an exception to U1, several started jobs may share a key. At most one of them is ready or has an attempt.
  * - U4: An unfinished job with `uniqueForMs` has its key reserved, and the reservations of finished jobs expire.
+ *   Only a step with `keep.freesKey` can free the key of an unfinished workflow.
  */
 export function checkUniqueJobs(state: JobsState): void {
   const { jobs } = state;
@@ -29,7 +31,8 @@ export function checkUniqueJobs(state: JobsState): void {
     assert(isShared || indexed?.handle === job.handle, 'U1 a key has at most one started and one pending job', jobId);
     assert(job.state === 'waiting' || !unique.isBlocked(job), 'U2 a pending job waits for the started job', jobId);
     const hasReservation = reservedFor(state, job.terms)?.job?.handle === job.handle;
-    assert(hasReservation || job.terms.uniqueForMs === undefined, 'U4 uniqueForMs reserves the key', jobId);
+    const mayBeFree = job.terms.uniqueForMs === undefined || keyStepOf(job.parts?.steps ?? []) !== undefined;
+    assert(hasReservation || mayBeFree, 'U4 uniqueForMs reserves the key', jobId);
     count += 1;
   }
   assert(count === unique.jobCount, 'U1 only unfinished jobs hold a key', () => `${count}`);

@@ -219,7 +219,6 @@ OPTION_RULES: dict[str, list[dict[str, Any]]] = {
         {"option": "maxDelayMs", "when": [["onDuplicate", "isNot", "replace"]], "problem": "limits a debounce: give a unique key, and the duplicate policy replace"},
         {"option": "maxDelayMs", "when": [["onDuplicate", "is", "replace"], ["maxDelayMs", "isBelow", "delayMs"]], "problem": "is shorter than the delay: raise it, or shorten the delay"},
         {"option": "uniqueForMs", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, which it reserves"},
-        {"option": "keep", "when": [["keep.freesKey", "isNot", None], ["uniqueForMs", "is", None]], "field": "keep.freesKey", "problem": "frees a reserved key: give unique_for_ms too, or remove it"},
         {"option": "uniqueForMs", "when": [["onDuplicate", "is", "allow"]], "problem": "reserves the key, which the duplicate policy allow leaves free: keep one of the two"},
         {"option": "consumer", "when": [["onDuplicate", "is", "allow"]], "problem": "must hold its key, which the duplicate policy allow leaves free: keep one of the two"},
         {"option": "consumer", "when": [["uniqueKey", "is", None]], "problem": "needs a unique key, to which its messages are sent"},
@@ -265,6 +264,9 @@ OPTION_RULES: dict[str, list[dict[str, Any]]] = {
     ],
     "step": [
         {"option": "uniqueKey", "problem": "is not for a step: give it to the workflow as a whole"},
+    ],
+    "notStep": [
+        {"option": "keep", "when": [["keep.freesKey", "isNot", None], ["uniqueForMs", "is", None]], "field": "keep.freesKey", "problem": "frees a reserved key: give unique_for_ms too, or remove it"},
     ],
     "onFailure": [
         {"option": "uniqueKey", "problem": "is not for a job that follows a failure, because each failure gets its own job: remove it"},

@@ -80,7 +80,8 @@ def check_options(job: Json, role: str = "", prefix: str = "", *, is_loop: bool 
     spec = {"mode": "oneLiveHolder", "placement": "leastLoaded", **job, "task": {**job[kind], "kind": kind}}
     if "retry" in job:
         spec["retry"] = {"maxAttempts": job["retry"].get("maxAttempts") or DEFAULT_MAX_ATTEMPTS}
-    for rule in (*OPTION_RULES["job"], *OPTION_RULES.get(kind, ()), *OPTION_RULES.get(role, ())):
+    roles = ("job", kind, role) if role == "step" else ("job", "notStep", kind, role)
+    for rule in (rule for name in roles for rule in OPTION_RULES.get(name, ())):
         if _refuses(rule, spec):
             raise invalid(prefix + rule.get("field", rule["option"]), rule["problem"].replace("_ms", ""))
     if "array" in job and bool(job["array"].get("size")) == bool(is_loop or job.get("broadcast")):
@@ -88,8 +89,15 @@ def check_options(job: Json, role: str = "", prefix: str = "", *, is_loop: bool 
     if is_loop and (kind == "wait" or job.get("broadcast")):
         raise invalid(prefix + ("wait" if kind == "wait" else "broadcast"), "is given together with for_each: keep one")
 
+    steps = job.get("workflow", {}).get("steps", ())
+    key_steps = [it for it in steps if it.get("job", {}).get("keep", {}).get("freesKey")]
+    if len(key_steps) > 1:
+        raise invalid(f"{prefix}workflow.steps", "have keep.frees_key more than once: give it to one step")
+    if key_steps and not job.get("uniqueForMs"):
+        raise invalid(f"{prefix}uniqueForMs", "is missing, but a step frees a reserved key: give it too")
+
     inner = [("onFailure", "onFailure.", job["onFailure"], False)] if "onFailure" in job else []
-    for index, step in enumerate(job.get("workflow", {}).get("steps", ())):
+    for index, step in enumerate(steps):
         has_items = bool(step.get("forEach") or step.get("items"))
         inner.append(("step", f"workflow.steps[{index}].job.", step.get("job", {}), has_items))
     for inner_role, path, inner_job, has_items in inner:

@@ -15,7 +15,7 @@ export const keepPolicy = record({
   succeeded: optional(keepRule),
   failed: optional(keepRule),
   cancelled: optional(keepRule),
-  /** Set if the job's removal frees its reserved unique key. */
+  /** Set if the job's removal frees its reserved unique key. A step frees the key of its workflow. */
   freesKey: optional(only(true)),
 });
 export type KeepPolicy = ValueOf<typeof keepPolicy>;

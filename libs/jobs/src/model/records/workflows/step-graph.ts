@@ -17,6 +17,12 @@ export function stepsOf({ task }: Pick<JobSpec, 'task'>): readonly Step[] {
   return task.kind === 'workflow' ? task.steps : NO_STEPS;
 }
 
+/** Returns the index of the step whose removal frees its workflow's reserved key, if there is one. */
+export function keyStepOf(steps: readonly Step[]): number | undefined {
+  const index = steps.findIndex(({ job }) => job.keep?.freesKey);
+  return index < 0 ? undefined : index;
+}
+
 /** Returns the queues of a job and of its steps. A caller needs access to all of them to see a workflow. */
 export function queuesOfSpec(spec: JobSpec): readonly string[] {
   return [spec.queue, ...stepsOf(spec).map(({ job }) => job.queue)];
