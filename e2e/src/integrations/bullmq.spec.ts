@@ -196,6 +196,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await untilCounts({ failed: 1, waiting: 0, active: 0 });
     await expect(children[2]?.job.remove()).rejects.toMatchObject(REFUSAL);
     expect(await queue.getWaitingChildren()).toMatchObject([{ id: 'report' }]);
+    expect(await queue.getWaitingChildrenCount()).toBe(1);
     await children[2]?.job.retry();
     expect(await job.waitUntilFinished(events)).toEqual(['good', 'flaky']);
     await worker.close();

@@ -10,16 +10,21 @@ export function parentLabelOf(queue: string): Record<string, string> {
   return { [`bullmq.parent.${queue}`]: 'true' };
 }
 
-function waitingSteps({ parts }: Job): StepStatus[] {
-  return parts?.steps.filter(({ jobId, needs }) => jobId === '' && Object.keys(needs).length > 0) ?? [];
+/** Lists the flows that may have waiting parents in the queue. A flow that a failed child has halted is `failed`. */
+function unfinishedFlows({ client, queue }: Scope, oldestFirst = false): AsyncIterable<Job> {
+  return client.list({ labels: parentLabelOf(queue), states: ['waiting', 'running', 'failed'], oldestFirst });
+}
+
+function waitingSteps({ parts, cancelRequested }: Job): StepStatus[] {
+  if (!parts || cancelRequested) return [];
+  return parts.steps.filter(
+    ({ jobId, state, needs }) =>
+      jobId === '' && ['waiting', 'cancelled'].includes(state) && Object.keys(needs).length > 0,
+  );
 }
 
 export async function* waitingParents(scope: Scope, oldestFirst: boolean): AsyncGenerator<Job> {
-  for await (const flow of scope.client.list({
-    labels: parentLabelOf(scope.queue),
-    states: ['running', 'failed'],
-    oldestFirst,
-  })) {
+  for await (const flow of unfinishedFlows(scope, oldestFirst)) {
     for (const { name } of waitingSteps(flow)) {
       const job = await findStep(scope, flow, name);
       if (job) yield job;
@@ -27,10 +32,10 @@ export async function* waitingParents(scope: Scope, oldestFirst: boolean): Async
   }
 }
 
-/** Leaves out the flows that a failed child has brought to a halt, because finding those would scan the history. */
+/** Counts what {@link waitingParents} lists, without a request for each parent. */
 export async function countWaitingParents(scope: Scope): Promise<number> {
   let count = 0;
-  for await (const flow of scope.client.list({ labels: parentLabelOf(scope.queue), states: ['running'] })) {
+  for await (const flow of unfinishedFlows(scope)) {
     const specs = new Map(flow.spec.workflow?.steps.map(({ name, job }) => [name, job]));
     for (const { name } of waitingSteps(flow)) {
       // The record of a very large workflow has no specs.
