@@ -1057,8 +1057,9 @@ export interface StepSpec {
   readonly job: JobSpec;
   /**
    * The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `ran`,
-   * `failed` or `finished`. `ran` differs from `succeeded` in one case: if the named step was skipped, this step
-   * is skipped too.
+   * `failed`, `finished` or `watched`. `ran` differs from `succeeded` in one case: if the named step was skipped,
+   * this step is skipped too. `watched` differs in another: if the named step fails, this step starts at once,
+   * whatever its other needs are. `watched` needs feature level 16.
    */
   readonly needs?: Readonly<Record<string, NeededEnd>>;
   /**

@@ -34,8 +34,9 @@ export type ParameterValues = Readonly<Record<string, ParameterValue>>;
 /**
  * How a workflow step must have ended for a step that depends on it to run. A skipped step counts as `succeeded`, and a
  * cancelled step as `failed`. `ran` is like `succeeded`, except that a skipped step makes its dependent skip too.
+ * `watched` is like `succeeded`, except that a failed step starts its dependent at once, whatever its other needs are.
  */
-export type NeededEnd = 'succeeded' | 'ran' | 'failed' | 'finished';
+export type NeededEnd = 'succeeded' | 'ran' | 'failed' | 'finished' | 'watched';
 
 /** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
 export type Resources = Readonly<Record<string, number>>;

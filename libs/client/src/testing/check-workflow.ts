@@ -24,9 +24,10 @@ export function needsOf({ needs, forEach }: WireStep, steps: readonly WireStep[]
 }
 
 function checkSteps(steps: readonly WireStep[]): void {
-  for (const { name, job, when } of steps) {
+  for (const { name, job, when, needs } of steps) {
     if (!job?.handler) throw needsCluster(`the step ${name}, which has no handler`);
     if (when !== '') throw needsCluster(`the step ${name}, which has \`when\``);
+    if (Object.values(needs).includes('watched')) throw needsCluster(`the step ${name}, which watches another step`);
     checkChildJobs(job);
   }
 }

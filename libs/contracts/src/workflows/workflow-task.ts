@@ -40,7 +40,7 @@ const NAME_RULE = {
 };
 const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
 const PATH_RULE = { maxCharacters: 256 };
-export const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
+export const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished', 'watched'];
 const MAX_SHOWN_STEPS = 10;
 /** Inheriting this many variables takes about as long as reading a step. */
 const VARIABLES_PER_STEP = 25;
@@ -138,9 +138,11 @@ function readStep(
   const needs = {
     ...impliedNeeds(when, forEach, hasParamsStep, prefix, violations),
     ...violations.map(prefix, 'needs', wire.needs, STEPS_MAX, (_, end) =>
-      NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, ran, failed or finished, not ${shown(end)}`,
+      NEEDED_ENDS.includes(end) ? undefined : `must be succeeded, ran, failed, finished or watched, not ${shown(end)}`,
     ),
   };
+  if ((when !== '' || forEach !== '') && Object.values(needs).includes('watched'))
+    violations.add(prefix, 'needs', 'has watched, so when and for_each might lack their results: use a later step');
   const isLoop = forEach !== '' || items.length > 0;
   if (forEach !== '' && items.length > 0) violations.add(prefix, 'items', 'is given together with for_each: keep one');
   if (!wire.job || wire.job.workflow) {

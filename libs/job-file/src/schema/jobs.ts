@@ -13,13 +13,13 @@ export const SCHEMA_KEY = described('At the top of a file: the path or URL of th
   type: 'string',
 });
 
-const NEED: Schema = { anyOf: [TEXT, mapOf({ enum: ['succeeded', 'ran', 'failed', 'finished'] })] };
+const NEED: Schema = { anyOf: [TEXT, mapOf({ enum: ['succeeded', 'ran', 'failed', 'finished', 'watched'] })] };
 
 const STEP_PROPERTIES = propertiesOf('Step', {
   job: ref('job'),
   needs: described(
     'The steps that must succeed before this one: a name, or a list. A mapping gives each step another outcome: ' +
-      '`succeeded`, `ran` (succeeded and was not skipped), `failed` or `finished`.',
+      '`succeeded`, `ran` (succeeded and was not skipped), `failed`, `finished` or `watched` (its failure starts this step at once).',
     oneOrListOf(NEED),
   ),
   forEach: described(

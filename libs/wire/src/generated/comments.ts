@@ -287,7 +287,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Step": "One step of a workflow.",
   "Step.name": "The step's name: up to 64 letters, digits, \"_\" and \"-\".",
   "Step.job": "The job that the step runs. It must not be a workflow, and must not have on_failure.",
-  "Step.needs": "The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `ran`, `failed` or `finished`. `ran` differs from `succeeded` in one case: if the named step was skipped, this step is skipped too.",
+  "Step.needs": "The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`, `ran`, `failed`, `finished` or `watched`. `ran` differs from `succeeded` in one case: if the named step was skipped, this step is skipped too. `watched` differs in another: if the named step fails, this step starts at once, whatever its other needs are. `watched` needs feature level 16.",
   "Step.when": "A condition on an earlier step's result. It is a comparison, such as `extract.rows > 0`, where `extract` is a step's name. Comparisons can be combined with `and`, `or`, `not` and parentheses. This step is skipped if the condition is false.",
   "Step.forEach": "Runs the step's job once for each item of a list in an earlier step's result. The value is the path to that list: `extract.files` means the field `files` in the result of the step `extract`.",
   "Step.items": "A fixed list of at most 10,000 items. The job runs once for each item.",

@@ -637,8 +637,9 @@ class Step(TypedDict, total=False):
     """The job that the step runs. It must not be a workflow, and must not have on_failure."""
     needs: Mapping[str, str]
     """The steps that this step depends on. Maps each step's name to the required outcome: `succeeded`,
-    `ran`, `failed` or `finished`. `ran` differs from `succeeded` in one case: if the named step was
-    skipped, this step is skipped too."""
+    `ran`, `failed`, `finished` or `watched`. `ran` differs from `succeeded` in one case: if the named
+    step was skipped, this step is skipped too. `watched` differs in another: if the named step fails,
+    this step starts at once, whatever its other needs are. `watched` needs feature level 16."""
     when: str
     """A condition on an earlier step's result. It is a comparison, such as `extract.rows > 0`, where
     `extract` is a step's name. Comparisons can be combined with `and`, `or`, `not` and parentheses. This

@@ -162,7 +162,10 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
     values: (place) =>
       place.index === 0
         ? {}
-        : { [earlierStep(place)]: place.dice.pick(['succeeded', 'succeeded', 'failed', 'finished', 'ran']) },
+        : {
+            [earlierStep(place)]: place.dice.pick(['succeeded', 'succeeded', 'failed', 'finished', 'ran']),
+            ...(place.dice.chance(0.15) && { [earlierStep(place)]: 'watched' }),
+          },
   },
   'Step.when': {
     values: (place) => {

@@ -28,7 +28,7 @@ export interface ReadyStep {
 
 type StepDecision = NotRun | ReadyStep;
 
-/** Decides whether a step whose dependencies have all finished runs, or is skipped, cancelled or failed. */
+/** Decides whether a step whose turn has come runs, or is skipped, cancelled or failed. */
 export function decideStep(
   parts: ChildrenEntry,
   index: number,
@@ -91,8 +91,10 @@ export function readUnitsOf(parts: ChildrenEntry, index: number, inputs: RunInpu
  */
 function byNeeds(parts: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
   const { steps, states } = parts;
+  const before = graphOf(steps).before[index] ?? [];
+  if (before.some((needed) => parts.startsByFailure(index, needed))) return undefined;
   let skipped: NotRun | undefined;
-  for (const needed of graphOf(steps).before[index] ?? []) {
+  for (const needed of before) {
     const { name } = steps[needed] as Step;
     const state = states.get(needed);
     const didNotFail = state === 'succeeded' || state === 'skipped';
@@ -100,7 +102,7 @@ function byNeeds(parts: ChildrenEntry, { needs }: Step, index: number): NotRun |
       if (needs[name] === 'ran' && !didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not succeed` };
       continue;
     }
-    if ((needs[name] === 'succeeded' || needs[name] === 'ran') && !didNotFail) {
+    if ((needs[name] === 'succeeded' || needs[name] === 'ran' || needs[name] === 'watched') && !didNotFail) {
       return {
         state: 'cancelled',
         reason: `it needs ${name}, which ${state === 'failed' ? 'failed' : 'was cancelled'}`,

@@ -44,7 +44,8 @@ export function unitsOfTasks({ states, notes, workerIds }: TasksRecord): number 
 interface StepOrder {
   /**
    * For each workflow step, the number of its dependencies that are still unfinished. A dependency that was cancelled
-   * early still counts as unfinished until its own dependencies have finished.
+   * early still counts as unfinished until its own dependencies have finished. The failure of a `watched` dependency
+   * sets the number to 0.
    */
   readonly unmet: number[];
   /**
@@ -216,6 +217,12 @@ export class ChildrenEntry {
     return this.notes.get(index)?.allowedFailures !== undefined;
   }
 
+  /** Whether the step at `needed` has failed, and so starts the step at `index` whatever its other needs are. */
+  startsByFailure(index: number, needed: number): boolean {
+    const { name } = this.steps[needed] as Step;
+    return this.states.get(needed) === 'failed' && this.steps[index]?.needs[name] === 'watched';
+  }
+
   /** Whether a step has succeeded with failed items, and had no room to keep them, so that a retry repeats all. */
   hasLostItems(index: number): boolean {
     return (
@@ -362,10 +369,15 @@ export class ChildrenEntry {
   private reach({ unmet, due }: StepOrder, reached: number[]): void {
     const { behind } = graphOf(this.steps);
     for (const index of reached) {
-      if (!hasEnded(this.states.get(index))) due.push(index);
-      else
-        for (const next of behind[index] ?? [])
-          if ((unmet[next] = (unmet[next] as number) - 1) === 0) reached.push(next);
+      if (!hasEnded(this.states.get(index))) {
+        due.push(index);
+        continue;
+      }
+      for (const next of behind[index] ?? []) {
+        if (unmet[next] === 0) continue;
+        unmet[next] = this.startsByFailure(next, index) ? 0 : (unmet[next] as number) - 1;
+        if (unmet[next] === 0) reached.push(next);
+      }
     }
   }
 }

@@ -39,7 +39,7 @@ class Workflow:
         name: str,
         job: JobSpec | HasSpec,
         *,
-        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished"]] | None = (),
+        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished", "watched"]] | None = (),
         when: str | None = None,
         for_each: str | Iterable[object] | None = None,
         always: bool = False,

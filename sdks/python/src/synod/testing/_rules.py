@@ -145,7 +145,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
     "Step": {
         "name": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][\\w-]*\\Z", "form": "a letter or digit, then letters, digits, \"_\" or \"-\"", "required": True, "mustBeSet": True},
         "job": {"message": "JobSpec"},
-        "needs": {"maxItems": 10000, "pattern": "^(succeeded|ran|failed|finished)\\Z", "form": "one of succeeded, ran, failed, finished"},
+        "needs": {"maxItems": 10000, "pattern": "^(succeeded|ran|failed|finished|watched)\\Z", "form": "one of succeeded, ran, failed, finished, watched"},
         "when": {"maxCharacters": 2048},
         "forEach": {"maxCharacters": 256, "pattern": "^[\\w-]+(?:\\.[\\w-]+){0,16}\\Z", "form": "the name of a result, such as \"extract.files\""},
         "items": {"maxItems": 10000, "maxCharacters": 65536},

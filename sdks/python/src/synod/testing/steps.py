@@ -70,6 +70,8 @@ def find_obstacle(spec: JobSpec) -> str | None:
     if "workflow" not in spec:
         return None if "handler" in spec else "running a command, a request or a wait for a signal"
     for step in steps_of(spec):
+        if "watched" in step.get("needs", {}).values():
+            return f"watching a step, as in the step {step['name']!r},"
         if obstacle := "deciding a `when`" if "when" in step else find_obstacle(job_of(step)):
             return f"{obstacle}, as in the step {step['name']!r},"
     return None

@@ -348,9 +348,14 @@ export const workflowStep = record({
   job: innerSpec,
   /**
    * The steps that this step depends on, each mapped to the outcome that it must have: `succeeded`, `failed`,
-   * `finished` or, since feature level 10, `ran`. Steps that are mentioned in `when` or `forEach` are listed too.
+   * `finished`, since feature level 10 `ran`, and since level 16 `watched`. Steps that are mentioned in `when` or
+   * `forEach` are listed too.
    */
-  needs: sinceIf(10, (needs) => Object.values(needs).includes('ran'), labels),
+  needs: sinceIf(
+    16,
+    (needs) => Object.values(needs).includes('watched'),
+    sinceIf(10, (needs) => Object.values(needs).includes('ran'), labels),
+  ),
   /** The condition under which the step runs, in the syntax of `parseCondition`. */
   when: optional(sinceIf(10, (when) => when !== '' && !isSimpleCondition(when), text)),
   /**
