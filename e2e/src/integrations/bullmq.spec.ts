@@ -208,6 +208,54 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJob(children[2]?.job.id ?? '')).toMatchObject({ returnvalue: 'flaky' });
   });
 
+  test('failParentOnFailure fails the ancestors at once, and names the child that has failed', async () => {
+    const flows = open(new FlowProducer({ connection }));
+    const opts = { failParentOnFailure: true };
+    const unserved = { name: 'unserved', queueName: `${queue.name}-unserved` };
+    const { job, children = [] } = await flows.add({
+      name: 'root',
+      queueName: queue.name,
+      children: [
+        { ...unserved, opts },
+        {
+          name: 'middle',
+          queueName: queue.name,
+          opts,
+          children: [unserved, { name: 'bad', queueName: queue.name, opts }],
+        },
+      ],
+    });
+    work(() => Promise.reject(new Error('broken')));
+    await untilCounts({ failed: 3, 'waiting-children': 0 });
+    expect((await read(job)).failedReason).toBe(`child bull:${queue.name}:${children[1]?.job.id} failed`);
+  });
+
+  test('continueParentOnFailure starts the parent while its other children are unfinished', async () => {
+    const events = await watch();
+    const { job } = await open(new FlowProducer({ connection })).add({
+      name: 'root',
+      queueName: queue.name,
+      children: [
+        { name: 'unserved', queueName: `${queue.name}-unserved`, opts: { failParentOnFailure: true } },
+        { name: 'bad', queueName: queue.name, opts: { continueParentOnFailure: true } },
+      ],
+    });
+    work(async (active) => {
+      if (active.name === 'bad') throw new Error('broken');
+      return Object.values(await active.getIgnoredChildrenFailures());
+    });
+    expect(await job.waitUntilFinished(events)).toEqual(['broken']);
+  });
+
+  test('a parent waits for a halted child whose own failure it would ignore', async () => {
+    const node = (name: string, opts: JobsOptions = {}) => ({ name, queueName: queue.name, opts });
+    const middle = { ...node('middle', { ignoreDependencyOnFailure: true }), children: [node('bad')] };
+    await open(new FlowProducer({ connection })).add({ ...node('root'), children: [middle] });
+    work(() => Promise.reject(new Error('broken')));
+    await untilCounts({ failed: 1, waiting: 0, active: 0, 'waiting-children': 2 });
+    expect(await queue.getWaitingChildren()).toHaveLength(2);
+  });
+
   test('a job scheduler is a schedule, and upserting it again adds no run', async () => {
     const upsert = () => queue.upsertJobScheduler('each hour', { every: HOUR_MS }, { name: 'report', data: { a: 1 } });
     await Promise.all([upsert(), upsert()]);

@@ -20,9 +20,6 @@ export const refusedMethods = {
 export function checkJobOptions(options: JobsOptions): void {
   if (options.lifo) refuse('The option lifo', USE_PRIORITIES);
   if (options.jobId && options.deduplication) refuse('jobId together with deduplication', 'use one of them');
-  if (options.continueParentOnFailure) {
-    refuse('The option continueParentOnFailure', 'use ignoreDependencyOnFailure, which waits for the other children');
-  }
 }
 
 export function checkSettings({ metrics, settings }: Partial<QueueOptions & WorkerOptions>): void {

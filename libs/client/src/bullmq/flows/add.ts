@@ -1,6 +1,6 @@
 import type { IQueueBackend, JobsOptions } from 'bullmq';
 import type { JobSpec, NeededEnd, StepSpec } from '../../index.js';
-import { refuse, warn } from '../errors.js';
+import { refuse } from '../errors.js';
 import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
 import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
@@ -46,17 +46,14 @@ function stepNameOf({ jobId, jobData }: FlowNode): string {
 
 function failureRuleOf(options: JobsOptions): Child['onFailure'] {
   if (options.failParentOnFailure) return 'failParent';
+  if (options.continueParentOnFailure) return 'continueParent';
   if (options.ignoreDependencyOnFailure) return 'ignore';
   // A child that is removed as soon as it fails no longer holds up its parent.
   return options.removeDependencyOnFailure || keepOf(options).failed?.forMs === 0 ? 'removeDependency' : 'wait';
 }
 
-function needsOf({ children }: FlowNode): [string, NeededEnd][] {
-  return children.flatMap((child): [string, NeededEnd][] => {
-    if (failureRuleOf(child.jobData.opts) === 'wait') return [[stepNameOf(child), 'succeeded']];
-    // A step that never got its turn counts as finished too, so the parent must also need what this child needs.
-    return [[stepNameOf(child), 'finished'], ...needsOf(child).filter(([, end]) => end === 'succeeded')];
-  });
+function neededEndOf({ onFailure }: Child): NeededEnd {
+  return onFailure === 'failParent' || onFailure === 'continueParent' ? 'watched' : 'succeeded';
 }
 
 /** Whether the node is a root whose id the application has chosen. That id is taken until the root is removed. */
@@ -70,12 +67,6 @@ function stepsOf(node: FlowNode): StepSpec[] {
     key: child.key,
     onFailure: failureRuleOf(child.jobData.opts),
   }));
-  const rules = new Set(children.map(({ onFailure }) => onFailure));
-  if (rules.has('failParent') && rules.has('wait')) {
-    warn(
-      'On Synod, failParentOnFailure takes effect only when the children without it have completed. Set it on all children.',
-    );
-  }
   const { delay = 0 } = node.jobData.opts;
   const spec = specOf(node.queue, envelopeOf(node.jobData, children));
   const job = {
@@ -83,7 +74,14 @@ function stepsOf(node: FlowNode): StepSpec[] {
     ...(reservesId(node) && { keep: { freesKey: true, ...spec.keep } }),
     ...(delay > 0 && { delayMs: Math.ceil(delay) }),
   };
-  return [...node.children.flatMap(stepsOf), { name: stepNameOf(node), needs: Object.fromEntries(needsOf(node)), job }];
+  const step = {
+    name: stepNameOf(node),
+    needs: Object.fromEntries(children.map((child) => [child.step, neededEndOf(child)])),
+    // An allowed failure lets the parent go on, while a step that never got its turn still holds the parent up.
+    allowFailure: Boolean(node.jobData.parentKey) && failureRuleOf(node.jobData.opts) !== 'wait',
+    job,
+  };
+  return [...node.children.flatMap(stepsOf), step];
 }
 
 function parentLabels({ queue, children }: FlowNode): [string, string][] {

@@ -37,10 +37,11 @@ export async function isNeededInFlow(scope: Scope, { parent, part = '', state }:
   if (!parent) return false;
   const flow = await getRecord(scope, parent);
   if (flow && !isFinal(flow.state)) return true;
-  return (
-    state !== 'succeeded' &&
-    (!isFinal(state) || flow?.parts?.steps.some(({ needs }) => needs[part] === 'succeeded') === true)
-  );
+  if (!isFinal(state)) return true;
+  const steps = flow?.parts?.steps ?? [];
+  if (state === 'succeeded' || steps.find(({ name }) => name === part)?.allowedFailures) return false;
+  // A parent that another child's failure has started no longer waits for this job.
+  return steps.some(({ needs, jobId }) => part in needs && jobId === '');
 }
 
 /** A workflow's retry also repeats the steps downstream, while BullMQ never runs a completed parent again. */

@@ -8,7 +8,13 @@ import { mapInParallel, rangeOf } from '../lists.js';
 import type { Scope } from '../scope.js';
 
 const DEFAULT_PAGE_SIZE = 20;
-const KIND_OF_FAILURE = { wait: 'unprocessed', failParent: 'failed', ignore: 'ignored', removeDependency: 'removed' };
+const KIND_OF_FAILURE = {
+  wait: 'unprocessed',
+  failParent: 'failed',
+  continueParent: 'ignored',
+  ignore: 'ignored',
+  removeDependency: 'removed',
+};
 
 interface Dependency extends Child {
   readonly kind: string;
@@ -58,7 +64,8 @@ export function dependencyMethods(scope: Scope, qualifiedName: string) {
   return {
     async getProcessedChildrenValues(id) {
       const active = scope.activeJobs.find(scope.queue, id);
-      if (active) {
+      // A parent that a failed child has started may have children that have completed since.
+      if (active && !active.envelope.children?.some(({ onFailure }) => onFailure === 'continueParent')) {
         const { resultTexts } = active.context;
         const completed = active.envelope.children?.filter(({ step }) => step in resultTexts) ?? [];
         return Object.fromEntries(completed.map(({ key, step }) => [key, resultTexts[step] ?? 'null']));

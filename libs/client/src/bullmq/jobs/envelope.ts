@@ -24,7 +24,7 @@ export interface Child {
   readonly step: string;
   /** BullMQ's key of the child: its prefix, queue and id. */
   readonly key: string;
-  readonly onFailure: 'wait' | 'failParent' | 'ignore' | 'removeDependency';
+  readonly onFailure: 'wait' | 'failParent' | 'continueParent' | 'ignore' | 'removeDependency';
 }
 
 const decoder = new TextDecoder();

@@ -55,6 +55,7 @@ export function newJobJson(envelope: Envelope, jobId: string, priority?: number,
       id: opts.parent.id,
       queueKey: opts.parent.queue,
       ...(opts.failParentOnFailure && { fpof: true }),
+      ...(opts.continueParentOnFailure && { cpof: true }),
       ...(opts.ignoreDependencyOnFailure && { idof: true }),
       ...(opts.removeDependencyOnFailure && { rdof: true }),
     };

@@ -1,7 +1,7 @@
 import type { WorkerOptions } from 'bullmq';
 import type { Job } from '../../index.js';
 import { hasCode, warn } from '../errors.js';
-import { decode } from '../jobs/envelope.js';
+import { decode, type Child, type Envelope } from '../jobs/envelope.js';
 import { hasStalled, jobJson, newJobJson } from '../jobs/json.js';
 import { NOT_STARTED } from '../jobs/log-lines.js';
 import type { Scope } from '../scope.js';
@@ -18,7 +18,7 @@ export async function prepareJob(
   { name, maxStalledCount = 1 }: WorkerOptions,
 ): Promise<ActiveJob> {
   const envelope = decode(context.payload);
-  const record = context.attempt > 1 ? await readRecord(scope, context) : undefined;
+  const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId) : undefined;
   const json = record
     ? jobJson(record, envelope)
     : newJobJson(envelope, context.jobId, context.spec.priority, context.nominalMs);
@@ -43,14 +43,30 @@ export async function prepareJob(
   if (stallsSinceRetry && json.stalledCounter > maxStalledCount && !envelope.repeatJobKey) {
     json.deferredFailure = 'job stalled more than allowable limit';
   }
-  const failed = envelope.children?.find(
-    ({ step, onFailure }) => onFailure === 'failParent' && !(step in context.resultTexts),
-  );
+  const failed = await findFatalChild(scope, context, envelope);
   if (failed) json.deferredFailure = `child ${failed.key} failed`;
   return new ActiveJob(context, envelope, json, earlier);
 }
 
-async function readRecord({ client }: Scope, { jobId, signal, log, snooze }: Context): Promise<Job | undefined> {
+/** Returns a failed child with `failParentOnFailure`. A child without a result may also be unfinished. */
+async function findFatalChild(scope: Scope, context: Context, { children }: Envelope): Promise<Child | undefined> {
+  if (!children) return undefined;
+  const withoutResult = children.filter(({ step }) => !(step in context.resultTexts));
+  const suspects = withoutResult.filter(({ onFailure }) => onFailure === 'failParent');
+  if (suspects.length === 0) return undefined;
+  const flowId = (await readRecord(scope, context, context.jobId))?.parent;
+  const flow = flowId && (await readRecord(scope, context, flowId));
+  // Unless a child with `continueParentOnFailure` has started the parent, one of the suspects has failed.
+  if (!flow) return withoutResult.some(({ onFailure }) => onFailure === 'continueParent') ? undefined : suspects[0];
+  const failed = new Set(flow.parts?.steps.filter(({ allowedFailures }) => allowedFailures).map(({ name }) => name));
+  return suspects.find(({ step }) => failed.has(step));
+}
+
+async function readRecord(
+  { client }: Scope,
+  { signal, log, snooze }: Context,
+  jobId: string,
+): Promise<Job | undefined> {
   try {
     return await client.get(jobId, { signal, loadResult: false });
   } catch (error) {
