@@ -120,7 +120,15 @@ describe('requests of level 3', () => {
       ifRevision: undefined,
     });
     expect(
-      changeJobFromWire({ payloadRef: null, fresh: false, jobId: 'j1', ifRevision: '7', queue: '', priority: 0 }),
+      changeJobFromWire({
+        payloadRef: null,
+        fresh: false,
+        releaseKey: false,
+        jobId: 'j1',
+        ifRevision: '7',
+        queue: '',
+        priority: 0,
+      }),
     ).toEqual({
       type: 'changeJob',
       jobId: 'j1',
@@ -130,7 +138,14 @@ describe('requests of level 3', () => {
     });
     expect(
       violatedFields(() =>
-        changeJobFromWire({ payloadRef: null, fresh: false, jobId: 'j1', ifRevision: '0', queue: '' }),
+        changeJobFromWire({
+          payloadRef: null,
+          fresh: false,
+          releaseKey: false,
+          jobId: 'j1',
+          ifRevision: '0',
+          queue: '',
+        }),
       ),
     ).toEqual(['priority']);
   });
@@ -144,8 +159,9 @@ describe('settings of a queue', () => {
     placementOptions: null,
     fair: false,
     ratePerKey: null,
+    defaultRate: null,
     maxUnfinished: 0,
-    rate: { tokens: 10, perMs: 1_000, burst: 0 },
+    rate: { tokens: 10, perMs: 1_000, burst: 0, fixedWindow: false },
     placement: 'PLACEMENT_POLICY_SPREAD' as const,
   };
 
@@ -184,7 +200,7 @@ describe('settings of a queue', () => {
     ['none at all', { settings: null }, 'settings'],
     [
       'a rate without a time',
-      { settings: { ...settings, rate: { tokens: 1, perMs: 0, burst: 0 } } },
+      { settings: { ...settings, rate: { tokens: 1, perMs: 0, burst: 0, fixedWindow: false } } },
       'settings.rate.per_ms',
     ],
     ['a lostAfter that is too short', { settings: { ...settings, lostAfterMs: 5 } }, 'settings.lost_after_ms'],
