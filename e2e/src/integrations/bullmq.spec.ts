@@ -338,6 +338,15 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect((await queue.getDelayed()).map(({ name }) => name)).toEqual(['first', 'second']);
   });
 
+  test('freeing a deduplication id succeeds while its job is ending', async () => {
+    work(async () => undefined);
+    for (let round = 0; round < 20; round += 1) {
+      await queue.add('job', {}, { deduplication: { id: 'a' } });
+      await queue.removeDeduplicationKey('a');
+    }
+    await untilCounts({ completed: 20 });
+  });
+
   test('a processor that frees its deduplication id lets the next job with that id start beside it', async () => {
     const options = { deduplication: { id: 'a' } };
     work(
@@ -351,12 +360,28 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await untilCounts({ active: 2 });
   });
 
+  test('a worker that is not running yet gets no job when it connects', async () => {
+    const { id = '' } = await queue.add('job', {});
+    await work(never, { autorun: false }).waitUntilReady();
+    await untilPasses('the worker to be draining', async () => {
+      const workers = await cluster.client.workers();
+      expect(workers).toContainEqual(
+        expect.objectContaining({ handlers: [`bullmq:${queue.name}`], scheduling: 'draining' }),
+      );
+    });
+    expect(await cluster.client.get(id)).toMatchObject({ state: 'ready', attempts: [] });
+  });
+
   test('a limiter starts all jobs of a period at once, and no more', async () => {
     useRole('operator');
     await queue.addBulk(Array.from({ length: 25 }, () => ({ name: 'job', data: {} })));
     work(async () => undefined, { limiter: { max: 20, duration: HOUR_MS } });
     await untilCounts({ completed: 20, waiting: 5, active: 0 });
     expect(await queue.getRateLimitTtl()).toBeGreaterThan(HOUR_MS / 2);
+    expect(await queue.getRateLimitTtl(21)).toBe(0);
+    await expect(async () => work(null, { limiter: { max: 1, duration: 25 * HOUR_MS } })).rejects.toMatchObject(
+      REFUSAL,
+    );
   });
 
   test("a job's delay reads back as it was last asked for, by a back-off or by changeDelay", async () => {

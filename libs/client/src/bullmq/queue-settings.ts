@@ -3,6 +3,7 @@ import type { IQueueBackend, RateLimiterOptions } from 'bullmq';
 import type { Queue, QueueSettings, RateLimit } from '../index.js';
 import { refuse, retryOnConflict } from './errors.js';
 import { handlerOf } from './names.js';
+import { checkRateLimit } from './refusals.js';
 import { readQueue, type Scope } from './scope.js';
 
 export const WORKER_NAME_LABEL = 'bullmq.name';
@@ -94,7 +95,9 @@ export function settingsMethods(scope: Scope) {
         await configure(scope, (settings) => ({ ...settings, maxRunning: Number(concurrency) }));
       }
       if (max !== undefined) {
-        const rate = rateOf({ max: Number(max), duration: Number(duration) });
+        const limit = { max: Number(max), duration: Number(duration) };
+        checkRateLimit(limit);
+        const rate = rateOf(limit);
         await configure(scope, (settings) => ({ ...settings, rate }));
       }
       return Object.keys(values).length;
@@ -108,11 +111,16 @@ export function settingsMethods(scope: Scope) {
       return present.length;
     },
 
+    /** Returns the rest of the period, if at least `maxJobs` jobs have started in it. That defaults to the global `max`. */
     async getRateLimitTtl(maxJobs) {
-      const { pausedUntilMs = 0, nextTokenMs = 0, settings = {} } = (await readQueue(scope)) ?? {};
-      const remainingMs = Math.max(pausedUntilMs, nextTokenMs) - Date.now();
+      const queue = await readQueue(scope);
+      const { pausedUntilMs = 0, windowEndMs, nextTokenMs = 0, tokens = 0, settings = {} } = queue ?? {};
+      const started = ((settings.rate ?? settings.defaultRate)?.tokens ?? 0) - tokens;
+      const threshold = maxJobs || settings.rate?.tokens;
+      const limitedUntilMs = started >= (threshold ?? 0) ? (windowEndMs ?? nextTokenMs) : 0;
+      const remainingMs = Math.max(pausedUntilMs, limitedUntilMs) - Date.now();
       if (remainingMs > 0) return remainingMs;
-      return maxJobs || settings.rate ? 0 : NO_TTL;
+      return threshold ? 0 : NO_TTL;
     },
 
     async removeRateLimitKey() {

@@ -1,10 +1,14 @@
 // What this backend refuses outright. The manual's reference page on BullMQ has the same list, and a test compares them.
-import type { IQueueBackend, JobsOptions, QueueOptions, WorkerOptions } from 'bullmq';
+import type { IQueueBackend, JobsOptions, QueueOptions, RateLimiterOptions, WorkerOptions } from 'bullmq';
 import { refuse } from './errors.js';
 
 export const FIXED_FLOWS =
   'add the whole flow at once with FlowProducer, or use a native handler that calls other jobs';
 export const USE_PRIORITIES = 'give the less urgent jobs a priority';
+
+/** The cluster's limits on a rate. */
+const MAX_RATE_STARTS = 1_000_000;
+const MAX_RATE_PERIOD_MS = 86_400_000;
 
 function refused(what: string, alternative: string): () => Promise<never> {
   return async () => refuse(what, alternative);
@@ -22,7 +26,14 @@ export function checkJobOptions(options: JobsOptions): void {
   if (options.jobId && options.deduplication) refuse('jobId together with deduplication', 'use one of them');
 }
 
-export function checkSettings({ metrics, settings }: Partial<QueueOptions & WorkerOptions>): void {
+export function checkRateLimit({ max, duration }: RateLimiterOptions): void {
+  if (max > MAX_RATE_STARTS || duration > MAX_RATE_PERIOD_MS) {
+    refuse('A rate limit with a duration above one day, or a max above 1,000,000,', 'divide both by the same number');
+  }
+}
+
+export function checkSettings({ metrics, settings, limiter }: Partial<QueueOptions & WorkerOptions>): void {
   if (metrics?.maxDataPoints) refuse('The option metrics', "use the console, or the coordinators' /metrics");
+  if (limiter) checkRateLimit(limiter);
   if (settings?.repeatStrategy) refuse('The option repeatStrategy', 'use a cron pattern or every');
 }

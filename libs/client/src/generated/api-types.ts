@@ -1485,6 +1485,8 @@ export interface Queue {
   readonly readyWithPriority: number | undefined;
   /** The number of those jobs for each priority. Empty if they have more than 100 different priorities. */
   readonly readyByPriority: Readonly<Record<string, number>>;
+  /** When the present window of a rate with fixed windows ends, in Unix milliseconds. Unset if no window is open. */
+  readonly windowEndMs: number | undefined;
 }
 
 /**

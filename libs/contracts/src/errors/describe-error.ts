@@ -83,6 +83,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Worker ${refusal.workerId} was offline, and the cluster is still taking back its jobs: connect again in a moment.`,
         { metadata: { workerId: refusal.workerId } },
       );
+    case 'keyNotReleasable':
+      return status(
+        'FAILED_PRECONDITION',
+        'KEY_NOT_RELEASABLE',
+        `Job ${refusal.jobId} can't give up its unique key, because it has reserved the key, is a consumer, a workflow or an array, or has durable steps or messages: cancel and delete it instead.`,
+        { metadata: { jobId: refusal.jobId } },
+      );
     case 'parentChanging':
       return status(
         'FAILED_PRECONDITION',

@@ -30,6 +30,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   keptFailed: undefined,
   readyWithPriority: undefined,
   readyByPriority: {},
+  windowEndMs: undefined,
   ...more,
 });
 

@@ -299,7 +299,12 @@ export class WorkerSession {
     const assistsCopies = this.owner.outputToCopy !== undefined;
     const hello = this.owner.hello();
     this.#heldAttempts = (hello.held?.length ?? 0) > 0;
-    stream.write({ hello: { assistsCopies, welcomeTimeoutMs, ...hello, ...this.modules.followed.served } });
+    const reason = this.#unhealthyReason;
+    const draining = reason === undefined ? {} : { draining: { reason } };
+    this.#reportedUnhealthy ||= reason !== undefined;
+    stream.write({
+      hello: { assistsCopies, welcomeTimeoutMs, ...hello, ...draining, ...this.modules.followed.served },
+    });
   }
 
   /** The timeout doubles whenever all coordinators have been too slow. One that hangs doesn't lengthen it. */

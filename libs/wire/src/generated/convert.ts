@@ -1811,6 +1811,7 @@ export interface ReadQueue {
   readonly keptFailed: number | undefined;
   readonly readyWithPriority: number | undefined;
   readonly readyByPriority: Readonly<Record<string, number>>;
+  readonly windowEndMs: number | undefined;
 }
 
 export function readQueue(wire: WireQueue): ReadQueue {
@@ -1838,6 +1839,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     keptFailed: wire.keptFailed,
     readyWithPriority: wire.readyWithPriority,
     readyByPriority: wire.readyByPriority,
+    windowEndMs: wire.windowEndMs === undefined ? undefined : Number(wire.windowEndMs),
   };
 }
 
@@ -4652,6 +4654,7 @@ export interface GivenQueue {
   readonly keptFailed?: number | undefined;
   readonly readyWithPriority?: number | undefined;
   readonly readyByPriority?: Readonly<Record<string, number>> | undefined;
+  readonly windowEndMs?: number | string | undefined;
 }
 
 export function writeQueue(given: GivenQueue): WireQueueInput {
@@ -4679,6 +4682,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     keptFailed: given.keptFailed,
     readyWithPriority: given.readyWithPriority,
     readyByPriority: given.readyByPriority,
+    windowEndMs: given.windowEndMs,
   };
 }
 

@@ -953,6 +953,11 @@ const schema: unknown = {
                   "oneof": [
                     "readyWithPriority"
                   ]
+                },
+                "_windowEndMs": {
+                  "oneof": [
+                    "windowEndMs"
+                  ]
                 }
               },
               "fields": {
@@ -1084,6 +1089,13 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "uint32",
                   "id": 330
+                },
+                "windowEndMs": {
+                  "type": "int64",
+                  "id": 331,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5630,6 +5642,10 @@ const schema: unknown = {
                 "keep": {
                   "type": "KeepPolicy",
                   "id": 320
+                },
+                "draining": {
+                  "type": "Draining",
+                  "id": 330
                 }
               }
             },

@@ -2592,6 +2592,8 @@ class Queue:
     """The number of ready jobs whose priority is not 0. Unset if there are none."""
     ready_by_priority: Mapping[str, int] = dataclasses.field(default_factory=dict)
     """The number of those jobs for each priority. Empty if they have more than 100 different priorities."""
+    window_end: dt.datetime | None = None
+    """When the present window of a rate with fixed windows ends. Unset if no window is open."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

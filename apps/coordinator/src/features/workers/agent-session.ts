@@ -10,6 +10,7 @@ import {
   workerDescriptionFromHello,
 } from '@synod/contracts';
 import {
+  DRAINING_HELLO_LEVEL,
   DURABLE_STEPS_LEVEL,
   FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
@@ -129,6 +130,8 @@ export interface AgentSessionModules {
 
 /** How much earlier than the worker the coordinator gives up opening a session, so that the worker gets its error. */
 const OPEN_MARGIN_MS = 500;
+/** A worker's reason for draining is cut to this length. */
+const MAX_REASON_CHARACTERS = 200;
 const CLOSE_TIMEOUT_MS = 5_000;
 /**
  * How long a worker's reports about its attempts may take to be applied to the replicated state. After that, the
@@ -341,8 +344,15 @@ export class AgentSession {
     }
     if (this.knowsLaterToken(hello)) await this.refuseOldCopies(hello, worker);
     const waitMs = Math.min(Math.max(hello.welcomeTimeoutMs, WELCOME_TIMEOUT_MIN_MS), WELCOME_TIMEOUT_MAX_MS);
+    const draining = this.modules.view.featureLevel >= DRAINING_HELLO_LEVEL ? hello.draining : null;
     const reply = await this.modules.propose(
-      { type: 'openAgentSession', worker, held, ...(stoppedHandlers.length > 0 && { stoppedHandlers }) },
+      {
+        type: 'openAgentSession',
+        worker,
+        held,
+        ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
+        ...(draining && { drainingReason: draining.reason.slice(0, MAX_REASON_CHARACTERS) }),
+      },
       waitMs - OPEN_MARGIN_MS,
     );
     // Don't await below this line. A log entry applied between sending the Welcome message and subscribing to changes
@@ -597,7 +607,7 @@ export class AgentSession {
     const worker = this.description;
     if (worker === undefined) return;
     const { workerId, incarnation } = worker;
-    const change = { scheduling, evictAtMs: undefined, incarnation, reason: reason.slice(0, 200) };
+    const change = { scheduling, evictAtMs: undefined, incarnation, reason: reason.slice(0, MAX_REASON_CHARACTERS) };
     await this.modules.propose({ type: 'setWorkerScheduling', workerId, ...change }, CLOSE_TIMEOUT_MS);
   }
 

@@ -42,9 +42,15 @@ export const WORKER_ACTIONS: ActionTypes = {
       };
       const held: AttemptName[] = dice.subset(view.activeAttempts(workerId)).map(({ jobId }) => ({ jobId }));
       const stopped = dice.chance(0.3) ? dice.subset(held) : undefined;
-      return { hello, held, stopped, tokenId: dice.chance(0.1) ? dice.pick(TOKENS) : undefined };
+      return {
+        hello,
+        held,
+        stopped,
+        tokenId: dice.chance(0.1) ? dice.pick(TOKENS) : undefined,
+        drains: dice.chance(0.05),
+      };
     },
-    run(cluster, { hello, held, stopped = [], tokenId }) {
+    run(cluster, { hello, held, stopped = [], tokenId, drains }) {
       const token = cluster.machine.access.tokens().find((candidate) => candidate.tokenId === tokenId);
       const worker = {
         ...workerDescriptionFromHello(received('Hello', hello)),
@@ -58,6 +64,7 @@ export const WORKER_ACTIONS: ActionTypes = {
         worker,
         held: held.flatMap((name) => refOf(cluster, name) ?? []),
         ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
+        ...(drains && { drainingReason: 'its capacity is set to 0' }),
       });
     },
   }),

@@ -1,5 +1,5 @@
 import { isFinal, type Job } from '../../index.js';
-import { ignoring, refuse } from '../errors.js';
+import { ignoring, refuse, warn } from '../errors.js';
 import { getRecord } from '../jobs/find.js';
 import type { Scope } from '../scope.js';
 
@@ -57,6 +57,7 @@ export async function checkRetryInFlow({ client }: Scope, { parent = '', part = 
   for (const step of parts?.steps ?? []) {
     if (!Object.keys(step.needs).some((name) => repeated.has(name))) continue;
     if (step.state === 'succeeded') refuse('Retrying a job whose parent has completed', 'add it again as a new job');
+    if (step.state === 'failed') warn('On Synod, retrying a child also retries the parent that it has failed.');
     repeated.add(step.name);
   }
 }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
 import { SynodClientError, type HandlerJob, type Job } from '../../index.js';
-import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
+import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
@@ -76,8 +76,14 @@ async function hasOutlivedTtl(scope: Scope, holder: Job): Promise<boolean> {
   return ttl > 0 && !keepLastIfActive && (extend ? timestamp : holder.submittedAtMs) + ttl <= Date.now();
 }
 
+/** Does nothing if the job has ended meanwhile, which has freed its key too. */
 async function releaseKey({ client }: Scope, { jobId, revision }: Job): Promise<void> {
-  await client.change(jobId, { releaseKey: true, ifRevision: revision }).catch(ignoring('notFound'));
+  try {
+    await client.change(jobId, { releaseKey: true, ifRevision: revision });
+  } catch (error) {
+    const hasEnded = hasCode(error, 'notFound', 'failedPrecondition') && error.facts.reason !== 'KEY_NOT_RELEASABLE';
+    if (!hasEnded) throw error;
+  }
 }
 
 /** Frees a deduplication id. Returns whether it was taken. */

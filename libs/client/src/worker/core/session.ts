@@ -305,6 +305,7 @@ export class Session {
   private hello(): WireHelloInput {
     this.helloSentAtMs = systemTime.monotonicMs();
     this.lease.helloSent(this.helloSentAtMs);
+    this.availability.update();
     this.lastHello = this.describe();
     return this.lastHello;
   }

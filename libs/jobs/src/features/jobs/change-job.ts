@@ -191,7 +191,8 @@ export function changeJob(
     correction === undefined ? findJob(state, command) : findCorrectable(state, command, correction, envelope);
   if ('type' in job) return job;
   if (command.releaseKey) {
-    if (!mayGiveUpKey(state, job)) return unfit(job);
+    if (FINAL_JOB_STATES.has(job.state)) return unfit(job);
+    if (!mayGiveUpKey(state, job)) return { type: 'refused', refusal: { code: 'keyNotReleasable', jobId: job.jobId } };
     giveUpKey(state, entry, job);
     return changed(job);
   }

@@ -4,7 +4,6 @@ import { endWait, releaseUniqueKey } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { isParent } from '../../model/records/jobs/is-parent.js';
-import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
@@ -12,7 +11,7 @@ import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 /** False if more depends on the job's key than the merging of duplicates: a reservation, messages or child jobs. */
 export function mayGiveUpKey(state: JobsState, job: JobEntry): boolean {
   const { spec } = job;
-  if (FINAL_JOB_STATES.has(job.state) || isParent(spec) || spec.consumer || job.journal !== undefined) return false;
+  if (isParent(spec) || spec.consumer || job.journal !== undefined) return false;
   return spec.uniqueForMs === undefined && reservationsOfJob(state, job.jobId).length === 0;
 }
 

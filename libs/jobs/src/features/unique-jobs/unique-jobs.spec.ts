@@ -306,6 +306,6 @@ describe('releasing a unique key', () => {
 
   it('is refused for a reserved key', () => {
     const jobId = driver.submitOne({ ...KEEP, uniqueForMs: 1_000 });
-    expect(change(jobId, { releaseKey: true })).toEqual(refused({ code: 'jobStateUnfit', jobId, state: 'ready' }));
+    expect(change(jobId, { releaseKey: true })).toEqual(refused({ code: 'keyNotReleasable', jobId }));
   });
 });

@@ -9,6 +9,7 @@ import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { loseAbandonedAttempts, pendingLossOf } from './abandoned-attempts.js';
 import { listStoppedHandlers } from './list-stopped-handlers.js';
+import { setWorkerScheduling } from './set-worker-scheduling.js';
 
 /**
  * Brings a new or reconnecting worker online. If the worker has restarted, it keeps only the attempts that it says it
@@ -54,6 +55,10 @@ export function openAgentSession(
       evictAtMs: undefined,
       reason: '',
     });
+  }
+  if (command.drainingReason !== undefined) {
+    const draining = { scheduling: 'draining', evictAtMs: undefined, reason: command.drainingReason } as const;
+    setWorkerScheduling(state, entry, { type: 'setWorkerScheduling', workerId, incarnation, ...draining });
   }
   entry.events.push({ type: 'workerChanged', workerId, incarnation, state: 'online' });
   return { type: 'agentSessionOpened' };

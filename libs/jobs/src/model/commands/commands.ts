@@ -300,6 +300,8 @@ const openAgentSession = record({
   held: list(attemptRef),
   /** Replaces the list of the worker's previous session. Absent if there are none. */
   stoppedHandlers: added(since(16, list(stoppedHandler)), 'stoppedHandlers'),
+  /** Set if the worker asks to get no jobs from the start. */
+  drainingReason: added(since(16, text), 'drainingReason'),
 });
 /**
  * Records that a worker has connected to the cluster: for the first time, after a lost connection, or after a restart.

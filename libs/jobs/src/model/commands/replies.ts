@@ -95,6 +95,7 @@ const commandRefusal = choice('code', {
   /** The worker went offline, and its attempts are still being lost. Available since feature level 14. */
   workerClosing: record({ code: only('workerClosing'), workerId: text }),
   /** The job's workflow or array `parentId` is still changing its child jobs. Available since feature level 14. */
+  keyNotReleasable: record({ code: only('keyNotReleasable'), jobId: text }),
   parentChanging: record({ code: only('parentChanging'), jobId: text, parentId: text }),
   /** The job, queue or schedule changed after the caller read it. `revision` is the current revision. */
   revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),

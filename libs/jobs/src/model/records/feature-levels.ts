@@ -387,5 +387,8 @@ export const CRON_STEP_FROM_VALUE_LEVEL = 15;
 /** The feature level from which a retry can mark steps as succeeded, and can correct a run that is not a workflow. */
 export const RETRY_REPAIRS_LEVEL = 14;
 
+/** The feature level from which a worker can register and ask for no jobs in one command. */
+export const DRAINING_HELLO_LEVEL = 16;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 16;

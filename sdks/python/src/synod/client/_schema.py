@@ -955,6 +955,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "kept_failed": Field("keptFailed", "int32", has_presence=True),
         "ready_with_priority": Field("readyWithPriority", "int32", has_presence=True),
         "ready_by_priority": Field("readyByPriority", "int32", is_map=True),
+        "window_end": Field("windowEndMs", "time", has_presence=True),
     },
     "RedriveResult": {
         "redriven": Field("redriven", "int32"),

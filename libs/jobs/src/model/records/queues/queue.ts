@@ -105,6 +105,8 @@ export interface QueueRecord {
    * (`tokens` is 0).
    */
   readonly nextTokenMs: number | undefined;
+  /** When the present window of a rate with fixed windows ends. Absent if no window is open. */
+  readonly windowEndMs?: number;
   /** The number of jobs that count against `maxUnfinished`. Present only if the queue has that setting. */
   readonly unfinished?: number;
   /** Present only while the queue applies new settings to a large backlog: the number of jobs that are left. */

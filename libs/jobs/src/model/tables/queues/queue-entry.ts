@@ -205,6 +205,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   toRecord(timeMs: number): QueueRecord {
     const { setup } = this;
     const tokens = setup?.tokensAt(timeMs);
+    const windowEndMs = setup?.windowEndMs(timeMs);
     return {
       queue: this.queue,
       settings: setup?.settings ?? NO_QUEUE_SETTINGS,
@@ -216,6 +217,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       waitingForKey: this.keys?.waiting ?? 0,
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextTokenMs : undefined,
+      ...(windowEndMs !== undefined && { windowEndMs }),
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
       ...this.readyPriorities?.toRecord(),
       ...(this.unindexed && { jobsToReindex: countInRange(this.readyOrActive, this.unindexed) }),

@@ -6,7 +6,7 @@ import type { ValueOf } from '../../../record-declarations/shape.js';
 import { Row } from '../../rows/rows.js';
 import type { RowKind } from '../../rows/rows.js';
 import type { Timed } from '../../../collections/timer-index.js';
-import { fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
+import { fullAtMs, fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
 import type { BucketLevel } from './token-bucket.js';
 
 const timedPause = record({ untilMs: count, reason: text });
@@ -96,6 +96,13 @@ export class QueueSetup extends Row implements Timed {
   get nextTokenMs(): number | undefined {
     const { rate } = this;
     return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
+  }
+
+  /** Returns when the fixed window that is open at `timeMs` ends, if there is one. */
+  windowEndMs(timeMs: number): number | undefined {
+    const { rate } = this;
+    const endMs = rate?.fixedWindow ? fullAtMs(rate, this.bucket) : 0;
+    return endMs > timeMs ? endMs : undefined;
   }
 
   /** When the queue's timer is due. A token is of no use before the end of a timed pause. */

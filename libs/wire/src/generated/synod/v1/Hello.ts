@@ -3,6 +3,7 @@
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from '../../synod/v1/AttemptRef.js';
 import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from '../../synod/v1/StoppedHandler.js';
 import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from '../../synod/v1/KeepPolicy.js';
+import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from '../../synod/v1/Draining.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -27,6 +28,7 @@ export interface Hello {
   'stoppedHandlers'?: readonly (_synod_v1_StoppedHandler)[] | undefined;
   'watchedQueue'?: (string) | undefined;
   'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
+  'draining'?: (_synod_v1_Draining | null) | undefined;
   '_watchedQueue'?: "watchedQueue" | undefined;
 }
 
@@ -52,5 +54,6 @@ export interface Hello__Output {
   'stoppedHandlers': (_synod_v1_StoppedHandler__Output)[];
   'watchedQueue'?: (string);
   'keep': (_synod_v1_KeepPolicy__Output | null);
+  'draining': (_synod_v1_Draining__Output | null);
   '_watchedQueue'?: "watchedQueue";
 }

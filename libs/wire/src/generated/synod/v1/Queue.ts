@@ -27,6 +27,7 @@ export interface Queue {
   'keptFailed'?: (number) | undefined;
   'readyWithPriority'?: (number) | undefined;
   'readyByPriority'?: ({[key: string]: number}) | undefined;
+  'windowEndMs'?: (number | string | Long) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
   '_oldestReadyMs'?: "oldestReadyMs" | undefined;
@@ -39,6 +40,7 @@ export interface Queue {
   '_keptSucceeded'?: "keptSucceeded" | undefined;
   '_keptFailed'?: "keptFailed" | undefined;
   '_readyWithPriority'?: "readyWithPriority" | undefined;
+  '_windowEndMs'?: "windowEndMs" | undefined;
 }
 
 export interface Queue__Output {
@@ -65,6 +67,7 @@ export interface Queue__Output {
   'keptFailed'?: (number);
   'readyWithPriority'?: (number);
   'readyByPriority': ({[key: string]: number});
+  'windowEndMs'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
   '_oldestReadyMs'?: "oldestReadyMs";
@@ -77,4 +80,5 @@ export interface Queue__Output {
   '_keptSucceeded'?: "keptSucceeded";
   '_keptFailed'?: "keptFailed";
   '_readyWithPriority'?: "readyWithPriority";
+  '_windowEndMs'?: "windowEndMs";
 }

@@ -227,7 +227,8 @@ class Hello(Message):
     stopped_handlers: Sequence[StoppedHandler]
     watched_queue: str
     keep: KeepPolicy
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ..., keep: KeepPolicy | None = ...) -> None: ...
+    draining: Draining
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ..., keep: KeepPolicy | None = ..., draining: Draining | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
