@@ -10,6 +10,9 @@ const esmOnlyPackages = [
   '@peculiar/[^/]+',
   'asn1js',
   'https-proxy-agent',
+  'jose',
+  'openid-client',
+  'oauth4webapi',
   'agent-base',
   'proxy-agent-negotiate',
 ];

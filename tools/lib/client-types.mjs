@@ -49,7 +49,7 @@ const ENUMS = {
  */
 const RESULTS = {
   AccessReport: { from: 'GetAccessReportResponse' },
-  AccessToken: {},
+  AccessToken: { optional: ['provider', 'subject'] },
   Attempt: { optional: ['resultRef', 'outputs', 'progressValue'] },
   AuditRecord: {},
   AwaitedRun: {},
@@ -170,6 +170,10 @@ const RESULTS = {
       'markedSucceeded',
     ],
   },
+  NewSession: {},
+  PendingSignIn: { from: 'BeginSignInResponse' },
+  SignInOutcome: { from: 'FinishSignInResponse' },
+  SignInProvider: {},
   StoreStatus: {},
   TestedReceiver: {},
   UnsentMessage: {},
@@ -235,6 +239,8 @@ const INPUTS = {
   RetryPolicy: {},
   ShowPlacementQuery: { from: 'ShowPlacementRequest', required: ['key'] },
   SimulatePlacementQuery: { from: 'SimulatePlacementRequest' },
+  SsoProvider: { required: ['name', 'issuer', 'audience', 'rules'] },
+  SsoRule: { required: ['claims', 'role'] },
   StatsQuery: { from: 'GetStatsRequest', allowUndefined: true },
   StatusRange: { required: ['from', 'to'] },
   StepSpec: { from: 'Step', required: ['name', 'job'], types: { needs: 'Readonly<Record<string, NeededEnd>>' } },

@@ -11,9 +11,8 @@ const READ =
   `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker RecordedOutcome
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ResetTimeResponse ShowPlacementResponse SimulatePlacementResponse
-  GetDependentsResponse ListScheduleDaysResponse BackfillPlan GetCallerResponse GetAccessReportResponse SignalJobResponse SendMessageResponse AuditRecord PlanDefinitionsResponse`.split(
-    /\s+/,
-  );
+  GetDependentsResponse ListScheduleDaysResponse BackfillPlan GetCallerResponse GetAccessReportResponse SignalJobResponse SendMessageResponse AuditRecord PlanDefinitionsResponse
+  SsoProvider SignInProvider BeginSignInResponse FinishSignInResponse`.split(/\s+/);
 
 /**
  * The protobuf messages for which an encoding function is generated. Messages nested in these are included
@@ -22,7 +21,7 @@ const READ =
 const WRITTEN = `JobFilter CountJobsRequest GetJobLinesRequest
   JobSpec ListJobsRequest ShowPlacementRequest SimulatePlacementRequest SetWorkerSchedulingRequest SetScheduleRequest
   TriggerScheduleRequest BackfillScheduleRequest PreviewScheduleRequest SetQueueRequest Job AttemptReport Worker Queue Schedule Node
-  CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken`.split(/\s+/);
+  CreateTokenRequest ListAuditRequest SetAccessRequest AccessToken SetSsoRequest`.split(/\s+/);
 
 /**
  * Lists the messages whose unset fields are left out of the decoded object, which suits messages that users also write
@@ -47,6 +46,8 @@ const ALWAYS_PRESENT = {
   PollPolicy: [],
   KeepPolicy: [],
   KeepRule: [],
+  SsoProvider: ['name', 'issuer', 'audience', 'rules'],
+  SsoRule: ['claims', 'role'],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],
   WebhookSpec: ['verify'],
   ScheduleSpec: ['timing', 'job', 'overlap', 'catchUp'],

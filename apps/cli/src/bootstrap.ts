@@ -25,6 +25,7 @@ import { addSchemaCommand } from './commands/definitions/schema.js';
 import { addSetupCommand } from './commands/setup.js';
 import { addStatsCommands } from './commands/jobs/stats.js';
 import { addSecretCommand } from './commands/security/secret.js';
+import { addSsoCommand } from './commands/security/sso.js';
 import { addSubmitCommand } from './commands/submit/submit.js';
 import { addTlsCommand } from './commands/security/tls.js';
 import { addTokenCommand } from './commands/security/token.js';
@@ -109,6 +110,7 @@ function addCommands(root: UsageCommand, session: CliSession, dev: DevCommandMod
   root.commandsGroup('Sign in and control access:');
   addLoginCommands(root, session);
   addTokenCommand(root, session);
+  addSsoCommand(root, session);
   addSecretCommand(root, session);
   addAuditCommand(root, session);
 

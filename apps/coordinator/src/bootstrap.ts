@@ -3,7 +3,7 @@ import { backupPassphrase, restrictDirectory, rpcSecurity } from '@synod/config'
 import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { createLogger, standardError, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
-import { checkOwnIdentity, followCertificate, httpsCredentials } from '@synod/rpc';
+import { checkOwnIdentity, followCertificate, httpsCredentials, serverCredentials } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
 import { Coordinator } from './coordinator.js';
 import { backupPlan } from './features/backup/backup-options.js';
@@ -55,6 +55,7 @@ export async function bootstrap(
   checkAutoJoin(options, security);
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
+  if (options.tokenListen !== undefined) serverCredentials(options.tokenListen, security);
   const backups = backupPlan(options);
   const notify = notifySettings(options, env);
   const webhooks = webhookSettings(options, security);
@@ -124,6 +125,7 @@ export async function bootstrap(
     directory,
     version: VERSION,
     httpAddress: http,
+    tokenAddress: options.tokenListen,
     trim: trimOptions(options),
     backupPlan: backups,
     bundles: options,

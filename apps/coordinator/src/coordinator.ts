@@ -9,7 +9,7 @@ import { proposeForCallers } from './api/access/propose-for.js';
 import { timedProposals } from './api/command-metrics.js';
 import { errorDescriber } from './api/describe-refusal.js';
 import { createGrpcApi } from './api/grpc/grpc-api.js';
-import { createHttpApi } from './api/http/http-api.js';
+import { createHttpApi, memberOrigins } from './api/http/http-api.js';
 import type { HttpServer } from './api/http/listener.js';
 import { createWebhookServer } from './api/http/webhook-server.js';
 import { eventLoopLoad, LeaderHints } from './api/leader-hints.js';
@@ -43,6 +43,8 @@ export interface CoordinatorOptions extends FeatureOptions {
   readonly durable: Durable;
   /** The address of the HTTP server. If undefined, HTTP is not served. */
   readonly httpAddress?: string | undefined;
+  /** The address of the gRPC server that asks for no client certificate. If undefined, there is none. */
+  readonly tokenAddress?: string | undefined;
   /** The highest feature level (version of the log's command set) that this coordinator supports. */
   readonly featureLevel: number;
   /** How much of the replicated log is kept so that lagging members can catch up. */
@@ -72,6 +74,7 @@ export class Coordinator {
   private readonly accessCheck: AccessCheck;
   private readonly leaderHints: LeaderHints;
   private readonly grpc: RpcServer;
+  private readonly tokenGrpc: RpcServer | undefined;
   private readonly http: HttpServer | undefined;
   private readonly webhookServer: HttpServer | undefined;
   private readonly startup: StartupProgress;
@@ -120,7 +123,8 @@ export class Coordinator {
       sampleLoad: eventLoopLoad(),
       lacksSecretsKey: () => kernel.components.get(KEYS_COMPONENT).degradation !== undefined,
     });
-    const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl, onThreadPool: runDirectly };
+    const origins = memberOrigins(kernel, transport, ownUrl, options.notify?.consoleUrl);
+    const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl, origins, onThreadPool: runDirectly };
     const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);
@@ -128,6 +132,9 @@ export class Coordinator {
 
     const describe = errorDescriber(kernel);
     this.grpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security });
+    if (options.tokenAddress !== undefined) {
+      this.tokenGrpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security, isTokenListener: true });
+    }
     this.startup = new StartupProgress(kernel.identity.nodeId);
     const starting = () => !this.started;
     if (httpAddress !== undefined) {
@@ -138,11 +145,11 @@ export class Coordinator {
         accessCheck,
         describe,
         metrics,
-        transport,
+        origins,
+        tokensSuffice: options.tokenAddress !== undefined,
         address: httpAddress,
         security,
         version,
-        ownUrl,
         consoleUrl: options.notify?.consoleUrl,
         starting,
         startup: this.startup,
@@ -189,6 +196,7 @@ export class Coordinator {
     if (durable.roster.others.length === 0) checkLogOfLoneMember(recovered, directory, logger);
     await kernel.prepareFeatures();
     const bound = await this.grpc.listen(listen);
+    const tokenAddress = await this.tokenGrpc?.listen(this.options.tokenAddress ?? '');
     const { host } = kernel.replication;
     this.transport.start({
       disconnected: (peer) => host.peerDisconnected(peer),
@@ -200,7 +208,11 @@ export class Coordinator {
     this.started = true;
     this.descriptors.start();
     this.followStartup();
-    this.leaderHints.start(() => this.grpc.setServing(LEADER_HEALTH_NAME, this.leaderHints.invitesCallers));
+    this.leaderHints.start(() => {
+      for (const server of [this.grpc, this.tokenGrpc]) {
+        server?.setServing(LEADER_HEALTH_NAME, this.leaderHints.invitesCallers);
+      }
+    });
 
     const { appliedSlot } = kernel.view;
     logger.info(
@@ -208,6 +220,7 @@ export class Coordinator {
         address: bound,
         httpAddress: this.boundHttp,
         webhookAddress,
+        tokenAddress,
         members: kernel.members.members,
         appliedSlot,
       },
@@ -245,6 +258,7 @@ export class Coordinator {
       await Promise.all([
         kernel.drain(),
         this.grpc.stop(STOP_GRACE_MS),
+        this.tokenGrpc?.stop(STOP_GRACE_MS),
         this.http?.stop(STOP_GRACE_MS),
         this.webhookServer?.stop(STOP_GRACE_MS),
       ]);

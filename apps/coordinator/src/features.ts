@@ -3,6 +3,7 @@ import type { RpcSecurity } from '@synod/rpc';
 import type { AccessCheck } from './api/access/access-check.js';
 import type { Permissions } from './api/access/permissions.js';
 import { permissionsOf } from './api/api-permissions.js';
+import type { MemberOrigins } from './api/http/member-origins.js';
 import type { WebhookReceiver } from './api/http/webhook-route.js';
 import type { LeaderHints } from './api/leader-hints.js';
 import type { ProposeFor } from './api/rpc-context.js';
@@ -36,6 +37,7 @@ import { placementFeature } from './features/placement/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { explainingViewOfCaller, schedulesFeature } from './features/schedules/index.js';
 import { Keyring, KEYS_COMPONENT, secretsFeature, secretsKeysFeature } from './features/secrets/index.js';
+import { ssoFeature } from './features/sso/index.js';
 import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
@@ -90,6 +92,8 @@ export interface FeatureHost {
   readonly leaderHints?: LeaderHints;
   /** The URL of this coordinator's HTTP server, once it listens. */
   readonly ownUrl: () => string | undefined;
+  /** Where the members serve the console. Without it, a sign-in can return only to loopback. */
+  readonly origins?: Pick<MemberOrigins, 'known'>;
   readonly onThreadPool: OnThreadPool;
 }
 
@@ -108,7 +112,7 @@ export interface Features {
  */
 export function createFeatures(
   kernel: Pick<CoordinatorKernel, 'createFeature'>,
-  { propose, accessCheck, transport, leaderHints, ownUrl, onThreadPool }: FeatureHost,
+  { propose, accessCheck, transport, leaderHints, ownUrl, origins, onThreadPool }: FeatureHost,
   options: FeatureOptions,
 ): Features {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
@@ -209,6 +213,11 @@ export function createFeatures(
     directory,
     security,
   });
+  const sso = kernel.createFeature('sso', ssoFeature, {
+    propose,
+    proxy: notify?.proxy,
+    consoleOrigins: () => origins?.known() ?? [],
+  });
   const discovery = kernel.createFeature('discovery', discoveryFeature, {
     settings: options.discovery,
     address,
@@ -266,6 +275,7 @@ export function createFeatures(
     definitions,
     jobFiles,
     access,
+    sso,
     discovery,
     peers,
     backup,

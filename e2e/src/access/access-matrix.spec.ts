@@ -6,9 +6,9 @@ import { Authority, until } from '../index.js';
 // The expected permissions, written independently of the coordinator's own table. A new RPC or route is expected to be
 // denied to every caller until it is listed here.
 const names = (text: string): string[] => text.trim().split(/\s+/);
-const PUBLIC = names('health readiness openapi logOut');
+const PUBLIC = names('health readiness openapi logOut listSignInProviders beginSignIn finishSignIn');
 const OF_NO_QUEUE = names(
-  'logIn getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes getWorkdays listWorkdays',
+  'logIn signOut getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes getWorkdays listWorkdays',
 );
 const READER = [
   ...OF_NO_QUEUE,
@@ -36,12 +36,13 @@ const OPERATOR = [
   getAccessReport listAudit setNotification deleteNotification testNotification redriveNotification`),
   ...names('setSecret deleteSecret'),
 ];
-const WORKER = names('getCaller checkFence session heartbeat pushLogs uploadAttemptValue downloadAttemptValue');
+const WORKER = names('getCaller signOut checkFence session heartbeat pushLogs uploadAttemptValue downloadAttemptValue');
 const ADMIN = [
   'rekeySecrets',
   ...OPERATOR,
   ...WORKER,
   ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),
+  ...names('setSso getSso listSessions revokeSessions'),
   'setBacklogBudget',
   'resetTime',
   'downloadBundle',
@@ -71,7 +72,7 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
       responses.push(text);
       expect(`${endpoint.name} ${status}`).not.toMatch(/ (INTERNAL|UNKNOWN|500)$/);
       if (['UNAUTHENTICATED', '401', 'PERMISSION_DENIED', '403'].includes(status)) {
-        expect(['UNAUTHENTICATED', '401'].includes(status)).toBe(/^TOKEN_|^UNIDENTIFIED/.test(reason));
+        expect(['UNAUTHENTICATED', '401'].includes(status)).toBe(/^TOKEN_|^UNIDENTIFIED|^IDENTITY_/.test(reason));
         refused.push({ method: endpoint.name, reason });
       } else if (endpoint.name === 'submitStream' && text.includes('WRONG_QUEUE'))
         refused.push({ method: endpoint.name, reason: 'WRONG_QUEUE' });
@@ -79,7 +80,9 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     }
     await until('all refusals in the file', () => closed.refusals().length >= before + refused.length || undefined);
     expect(closed.refusals().slice(before)).toMatchObject(refused);
-    const reasons = new Set(refused.filter(({ method }) => method !== 'bootstrapToken').map(({ reason }) => reason));
+    // These two methods ask for another proof than an access token, and none is given here.
+    const ofTokens = refused.filter(({ method }) => !['bootstrapToken', 'exchangeToken'].includes(method));
+    const reasons = new Set(ofTokens.map(({ reason }) => reason));
     return { passed, reasons, leaks: responses.join().includes(CONFIDENTIAL), refused };
   }
   const only = (passed: readonly string[], ...reasons: string[]) => ({

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Authority } from './authority.js';
 import type { TlsFiles } from './authority.js';
 import { LocalCluster } from './cluster.js';
+import { freePorts } from './ports.js';
 import { METHODS, RawCaller } from './raw-caller.js';
 
 /**
@@ -26,6 +27,12 @@ const METHODS_OF_ROUTES: Readonly<Record<string, string>> = {
   downloadScheduleValue: 'downloadValue',
 };
 
+/** These replace the examples that would open the cluster, or make it call another host. */
+const HARMLESS_BODIES: Readonly<Record<string, object>> = {
+  setAccess: { access: 'tokens' },
+  setSso: { disable: true },
+};
+
 interface Operation {
   readonly operationId: string;
   readonly requestBody?: { readonly content: Record<string, { readonly example: unknown }> };
@@ -35,21 +42,22 @@ interface Operation {
  * Starts one coordinator that requires TLS and tokens, and lists all its endpoints from the protos and the OpenAPI
  * document.
  */
-export async function closedCluster() {
+export async function closedCluster({ hasTokenListener = false } = {}) {
   const authority = await Authority.create();
   await authority.issue('coordinator', 'c1');
   const security = await authority.issue('client', 'ann');
+  const tokenAddress = `127.0.0.1:${(await freePorts(1))[0]}`;
   const cluster = await LocalCluster.start({
     coordinators: 1,
     agents: 0,
     security,
     needsTokens: true,
-    argsOf: (id) => authority.flagsOf(id),
+    argsOf: (id) => [...authority.flagsOf(id), ...(hasTokenListener ? ['--token-listen', tokenAddress] : [])],
   });
   const callers: RawCaller[] = [];
-  const callerWith = (files: TlsFiles): RawCaller => {
+  const callerWith = (files: Partial<TlsFiles>, address = cluster.addressOf('c1')): RawCaller => {
     const port = Number(new URL(cluster.httpOf('c1')).port);
-    const caller = new RawCaller(cluster.addressOf('c1'), port, { ...files, tlsCaFile: security.tlsCaFile });
+    const caller = new RawCaller(address, port, { ...files, tlsCaFile: security.tlsCaFile });
     callers.push(caller);
     return caller;
   };
@@ -66,6 +74,8 @@ export async function closedCluster() {
     authority,
     ann,
     callerWith,
+    /** The address of `--token-listen`. */
+    tokenAddress,
     endpoints: endpointsOf(paths, jobId),
     /** Returns the entries of the coordinator's `refusals.log`. */
     refusals: () =>
@@ -128,7 +138,7 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([verb, { operationId, requestBody }]) => {
       const name = METHODS_OF_ROUTES[operationId] ?? operationId;
-      const example = name === 'setAccess' ? { access: 'tokens' } : requestBody?.content['application/json']?.example;
+      const example = HARMLESS_BODIES[name] ?? requestBody?.content['application/json']?.example;
       const filled =
         path.replace(/\{(\w+)\}/g, (_all, id: string) => ids[id] ?? '') +
         (name === 'checkFence' ? '?fencingToken=1' : '');

@@ -31,9 +31,11 @@ export class RawCaller {
   constructor(
     address: string,
     private readonly httpPort: number,
-    files: TlsFiles,
+    files: Partial<TlsFiles>,
   ) {
-    const [ca, key, cert] = [files.tlsCaFile, files.tlsKeyFile, files.tlsCertFile].map((file) => readFileSync(file));
+    const [ca, key, cert] = [files.tlsCaFile, files.tlsKeyFile, files.tlsCertFile].map((file) =>
+      file === undefined ? undefined : readFileSync(file),
+    );
     const { host } = parseAddress(address);
     const verify = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(host, peer) };
     this.client = new Client(address, credentials.createSsl(ca, key, cert, verify), {

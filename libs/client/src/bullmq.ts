@@ -10,6 +10,8 @@ import type { SynodClientOptions } from './index.js';
 export interface UseSynodOptions extends SynodClientOptions {
   /** A token with the role `worker`, for each `Worker`. Defaults to `SYNOD_WORKER_TOKEN`, or else to `token`. */
   readonly workerToken?: string | undefined;
+  /** A file with an OpenID Connect token whose rule gives the role `worker`, in place of `workerToken`. */
+  readonly workerIdentityTokenFile?: string | undefined;
   /**
    * Lets the cluster assign short jobs in advance, as for a `SynodWorker`. A job may then start before the previous
    * job's `completed` event. Defaults to false.

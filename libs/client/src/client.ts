@@ -19,7 +19,7 @@ import {
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { AccessClient } from './admin/access.js';
-import { addressesOr, tokenOr, warnOfSingleAddress } from './connection/addresses.js';
+import { addressesOr, warnOfSingleAddress } from './connection/addresses.js';
 import { Bundles } from './submit/bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './connection/calls.js';
 import { Channels, type ClientSecurity } from './connection/channels.js';
@@ -97,6 +97,9 @@ import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } 
 import { JobWaits, type WaitOptions } from './waiting/wait.js';
 import { watch } from './waiting/watch.js';
 import { getWorker, listWorkers, setWorkerScheduling, type WorkerSchedulingChange } from './admin/workers.js';
+import { credentialsOf, type Credentials } from './sso/credentials.js';
+import type { Identity } from './sso/identity-session.js';
+import { SsoClient } from './sso/sso-client.js';
 import { warningsField } from './convert/warnings.js';
 import { submitResultOf, submitResultsOf, type SubmitResult } from './submit/submit-results.js';
 
@@ -110,6 +113,11 @@ export interface SynodClientOptions {
   readonly security?: ClientSecurity;
   /** The access token. Defaults to the environment variable `SYNOD_TOKEN`. An empty string sends no token. */
   readonly token?: string | undefined;
+  /**
+   * A file with an OpenID Connect token, such as that of a Kubernetes service account. Without a `token`, the client signs
+   * in with it, and keeps its session renewed. Defaults to the environment variable `SYNOD_IDENTITY_TOKEN_FILE`.
+   */
+  readonly identityTokenFile?: string | undefined;
   /** The total time allowed for one call, including retries. Defaults to 30,000. */
   readonly deadlineMs?: number;
   /**
@@ -140,6 +148,8 @@ export interface SynodClientModules {
    * doesn't cause timeouts and extra retries.
    */
   readonly minTryMs?: number | undefined;
+  /** The command line's own source of identity tokens. */
+  readonly identity?: Identity | undefined;
 }
 
 export interface SubmitOptions extends CallOptions {
@@ -235,6 +245,7 @@ export class SynodClient {
   readonly bundles: Bundles;
   private readonly calls: Calls;
   private readonly waits: JobWaits;
+  private readonly credentials: Credentials;
   private readonly singleJobs: SingleJobs;
   private readonly sendTurns = new ConcurrencyLimiter(MAX_CONCURRENT_SENDS);
   /** Manages queue settings, and reports job counts per queue. */
@@ -245,18 +256,25 @@ export class SynodClient {
   readonly notifications: Notifications;
   /** Manages access tokens and reads the audit log. */
   readonly access: AccessClient;
+  /** Single sign-on: providers, their rules, and sessions. */
+  readonly sso: SsoClient;
   private readonly submittedBy: string;
   private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
 
   constructor(options?: SynodClientOptions);
   /** @internal */
   constructor(options: SynodClientOptions, modules?: SynodClientModules);
-  constructor(options: SynodClientOptions = {}, { time = systemTime, channels, minTryMs }: SynodClientModules = {}) {
+  constructor(
+    options: SynodClientOptions = {},
+    { time = systemTime, channels, minTryMs, identity }: SynodClientModules = {},
+  ) {
     warnOfSingleAddress(options);
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
+    const addresses = channels?.addresses ?? addressesOr(options.addresses);
+    this.credentials = credentialsOf(addresses, options, identity);
     this.calls = new Calls(
-      channels ?? new Channels(addressesOr(options.addresses), { ...options.security, token: tokenOr(options.token) }),
+      channels ?? new Channels(addresses, this.credentials.security),
       {
         deadlineMs,
         connectDeadlineMs: options.connectDeadlineMs ?? deadlineMs,
@@ -277,6 +295,7 @@ export class SynodClient {
     this.notifications = new Notifications(this.calls);
     this.queues = new QueuesClient(this.calls);
     this.access = new AccessClient(this.calls);
+    this.sso = new SsoClient(this.calls);
   }
 
   /**
@@ -850,6 +869,7 @@ export class SynodClient {
     this.waits.close();
     this.singleJobs.close();
     this.calls.channels.close();
+    this.credentials.release();
   }
 }
 

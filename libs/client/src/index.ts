@@ -86,7 +86,13 @@ export type {
   MailboxMessage,
   MemberRemoval,
   MemberRole,
+  NewSession,
   NewToken,
+  PendingSignIn,
+  SignInOutcome,
+  SignInProvider,
+  SsoProvider,
+  SsoRule,
   NotKept,
   NotificationChange,
   Output,
@@ -238,6 +244,11 @@ export type { SynodWorkerOptions } from './worker/worker.js';
 export type { QueuesClient } from './admin/queues.js';
 export type { JobChange } from './jobs/change-job.js';
 export type { AccessClient } from './admin/access.js';
+export type { SsoClient } from './sso/sso-client.js';
+/** @internal */
+export { readIdentityToken } from './sso/credentials.js';
+/** @internal */
+export type { Identity, KeptSession } from './sso/identity-session.js';
 export type { SendOptions } from './jobs/messages.js';
 export type { SignalOptions } from './jobs/signals.js';
 export { waitForRun, waitForSignal, workflow } from './specs/workflow.js';

@@ -185,6 +185,13 @@ export {
   tokenIdFromWire,
   tokenToWire,
 } from './cluster/access.js';
+export {
+  isPlainLoopback,
+  isProviderUrl,
+  revokeSessionsFromWire,
+  setSsoFromWire,
+  ssoProviderToWire,
+} from './cluster/sso.js';
 export type { AuditQuery, TokenRequest } from './cluster/access.js';
 export { jobLinesFromWire } from './jobs/job-lines.js';
 export type { LinesQuery, StreamName } from './jobs/job-lines.js';

@@ -48,6 +48,7 @@ export type { JobEvent } from './model/commands/events.js';
 export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
+  SSO_LEVEL,
   ASSIGN_ON_SUBMISSION_LEVEL,
   JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
@@ -339,7 +340,15 @@ export type { WorkerNeeds } from './features/placement/worker-fit.js';
 export type { AccessView } from './features/access/access-view.js';
 export type { AuditRecord, AuditSubject } from './model/records/cluster/audit.js';
 export { coversQueue, tokenState } from './model/records/cluster/tokens.js';
-export type { AccessMode, CommandCaller, NewToken, TokenRecord, TokenRole } from './model/records/cluster/tokens.js';
+export type {
+  AccessMode,
+  CommandCaller,
+  NewToken,
+  SignIn,
+  TokenRecord,
+  TokenRole,
+} from './model/records/cluster/tokens.js';
+export type { SsoProvider, SsoProviderRecord, SsoRule } from './model/records/cluster/sso.js';
 export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/records/workers/constraints.js';
 export type { InnerSpec, Step, WorkflowTask } from './model/records/jobs/job.js';
 export type { DayUser, HeldStep, Outdated } from './features/outdated-runs/outdated.js';

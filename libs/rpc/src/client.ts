@@ -34,6 +34,7 @@ import type { RpcSecurity } from './security.js';
 import { toRpcError } from './status-details.js';
 import { strictWhenNeeded } from './strict-calls.js';
 import { limitTcpConnect } from './tcp-connect-limit.js';
+import { withTokenFrom } from './token-source.js';
 
 export interface ConnectOptions {
   /**
@@ -94,6 +95,7 @@ export function connect<C extends Client>(
   const interceptors = [
     ...(key ? [key.interceptor] : []),
     ...(security.token ? [withToken(security.token)] : []),
+    ...(security.tokenSource ? [withTokenFrom(security.tokenSource)] : []),
     limitWaitForConnection(() => client.getChannel().getTarget()),
   ];
   const limited = new HandshakeLimitedCredentials(channelCredentials(address, security));

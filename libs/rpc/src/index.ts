@@ -27,6 +27,7 @@ export {
 export { invitesCallers, LEADER_HEALTH_NAME } from './leader-probe.js';
 export { LeaderSeeker } from './leader-seeker.js';
 export { callOnOwnConnection } from './own-connection.js';
+export type { TokenSource } from './token-source.js';
 export { plainSettingsOf } from './plain-settings.js';
 export type { PlainSettings } from './plain-settings.js';
 export {

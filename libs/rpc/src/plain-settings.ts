@@ -22,15 +22,14 @@ interface PlainTls {
   readonly strict: boolean;
 }
 
-/** Returns a function that gives the settings with the latest TLS files. Throws the same errors as `connect`. */
+/** Returns a function that gives the settings with the latest TLS files and token. Throws the same errors as `connect`. */
 export function plainSettingsOf(allAddresses: readonly string[], security: RpcSecurity): () => PlainSettings {
   const files = usesTls(security) ? tlsFilesOf(security) : undefined;
   const addresses = allAddresses.filter((address) => mayCall(address, files !== undefined || security.insecure));
-  const headers = {
-    ...clusterKeyIn(security)?.headers,
-    ...(security.token ? { authorization: `Bearer ${security.token.trim()}` } : {}),
-  };
+  const keyHeaders = clusterKeyIn(security)?.headers;
   return () => {
+    const token = security.token || security.tokenSource?.latest;
+    const headers = { ...keyHeaders, ...(token ? { authorization: `Bearer ${token.trim()}` } : {}) };
     if (files === undefined) return { addresses, headers, tls: undefined };
     const { ca, cert, key } = files.material;
     const strict = security.allowUnidentified !== true && needsServerIdentity(files.material);

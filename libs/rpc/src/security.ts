@@ -5,6 +5,7 @@ import { RpcSetupError } from './rpc-error.js';
 import { checkServer } from './server-identity.js';
 import { incomplete, tlsFilesOf } from './tls-files.js';
 import type { TlsFiles, TlsMaterial } from './tls-files.js';
+import type { TokenSource } from './token-source.js';
 
 /**
  * The security settings for all servers and outgoing connections. Setting any TLS file enables TLS. A server that has a
@@ -34,20 +35,30 @@ export interface RpcSecurity {
   readonly allowUnidentified?: boolean | undefined;
   /** The bearer token that a user or program sends with each call. */
   readonly token?: string | undefined;
+  /** Provides the token, if there is no fixed one. */
+  readonly tokenSource?: TokenSource | undefined;
 }
 
 /**
  * Returns the credentials for a server at this address. Throws `insecureAddress` if the address needs TLS and none is
  * configured, or a TLS error if the TLS files are incomplete or unusable.
  */
-export function serverCredentials(address: string, security: RpcSecurity): ServerCredentials {
+export function serverCredentials(
+  address: string,
+  security: RpcSecurity,
+  asksForCertificates = true,
+): ServerCredentials {
   if (!usesTls(security)) {
     refuseInsecure(address, security, 'serve');
     return ServerCredentials.createInsecure();
   }
   return new RenewedServerCredentials(serverFiles(security), (material) => {
     const { cert, key, ca } = servedBy(material);
-    return ServerCredentials.createSsl(ca ?? null, [{ cert_chain: cert, private_key: key }], ca !== undefined);
+    return ServerCredentials.createSsl(
+      ca ?? null,
+      [{ cert_chain: cert, private_key: key }],
+      asksForCertificates && ca !== undefined,
+    );
   });
 }
 

@@ -46,6 +46,8 @@ export interface RpcServerOptions {
   readonly handshakeRefused?: HandshakeRefused;
   /** Whether to serve gRPC reflection, which gives the schema to tools such as grpcurl. Default true. */
   readonly reflection?: boolean;
+  /** Whether a server with a CA file demands client certificates. Default true. */
+  readonly asksForCertificates?: boolean;
 }
 
 export interface RpcServer {
@@ -128,7 +130,7 @@ class GrpcServer implements RpcServer {
       throw new RpcSetupError({ code: 'serverStopped' }, 'The server was stopped: create a new one.');
     }
     const { host, port } = parseAddress(address);
-    const credentials = serverCredentials(address, this.#options.security);
+    const credentials = serverCredentials(address, this.#options.security, this.#options.asksForCertificates);
     const bindHost = await bindHostFor(host);
     const bound = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync(formatAddress({ host: bindHost, port }), credentials, (error, boundPort) => {

@@ -297,6 +297,19 @@ export const TOKEN_MAX_QUEUES = 100;
 /** The maximum lifetime of an access token: ten years. */
 export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
 
+export const SSO_MAX_PROVIDERS = 20;
+/** The most rules of all providers together. */
+export const SSO_MAX_RULES = 500;
+export const SSO_MAX_RULE_CLAIMS = 20;
+/** The size of all providers and rules together, as JSON. They are one record of the state. */
+export const SSO_MAX_BYTES = 512 * 1024;
+export const SESSION_TTL_DEFAULT_MS = 12 * 3_600_000;
+export const SESSION_TTL_MAX_MS = 30 * 86_400_000;
+/** Enough for an OpenID Connect token with a thousand groups. */
+export const IDENTITY_TOKEN_MAX_BYTES = 64 * 1024;
+/** What responses show in place of a provider's client secret. */
+export const HIDDEN_CLIENT_SECRET = '(hidden)';
+
 /** A task may refer to at most this many secrets, and may mark at most this many variables or headers as secret. */
 export const SECRETS_MAX = 64;
 export const SECRET_NAME_MAX_CHARACTERS = 128;

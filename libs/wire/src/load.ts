@@ -17,6 +17,7 @@ import type { ProtoGrpcType as QueueTypes } from './generated/queue_service.js';
 import type { ProtoGrpcType as RegistryTypes } from './generated/registry_service.js';
 import type { ProtoGrpcType as ScheduleTypes } from './generated/schedule_service.js';
 import type { ProtoGrpcType as SecretTypes } from './generated/secret_service.js';
+import type { ProtoGrpcType as SsoTypes } from './generated/sso_service.js';
 import type { ProtoGrpcType as StatusTypes } from './generated/status.js';
 import type { ProtoGrpcType as ValueTypes } from './generated/value_service.js';
 import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js';
@@ -35,6 +36,7 @@ type SynodTypes = JobTypes['synod']['v1'] &
   RegistryTypes['synod']['v1'] &
   ScheduleTypes['synod']['v1'] &
   SecretTypes['synod']['v1'] &
+  SsoTypes['synod']['v1'] &
   WorkerTypes['synod']['v1'] &
   ClusterTypes['synod']['v1'];
 type RpcTypes = StatusTypes['google']['rpc'] & ErrorDetailTypes['google']['rpc'];

@@ -8,6 +8,8 @@ import { toYaml } from '../output/json.js';
 export const CONTEXT_NAME = { pattern: /^\w[\w.-]{0,63}$/, patternText: 'up to 64 letters, digits and . _ -' };
 
 const ENDING = '.yaml';
+/** Marks a context whose token is a session. It is a comment, because earlier versions refuse unknown keys. */
+const SESSION_MARK = '# The token is a session of single sign-on.\n';
 
 /**
  * The saved connections ("contexts") to the clusters that the user has logged in to. Each context is a file in the same
@@ -44,9 +46,14 @@ export class Contexts {
     throw new CliError('contextUnknown', `no context ${name}: ${known}`, EXIT.notFound);
   }
 
-  async save(name: string, options: object): Promise<void> {
+  isSession(name: string): boolean {
+    return readFileSync(this.fileOf(name), 'utf8').startsWith(SESSION_MARK);
+  }
+
+  async save(name: string, options: object, { isSession = false } = {}): Promise<void> {
     mkdirSync(this.at(''), { recursive: true, mode: 0o700 });
-    await writeAtomically(this.at(name + ENDING), [Buffer.from(toYaml(options))], 'the context');
+    const text = (isSession ? SESSION_MARK : '') + toYaml(options);
+    await writeAtomically(this.at(name + ENDING), [Buffer.from(text)], 'the context');
   }
 
   async use(name: string): Promise<void> {

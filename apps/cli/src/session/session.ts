@@ -1,6 +1,7 @@
 import { hostname, userInfo } from 'node:os';
 import { SynodClient, type UnavailableNotice } from '@synod/client';
 import {
+  addFlags,
   CONFIG_OPTIONS,
   option,
   optionName,
@@ -8,9 +9,9 @@ import {
   resolveFlags,
   rpcSecurity,
   SECURITY_OPTIONS,
+  UsageCommand,
   UsageError,
   type ResolvedOptions,
-  type UsageCommand,
 } from '@synod/config';
 import { EXIT } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
@@ -19,6 +20,7 @@ import { painter, type Paint } from '../output/colours.js';
 import { toJson, toYaml } from '../output/json.js';
 import { ProgressBar } from '../output/progress.js';
 import { renderTable, type Column } from '../output/table.js';
+import { programIdentity } from '../sso/program-identity.js';
 import { printable } from '../text/printable.js';
 import { CONTEXT_NAME, Contexts } from './contexts.js';
 
@@ -42,6 +44,17 @@ export const GLOBAL_OPTIONS = {
       'Access token. Other users on this host can see flags, so prefer the environment variable or `synod login`',
     valueName: 'token',
     secret: true,
+    group: 'Security',
+  }),
+  identityTokenFile: option.string({
+    summary: 'File with an OpenID Connect token to sign in with, such as that of a Kubernetes service account',
+    valueName: 'file',
+    group: 'Security',
+  }),
+  identityAudience: option.string({
+    summary: 'Audience of the identity token that is requested in GitHub Actions',
+    valueName: 'audience',
+    default: 'synod',
     group: 'Security',
   }),
   output: option.choice({
@@ -95,7 +108,8 @@ export class CliSession {
     // Use the saved login only if every address that this command will call is one of that login's addresses. Otherwise
     // the saved token could be sent to a different cluster.
     const known = [saved.get('address')?.value].flat();
-    if (merged.address.every((address) => known.includes(address))) return { ...merged, context: name };
+    const token = plain.identityTokenFile === undefined ? merged.token : plain.token;
+    if (merged.address.every((address) => known.includes(address))) return { ...merged, token, context: name };
     if (plain.context === undefined) return plain;
     const message = `the context ${name} is for ${known.join(',')}, not ${merged.address.join(',')}: leave out --address and SYNOD_ADDRESS, or --context`;
     throw new UsageError({ code: 'invalidCombination', option: '--context' }, message);
@@ -110,6 +124,14 @@ export class CliSession {
     this.resolved = { ...this.globals, token };
     this.opened?.close();
     this.opened = undefined;
+  }
+
+  /** Uses only this context's connection and token for all further calls, whatever flags and variables say. */
+  useContext(name: string): void {
+    const file = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
+    const withoutFlags = new UsageCommand('synod');
+    addFlags(withoutFlags, GLOBAL_OPTIONS);
+    this.resolved = { ...resolveFlags(withoutFlags, GLOBAL_OPTIONS, { env: {}, file }), output: this.globals.output };
   }
 
   /** Whether the output format is JSON or YAML instead of a table. */
@@ -152,7 +174,7 @@ export class CliSession {
         connectDeadlineMs: CONNECT_DEADLINE_MS,
         onUnavailable: (notice) => this.reportOutage(notice),
       },
-      { minTryMs: this.io.minTryMs },
+      { minTryMs: this.io.minTryMs, identity: programIdentity(this.io.env, this.globals) },
     );
     return this.opened;
   }

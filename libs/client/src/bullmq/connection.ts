@@ -3,6 +3,7 @@ import { ActiveJobs } from './worker/active-job.js';
 
 export interface ConnectionOptions extends SynodClientOptions {
   readonly workerToken?: string | undefined;
+  readonly workerIdentityTokenFile?: string | undefined;
   readonly prefetch?: boolean | undefined;
 }
 

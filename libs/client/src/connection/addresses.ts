@@ -21,8 +21,3 @@ export function warnOfSingleAddress(options: object): void {
   if (!('address' in options) || 'addresses' in options) return;
   warnOnce('SYNOD_OPTION_IGNORED', 'address', "the option `address` is ignored: write `addresses: ['host:port']`");
 }
-
-/** Returns `given` if set, else the value of `SYNOD_TOKEN`. */
-export function tokenOr(given: string | undefined): string | undefined {
-  return given ?? process.env['SYNOD_TOKEN'];
-}

@@ -5,6 +5,7 @@ import {
   invitesCallers,
   LeaderSeeker,
   TransferConnections,
+  type RpcSecurity,
 } from '@synod/rpc';
 import {
   services,
@@ -18,6 +19,7 @@ import {
   type QueueServiceClient,
   type ScheduleServiceClient,
   type SecretServiceClient,
+  type SsoServiceClient,
   type ValueServiceClient,
   type WireGetJobLogsRequestInput,
   type WireLeaderHint,
@@ -59,6 +61,7 @@ export interface Coordinator {
   readonly placement: PlacementServiceClient;
   readonly schedules: ScheduleServiceClient;
   readonly secrets: SecretServiceClient;
+  readonly sso: SsoServiceClient;
   /** The value service on the shared connection. Transfers use {@link Channels.startTransfer} instead. */
   readonly values: ValueServiceClient;
 }
@@ -101,7 +104,7 @@ export class Channels {
 
   constructor(
     readonly addresses: readonly string[],
-    private readonly security: ClientSecurity & { readonly token?: string | undefined },
+    private readonly security: Partial<RpcSecurity>,
   ) {
     if (addresses.length === 0)
       throw clientError('invalidArgument', 'give the address of one coordinator at least, such as 127.0.0.1:7401');
@@ -207,6 +210,9 @@ export class Channels {
       },
       get secrets() {
         return clientOf('SecretService');
+      },
+      get sso() {
+        return clientOf('SsoService');
       },
       get values() {
         return clientOf('ValueService');

@@ -79,6 +79,8 @@ export type {
   RetryPolicy,
   ShowPlacementQuery,
   SimulatePlacementQuery,
+  SsoProvider,
+  SsoRule,
   StatsQuery,
   StatusRange,
   StepSpec,
@@ -116,6 +118,10 @@ export interface AccessToken {
   readonly createdBy: string;
   /** When the token expires, in Unix milliseconds. Unset if the token is valid until it is revoked. */
   readonly expiresAtMs: number | undefined;
+  /** For a session of single sign-on, the name of its provider. */
+  readonly provider?: string | undefined;
+  /** For a session of single sign-on, the claim `sub` of the person or program. */
+  readonly subject?: string | undefined;
 }
 
 /** One run of a job on one worker. */
@@ -1845,6 +1851,43 @@ export interface StepStatus {
   readonly awaitedRun?: AwaitedRun | undefined;
   /** True if a retry has marked the step as succeeded without running it. */
   readonly markedSucceeded?: boolean | undefined;
+}
+
+/** A session that has just started or been renewed. */
+export interface NewSession {
+  /** The session's secret, which is used like that of any access token. */
+  readonly token: string;
+  readonly id: string;
+  /** How long the session lasts from now on. */
+  readonly ttlMs: number;
+}
+
+/** A sign-in that waits for the person. */
+export interface PendingSignIn {
+  /** The provider's page that the person must open. */
+  readonly url: string;
+  /** The sign-in's state, for FinishSignIn. Keep it secret. */
+  readonly handle: string;
+  /** In the device flow, the code that the person confirms on that page. */
+  readonly userCode: string;
+  /** In the device flow, how long to wait before each call of FinishSignIn. */
+  readonly pollIntervalMs: number;
+}
+
+/** The outcome of a sign-in. */
+export interface SignInOutcome {
+  /** Unset while a device flow still waits for the person. */
+  readonly session: NewSession | undefined;
+  /** True if the provider asks for 5 seconds more between the calls. */
+  readonly slowDown: boolean;
+}
+
+/** What anyone may know about a provider. */
+export interface SignInProvider {
+  readonly name: string;
+  readonly issuer: string;
+  /** False if the provider only issues tokens to programs, and has no page on which people sign in. */
+  readonly forPeople: boolean;
 }
 
 /**

@@ -1030,6 +1030,60 @@ export interface SimulatePlacementQuery {
   readonly placementOptions?: PlacementOptions;
 }
 
+/** An OpenID Connect provider, and what its tokens are good for. */
+export interface SsoProvider {
+  /** The name that people see: up to 64 letters, digits and the characters . _ -. */
+  readonly name: string;
+  /** The claim `iss` of its tokens. It is an HTTPS URL, or an HTTP URL on loopback. */
+  readonly issuer: string;
+  /**
+   * The value that the claim `aud` must have or contain. For people, it is also Synod's client id at the
+   * provider.
+   */
+  readonly audience: string;
+  /** The first rule that matches a token decides. A token that matches none is refused. */
+  readonly rules: readonly SsoRule[];
+  /**
+   * Synod's client secret, if the provider demands one. Responses hide it, and the hidden form keeps the present
+   * secret.
+   */
+  readonly clientSecret?: string;
+  /**
+   * The scopes that a person's sign-in asks for, besides `openid`. The default is `profile` and `email`, and also
+   * `groups` if the provider offers that.
+   */
+  readonly scopes?: readonly string[];
+  /** The PEM certificates of the authorities to trust for the provider, in place of the public ones. */
+  readonly ca?: string;
+  /** The URL of the provider's keys. If set, its discovery document is not read, and only programs can sign in. */
+  readonly jwksUri?: string;
+  /**
+   * The provider's public keys, as a JSON Web Key Set. If set, the provider is never called, and only programs
+   * can sign in.
+   */
+  readonly jwks?: string;
+  /**
+   * If true, the keys are those of the Kubernetes cluster that the coordinators run in. They read them from its
+   * API server, with their own service account. Only programs can sign in.
+   */
+  readonly inCluster?: boolean;
+}
+
+/** Gives a role to the tokens that have certain claims. */
+export interface SsoRule {
+  /**
+   * Each claim must equal its value, or be a list that contains it. A name that begins with `/` is a JSON Pointer
+   * to a nested claim. A rule that names `email` matches only if `emailVerified` is true.
+   */
+  readonly claims: Readonly<Record<string, string>>;
+  readonly role: TokenRole;
+  /** The queues that the session is restricted to. Give either these or `allQueues`. */
+  readonly queues?: readonly string[];
+  readonly allQueues?: boolean;
+  /** How long a session lasts, from 1 second to 30 days. The default (0) is 12 hours. */
+  readonly ttlMs?: number;
+}
+
 /** Selects the period and queue for job statistics. */
 export interface StatsQuery {
   /** The start of the period, in Unix milliseconds, at most 24 hours ago. Defaults to one hour ago. */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { CAPACITY_MAX } from '@synod/wire';
-import { addressesOr, tokenOr, warnOfSingleAddress } from '../connection/addresses.js';
+import { addressesOr, warnOfSingleAddress } from '../connection/addresses.js';
 import { callGuarded } from '../callbacks.js';
 import type { ClientSecurity } from '../connection/channels.js';
 import { clientError, invalidOption, type SynodClientError } from '../errors.js';
@@ -19,6 +19,7 @@ import { ProcessHooks } from './core/process-hooks.js';
 import { Session, type SessionOptions } from './core/session.js';
 import { handlersByName, type WorkerHandlers } from './handlers/handlers.js';
 import { workerSafeguards, type SafeguardName } from './safeguards/all.js';
+import { credentialsOf, type Credentials } from '../sso/credentials.js';
 import { checked } from '../convert/checks.js';
 
 const DEFAULT_CAPACITY = 10;
@@ -30,6 +31,8 @@ export interface SynodWorkerOptions {
   readonly security?: ClientSecurity;
   /** A token with the role `worker`, if the cluster requires tokens. Defaults to the variable `SYNOD_TOKEN`. */
   readonly token?: string | undefined;
+  /** A file with an OpenID Connect token to sign in with, as for {@link SynodClient}. Its rule must give the role `worker`. */
+  readonly identityTokenFile?: string | undefined;
   /**
    * The worker's id, which must be unique in the cluster. If two processes use the same id, the older worker stops.
    * Defaults to the host name with a random suffix.
@@ -87,6 +90,7 @@ export class SynodWorker {
   private isStopping = false;
   private resolveStopped: () => void = () => undefined;
   private rejectStopped: (error: unknown) => void = () => undefined;
+  private readonly credentials: Credentials;
   private resolveStarted: () => void = () => undefined;
   private rejectStarted: (error: unknown) => void = () => undefined;
   private started: Promise<void> | undefined;
@@ -95,11 +99,13 @@ export class SynodWorker {
     warnOfSingleAddress(options);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
     this.hooks = new ProcessHooks(options.onStart, options.onStop);
+    const addresses = addressesOr(options.addresses);
+    this.credentials = credentialsOf(addresses, options);
     const sessionOptions: SessionOptions = {
       workerId: this.workerId,
       incarnation: Date.now(),
-      addresses: addressesOr(options.addresses),
-      security: { insecure: false, ...options.security, token: tokenOr(options.token) },
+      addresses,
+      security: this.credentials.security,
       capacity: options.capacity ?? DEFAULT_CAPACITY,
       prefetch: options.prefetch ?? false,
       labels: options.labels ?? {},
@@ -196,6 +202,7 @@ export class SynodWorker {
   /** `error` is undefined if `stop` was called. */
   private async finish(error: unknown): Promise<void> {
     this.isStopping = true;
+    this.credentials.release();
     await this.hooks.stop();
     this.rejectStarted(error ?? clientError('closed', 'the worker was stopped before a coordinator accepted it'));
     if (error === undefined) this.resolveStopped();

@@ -1,5 +1,5 @@
 import { tokenState } from '@synod/jobs';
-import type { AccessMode, AuditRecord, AuditSubject, NewToken, TokenRecord, TokenRole } from '@synod/jobs';
+import type { AccessMode, AuditRecord, AuditSubject, NewToken, TokenRecord } from '@synod/jobs';
 import { TOKEN_MAX_QUEUES, TOKEN_TTL_MAX_MS, ENUM_NAMES, writeAccessToken } from '@synod/wire';
 import type {
   WireAccessTokenInput,
@@ -19,7 +19,7 @@ import { Violations } from '../validation/violations.js';
 // all violations.
 
 export const accessModes = enumCodec(ENUM_NAMES.AccessMode);
-const tokenRoles = enumCodec(ENUM_NAMES.TokenRole);
+export const tokenRoles = enumCodec(ENUM_NAMES.TokenRole);
 const auditSubjects = enumCodec(ENUM_NAMES.AuditSubject);
 
 const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.@-]+$/, form: 'letters, digits and . _ @ -' };
@@ -38,15 +38,8 @@ export type TokenRequest = Omit<NewToken, 'tokenId' | 'hash'>;
 
 export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: number): TokenRequest {
   const violations = new Violations();
-  const role = tokenRoles.fromWire(request.role);
-  if (role === undefined) violations.add('', 'role', `must be one of ${Object.keys(ENUM_NAMES.TokenRole).join(', ')}`);
+  const { role, queues } = readGrant(request, '', violations);
   const name = violations.text('', 'name', request.name, NAME_RULE);
-  const queues = [...new Set(request.queues)].map((it) =>
-    violations.text('', 'queues', it, { ...QUEUE_RULE, required: true }),
-  );
-  if (queues.length > TOKEN_MAX_QUEUES) violations.add('', 'queues', `may be ${TOKEN_MAX_QUEUES} at most`);
-  if (queues.length > 0 && role === 'admin')
-    violations.add('', 'queues', 'cannot restrict an admin, who can create tokens: use the role operator');
   const ttlMs = violations.integer('', 'ttl_ms', Number(request.ttlMs), {
     min: 1_000,
     max: TOKEN_TTL_MAX_MS,
@@ -54,11 +47,29 @@ export function createTokenFromWire(request: WireCreateTokenRequest, nowMs: numb
   });
   violations.throwIfAny();
   return {
-    role: role as TokenRole,
-    name: name || String(role),
+    role,
+    name: name || role,
     queues,
     expiresAtMs: ttlMs === 0 ? undefined : nowMs + ttlMs,
   };
+}
+
+/** Reads the role and the queues of a token, or of a rule that gives out tokens. */
+export function readGrant(
+  wire: Pick<WireCreateTokenRequest, 'role' | 'queues'>,
+  prefix: string,
+  violations: Violations,
+): Pick<NewToken, 'role' | 'queues'> {
+  const role = tokenRoles.fromWire(wire.role);
+  if (role === undefined)
+    violations.add(prefix, 'role', `must be one of ${Object.keys(ENUM_NAMES.TokenRole).join(', ')}`);
+  const queues = [...new Set(wire.queues)].map((it) =>
+    violations.text(prefix, 'queues', it, { ...QUEUE_RULE, required: true }),
+  );
+  if (queues.length > TOKEN_MAX_QUEUES) violations.add(prefix, 'queues', `may be ${TOKEN_MAX_QUEUES} at most`);
+  if (queues.length > 0 && role === 'admin')
+    violations.add(prefix, 'queues', 'cannot restrict an admin, who can create tokens: use the role operator');
+  return { role: role ?? 'reader', queues };
 }
 
 /**
@@ -80,7 +91,8 @@ export function accessModeFromWire({ access }: WireSetAccessRequest): AccessMode
 }
 
 export function tokenToWire(token: TokenRecord, nowMs: number): WireAccessTokenInput {
-  return writeAccessToken({ ...token, id: token.tokenId, state: tokenState(token, nowMs) });
+  const { provider, subject } = token.signIn ?? {};
+  return writeAccessToken({ ...token, id: token.tokenId, state: tokenState(token, nowMs), provider, subject });
 }
 
 /** A filter for audit events. An empty or undefined field matches every event. */

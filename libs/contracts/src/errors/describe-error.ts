@@ -243,6 +243,26 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'notificationUnknown':
     case 'tooManyNotifications':
       return describeNotification(refusal);
+    case 'ssoRuleChanged':
+      return status('UNAVAILABLE', 'SSO_RULE_CHANGED', 'The rules of single sign-on have just changed: sign in again.');
+    case 'sessionEnded':
+      return status(
+        'UNAUTHENTICATED',
+        'SESSION_ENDED',
+        'This session was revoked, or is not for this issuer, subject and rule: start a new one.',
+      );
+    case 'sessionsUnknown':
+      return status(
+        'NOT_FOUND',
+        'SESSION_UNKNOWN',
+        'No session has this subject or name; `synod sso sessions` shows them.',
+      );
+    case 'tooManySessions':
+      return tooMany(
+        'TOO_MANY_SESSIONS',
+        refusal.limit,
+        `${refusal.perSubject ? 'This subject' : 'The cluster'} has ${refusal.limit} valid sessions, the limit: give the rule a shorter ttl, or end sessions with \`synod sso revoke\`.`,
+      );
     case 'held':
     case 'heldUntil':
       return describeHold(refusal);

@@ -216,6 +216,8 @@ export class StateRestore {
           return rows.timeResets.restore(number, value, (row) => requireRestored(this.state.timeResets.restore(row)));
         case 'x':
           return rows.access.restore(number, value, (row) => requireRestored(this.state.access.restoreMode(row)));
+        case 'xs':
+          return rows.sso.restore(number, value, (row) => requireRestored(this.state.access.restoreSso(row)));
         case 'y':
           return rows.tokens.restore(number, value, (row) => requireRestored(this.state.access.restoreToken(row)));
         default:

@@ -24,7 +24,7 @@ import { added, count } from '../record-declarations/cells.js';
 import { record } from '../record-declarations/records.js';
 import { writeOne } from '../record-declarations/shape.js';
 import type { ValueOf } from '../record-declarations/shape.js';
-import { ACCESS_ROWS, AccessTable, TOKEN_ROWS } from './tables/access-table.js';
+import { ACCESS_ROWS, AccessTable, SSO_ROWS, TOKEN_ROWS } from './tables/access-table.js';
 import { appliedRecord, definitionKey } from './records/cluster/definition.js';
 import { ActiveByQueue } from './tables/workers/active-by-queue.js';
 import { AUDIT_ROWS, AuditTable } from './tables/audit-table.js';
@@ -139,6 +139,7 @@ export class JobsState {
     workers: new RowTable(WORKER_ROWS, this.hash),
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
+    sso: new RowTable(SSO_ROWS, this.hash),
   };
   readonly jobRows: JobRows;
   private readonly allRows: readonly CheckpointedRows[];
@@ -170,7 +171,7 @@ export class JobsState {
   readonly members: MembersRow;
   readonly held: HoldRow;
   readonly deletions = new DeletionTable(this.rows.deletions, this.rows.purges);
-  readonly access = new AccessTable(this.rows.access, this.rows.tokens);
+  readonly access = new AccessTable(this.rows.access, this.rows.tokens, this.rows.sso);
   readonly deliveries = new DeliveryTable(this.rows.deliveries);
   readonly audit = new AuditTable(this.rows.audit);
   readonly applied = new KeyedRows(this.rows.applied, (applied) => definitionKey(applied));

@@ -8,6 +8,8 @@ import { neededFeatureLevel } from '../model/commands/commands.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
+import { renewSession, revokeSessions, startSession } from '../features/access/sessions.js';
+import { setSso } from '../features/access/set-sso.js';
 import { createToken, revokeToken, setAccess } from '../features/access/handlers.js';
 import { advanceTime } from './advance-time.js';
 import { assignJobs } from '../features/jobs/assign-jobs.js';
@@ -195,6 +197,14 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return setAccess(state, body);
     case 'createToken':
       return createToken(state, body, envelope);
+    case 'setSso':
+      return setSso(state, body);
+    case 'startSession':
+      return startSession(state, body, envelope);
+    case 'renewSession':
+      return renewSession(state, body);
+    case 'revokeSessions':
+      return revokeSessions(state, body);
     case 'revokeToken':
       return revokeToken(state, body);
     case 'noteRequest':

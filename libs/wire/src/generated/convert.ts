@@ -17,6 +17,7 @@ import type {
   WireBacklog,
   WireBackupStatus,
   WireBallot,
+  WireBeginSignInResponse,
   WireBundle,
   WireBundleInput,
   WireCalendarRow,
@@ -43,6 +44,7 @@ import type {
   WireExecTask,
   WireExecTaskInput,
   WireExplainJobResponse,
+  WireFinishSignInResponse,
   WireFiringDecision,
   WireFiringDecisionInput,
   WireGetAccessReportResponse,
@@ -95,6 +97,7 @@ import type {
   WireMemberValueStore,
   WireMount,
   WireMountInput,
+  WireNewSession,
   WireNodeInput,
   WireNotKept,
   WireNotification,
@@ -153,15 +156,21 @@ import type {
   WireSetAccessRequestInput,
   WireSetQueueRequestInput,
   WireSetScheduleRequestInput,
+  WireSetSsoRequestInput,
   WireSetWorkerSchedulingRequestInput,
   WireShowPlacementRequestInput,
   WireShowPlacementResponse,
+  WireSignInProvider,
   WireSignal,
   WireSignalInput,
   WireSignalJobResponse,
   WireSimulatePlacementRequestInput,
   WireSimulatePlacementResponse,
   WireSnapshotProgress,
+  WireSsoProvider,
+  WireSsoProviderInput,
+  WireSsoRule,
+  WireSsoRuleInput,
   WireStatsPoint,
   WireStatusRange,
   WireStatusRangeInput,
@@ -2838,6 +2847,8 @@ export interface ReadAccessToken {
   readonly createdAtMs: number;
   readonly createdBy: string;
   readonly expiresAtMs: number | undefined;
+  readonly provider: string | undefined;
+  readonly subject: string | undefined;
 }
 
 export function readAccessToken(wire: WireAccessToken): ReadAccessToken {
@@ -2850,6 +2861,8 @@ export function readAccessToken(wire: WireAccessToken): ReadAccessToken {
     createdAtMs: Number(wire.createdAtMs),
     createdBy: wire.createdBy,
     expiresAtMs: wire.expiresAtMs === undefined ? undefined : Number(wire.expiresAtMs),
+    provider: wire.provider,
+    subject: wire.subject,
   };
 }
 
@@ -3030,6 +3043,102 @@ export function readWorkdaysSpec(wire: WireWorkdaysSpec): ReadWorkdaysSpec {
     weekdays: wire.weekdays,
     except: wire.except,
     also: wire.also,
+  };
+}
+
+export interface ReadSsoProvider {
+  readonly name: string;
+  readonly issuer: string;
+  readonly audience: string;
+  readonly rules: readonly (ReadSsoRule)[];
+  readonly clientSecret?: string;
+  readonly scopes?: readonly (string)[];
+  readonly ca?: string;
+  readonly jwksUri?: string;
+  readonly jwks?: string;
+  readonly inCluster?: boolean;
+}
+
+export function readSsoProvider(wire: WireSsoProvider): ReadSsoProvider {
+  const read: Writable<ReadSsoProvider> = { name: wire.name, issuer: wire.issuer, audience: wire.audience, rules: wire.rules.map(readSsoRule) };
+  if (wire.clientSecret) read.clientSecret = wire.clientSecret;
+  if (wire.scopes.length > 0) read.scopes = wire.scopes;
+  if (wire.ca) read.ca = wire.ca;
+  if (wire.jwksUri) read.jwksUri = wire.jwksUri;
+  if (wire.jwks) read.jwks = wire.jwks;
+  if (wire.inCluster) read.inCluster = wire.inCluster;
+  return read;
+}
+
+export interface ReadSsoRule {
+  readonly claims: Readonly<Record<string, string>>;
+  readonly role: Word<'TokenRole'> | 'unknown';
+  readonly queues?: readonly (string)[];
+  readonly allQueues?: boolean;
+  readonly ttlMs?: number;
+}
+
+export function readSsoRule(wire: WireSsoRule): ReadSsoRule {
+  const read: Writable<ReadSsoRule> = { claims: wire.claims, role: TOKEN_ROLE[wire.role] ?? 'unknown' };
+  if (wire.queues.length > 0) read.queues = wire.queues;
+  if (wire.allQueues) read.allQueues = wire.allQueues;
+  if (wire.ttlMs !== '0') read.ttlMs = Number(wire.ttlMs);
+  return read;
+}
+
+export interface ReadSignInProvider {
+  readonly name: string;
+  readonly issuer: string;
+  readonly forPeople: boolean;
+}
+
+export function readSignInProvider(wire: WireSignInProvider): ReadSignInProvider {
+  return {
+    name: wire.name,
+    issuer: wire.issuer,
+    forPeople: wire.forPeople,
+  };
+}
+
+export interface ReadBeginSignInResponse {
+  readonly url: string;
+  readonly handle: string;
+  readonly userCode: string;
+  readonly pollIntervalMs: number;
+}
+
+export function readBeginSignInResponse(wire: WireBeginSignInResponse): ReadBeginSignInResponse {
+  return {
+    url: wire.url,
+    handle: wire.handle,
+    userCode: wire.userCode,
+    pollIntervalMs: wire.pollIntervalMs,
+  };
+}
+
+export interface ReadFinishSignInResponse {
+  readonly session: ReadNewSession | undefined;
+  readonly slowDown: boolean;
+}
+
+export function readFinishSignInResponse(wire: WireFinishSignInResponse): ReadFinishSignInResponse {
+  return {
+    session: wire.session ? readNewSession(wire.session) : undefined,
+    slowDown: wire.slowDown,
+  };
+}
+
+export interface ReadNewSession {
+  readonly token: string;
+  readonly id: string;
+  readonly ttlMs: number;
+}
+
+export function readNewSession(wire: WireNewSession): ReadNewSession {
+  return {
+    token: wire.token,
+    id: wire.id,
+    ttlMs: Number(wire.ttlMs),
   };
 }
 
@@ -4930,6 +5039,8 @@ export interface GivenAccessToken {
   readonly createdAtMs?: number | string | undefined;
   readonly createdBy?: string | undefined;
   readonly expiresAtMs?: number | string | undefined;
+  readonly provider?: string | undefined;
+  readonly subject?: string | undefined;
 }
 
 export function writeAccessToken(given: GivenAccessToken): WireAccessTokenInput {
@@ -4942,5 +5053,68 @@ export function writeAccessToken(given: GivenAccessToken): WireAccessTokenInput 
     createdAtMs: given.createdAtMs,
     createdBy: given.createdBy,
     expiresAtMs: given.expiresAtMs,
+    provider: given.provider,
+    subject: given.subject,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSetSsoRequest {
+  readonly providers?: readonly (GivenSsoProvider)[] | undefined;
+  readonly disable?: boolean | undefined;
+}
+
+export function writeSetSsoRequest(given: GivenSetSsoRequest): WireSetSsoRequestInput {
+  return {
+    providers: given.providers?.map(writeSsoProvider),
+    disable: given.disable,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSsoProvider {
+  readonly name?: string | undefined;
+  readonly issuer?: string | undefined;
+  readonly audience?: string | undefined;
+  readonly rules?: readonly (GivenSsoRule)[] | undefined;
+  readonly clientSecret?: string | undefined;
+  readonly scopes?: readonly (string)[] | undefined;
+  readonly ca?: string | undefined;
+  readonly jwksUri?: string | undefined;
+  readonly jwks?: string | undefined;
+  readonly inCluster?: boolean | undefined;
+}
+
+export function writeSsoProvider(given: GivenSsoProvider): WireSsoProviderInput {
+  return {
+    name: given.name,
+    issuer: given.issuer,
+    audience: given.audience,
+    rules: given.rules?.map(writeSsoRule),
+    clientSecret: given.clientSecret,
+    scopes: given.scopes,
+    ca: given.ca,
+    jwksUri: given.jwksUri,
+    jwks: given.jwks,
+    inCluster: given.inCluster,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenSsoRule {
+  readonly claims?: Readonly<Record<string, string>> | undefined;
+  readonly role?: Word<'TokenRole'> | undefined;
+  readonly queues?: readonly (string)[] | undefined;
+  readonly allQueues?: boolean | undefined;
+  readonly ttlMs?: number | string | undefined;
+}
+
+export function writeSsoRule(given: GivenSsoRule): WireSsoRuleInput {
+  return {
+    claims: given.claims,
+    role: given.role && ENUM_NAMES.TokenRole[given.role],
+    queues: given.queues,
+    allQueues: given.allQueues,
+    ttlMs: given.ttlMs,
   };
 }

@@ -389,6 +389,16 @@ const schema: unknown = {
                   "oneof": [
                     "expiresAtMs"
                   ]
+                },
+                "_provider": {
+                  "oneof": [
+                    "provider"
+                  ]
+                },
+                "_subject": {
+                  "oneof": [
+                    "subject"
+                  ]
                 }
               },
               "fields": {
@@ -424,6 +434,20 @@ const schema: unknown = {
                 "expiresAtMs": {
                   "type": "int64",
                   "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "provider": {
+                  "type": "string",
+                  "id": 350,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "subject": {
+                  "type": "string",
+                  "id": 351,
                   "options": {
                     "proto3_optional": true
                   }
@@ -12717,6 +12741,322 @@ const schema: unknown = {
                   "id": 3
                 }
               }
+            },
+            "SsoService": {
+              "methods": {
+                "SetSso": {
+                  "requestType": "SetSsoRequest",
+                  "responseType": "SetSsoResponse"
+                },
+                "GetSso": {
+                  "requestType": "GetSsoRequest",
+                  "responseType": "GetSsoResponse"
+                },
+                "ListSessions": {
+                  "requestType": "ListSessionsRequest",
+                  "responseType": "ListSessionsResponse"
+                },
+                "RevokeSessions": {
+                  "requestType": "RevokeSessionsRequest",
+                  "responseType": "RevokeSessionsResponse"
+                },
+                "ListSignInProviders": {
+                  "requestType": "ListSignInProvidersRequest",
+                  "responseType": "ListSignInProvidersResponse"
+                },
+                "BeginSignIn": {
+                  "requestType": "BeginSignInRequest",
+                  "responseType": "BeginSignInResponse"
+                },
+                "FinishSignIn": {
+                  "requestType": "FinishSignInRequest",
+                  "responseType": "FinishSignInResponse"
+                },
+                "ExchangeToken": {
+                  "requestType": "ExchangeTokenRequest",
+                  "responseType": "ExchangeTokenResponse"
+                },
+                "SignOut": {
+                  "requestType": "SignOutRequest",
+                  "responseType": "SignOutResponse"
+                }
+              }
+            },
+            "SsoProvider": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "issuer": {
+                  "type": "string",
+                  "id": 2
+                },
+                "audience": {
+                  "type": "string",
+                  "id": 3
+                },
+                "rules": {
+                  "rule": "repeated",
+                  "type": "SsoRule",
+                  "id": 4
+                },
+                "clientSecret": {
+                  "type": "string",
+                  "id": 5
+                },
+                "scopes": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 6
+                },
+                "ca": {
+                  "type": "string",
+                  "id": 7
+                },
+                "jwksUri": {
+                  "type": "string",
+                  "id": 8
+                },
+                "jwks": {
+                  "type": "string",
+                  "id": 9
+                },
+                "inCluster": {
+                  "type": "bool",
+                  "id": 10
+                }
+              }
+            },
+            "SsoRule": {
+              "fields": {
+                "claims": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 1
+                },
+                "role": {
+                  "type": "TokenRole",
+                  "id": 2
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                },
+                "allQueues": {
+                  "type": "bool",
+                  "id": 4
+                },
+                "ttlMs": {
+                  "type": "uint64",
+                  "id": 5
+                }
+              }
+            },
+            "SetSsoRequest": {
+              "fields": {
+                "providers": {
+                  "rule": "repeated",
+                  "type": "SsoProvider",
+                  "id": 1
+                },
+                "disable": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "SetSsoResponse": {
+              "fields": {
+                "endedSessions": {
+                  "type": "uint32",
+                  "id": 1
+                }
+              }
+            },
+            "GetSsoRequest": {
+              "fields": {}
+            },
+            "GetSsoResponse": {
+              "fields": {
+                "providers": {
+                  "rule": "repeated",
+                  "type": "SsoProvider",
+                  "id": 1
+                }
+              }
+            },
+            "ListSessionsRequest": {
+              "fields": {
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ListSessionsResponse": {
+              "fields": {
+                "sessions": {
+                  "rule": "repeated",
+                  "type": "AccessToken",
+                  "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "RevokeSessionsRequest": {
+              "fields": {
+                "user": {
+                  "type": "string",
+                  "id": 1
+                },
+                "provider": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "RevokeSessionsResponse": {
+              "fields": {
+                "endedSessions": {
+                  "type": "uint32",
+                  "id": 1
+                }
+              }
+            },
+            "ListSignInProvidersRequest": {
+              "fields": {}
+            },
+            "SignInProvider": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "issuer": {
+                  "type": "string",
+                  "id": 2
+                },
+                "forPeople": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "ListSignInProvidersResponse": {
+              "fields": {
+                "providers": {
+                  "rule": "repeated",
+                  "type": "SignInProvider",
+                  "id": 1
+                }
+              }
+            },
+            "BeginSignInRequest": {
+              "fields": {
+                "provider": {
+                  "type": "string",
+                  "id": 1
+                },
+                "redirectUri": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "BeginSignInResponse": {
+              "fields": {
+                "url": {
+                  "type": "string",
+                  "id": 1
+                },
+                "handle": {
+                  "type": "string",
+                  "id": 2
+                },
+                "userCode": {
+                  "type": "string",
+                  "id": 3
+                },
+                "pollIntervalMs": {
+                  "type": "uint32",
+                  "id": 4
+                }
+              }
+            },
+            "FinishSignInRequest": {
+              "fields": {
+                "handle": {
+                  "type": "string",
+                  "id": 1
+                },
+                "callbackQuery": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "FinishSignInResponse": {
+              "fields": {
+                "session": {
+                  "type": "NewSession",
+                  "id": 1
+                },
+                "slowDown": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "ExchangeTokenRequest": {
+              "fields": {
+                "identityToken": {
+                  "type": "string",
+                  "id": 1
+                },
+                "renew": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ExchangeTokenResponse": {
+              "fields": {
+                "session": {
+                  "type": "NewSession",
+                  "id": 1
+                }
+              }
+            },
+            "NewSession": {
+              "fields": {
+                "token": {
+                  "type": "string",
+                  "id": 1
+                },
+                "id": {
+                  "type": "string",
+                  "id": 2
+                },
+                "ttlMs": {
+                  "type": "uint64",
+                  "id": 3
+                }
+              }
+            },
+            "SignOutRequest": {
+              "fields": {}
+            },
+            "SignOutResponse": {
+              "fields": {}
             },
             "ValueService": {
               "methods": {

@@ -1,15 +1,21 @@
 import { resolve } from 'node:path';
-import type { Caller } from '@synod/client';
-import { decodeText, option, readConfigFile, type UsageCommand } from '@synod/config';
+import { SynodClientError, type Caller } from '@synod/client';
+import { decodeText, option, readConfigFile, UsageError, type UsageCommand } from '@synod/config';
 import { CliError } from '../../errors/failure.js';
 import { checked, withExamples } from '../../flags/flags.js';
 import { readAll } from '../../io/io.js';
 import { localTime } from '../../output/times.js';
 import { CONTEXT_NAME } from '../../session/contexts.js';
 import { KEYS_OF_FILE, type CliSession } from '../../session/session.js';
+import { signIn, type SignInFlags } from '../../sso/sign-in.js';
 
 const contextName = checked('the name', option.string({ summary: '', ...CONTEXT_NAME }));
 const MAX_TOKEN_BYTES = 4_096;
+const SIGN_OUT_DEADLINE_MS = 5_000;
+
+interface LoginFlags extends SignInFlags {
+  readonly sso?: boolean;
+}
 
 /** Adds the commands that select a cluster and an identity: login, logout, whoami and context. */
 export function addLoginCommands(root: UsageCommand, session: CliSession): void {
@@ -18,29 +24,35 @@ export function addLoginCommands(root: UsageCommand, session: CliSession): void 
     .summary('save the address, certificates and token of a cluster')
     .description(
       'Verifies the token and saves it, with the connection flags, as a context in ~/.config/synod. Later ' +
-        'commands use that context. If neither --token nor SYNOD_TOKEN is set, prompts for the token or reads it ' +
-        'from standard input.',
+        'commands use that context. Without --sso, a token or an identity token file, prompts for the token or ' +
+        'reads it from standard input.',
     )
+    .option('--sso', "sign in with your company's account, in the browser")
+    .option('--provider <name>', 'with --sso: the provider, if the cluster has several')
+    .option('--device', 'with --sso: confirm a code on another device (default over SSH)')
+    .option('--no-device', 'with --sso: use a browser on this host, even over SSH')
     .argument(
       '[name]',
       'name of the context (default: the context in use for these addresses, otherwise "default")',
       contextName,
     );
   withExamples(login, [
+    ['synod login prod --sso --address a:7601 --tls-ca ca.pem', 'sign in, and save the context prod'],
     [
       'synod login prod --address a:7401 --tls-ca ca.pem --tls-cert ann.pem --tls-key ann.key',
       'prompt for the token and save the context prod',
     ],
   ]);
-  login.action((name?: string) => logIn(root, session, name));
+  login.action((name: string | undefined, flags: LoginFlags) => logIn(root, session, name, flags));
 
   const logout = root
     .command('logout')
-    .summary('remove a saved context; its token stays valid')
+    .summary('remove a saved context; a session ends, but a token stays valid')
     .argument('[name]', 'name of the context (default: the current one)');
   withExamples(logout, [['synod logout', 'later commands use the local cluster again']]);
   logout.action(async (given?: string) => {
     const name = given ?? session.globals.context ?? session.contexts.current() ?? 'default';
+    await signOut(session, name);
     session.contexts.remove(name);
     await session.show({ context: name }, () => `the context ${name} is forgotten\n`);
   });
@@ -82,15 +94,28 @@ function addContextCommand(root: UsageCommand, session: CliSession): void {
   });
 }
 
-async function logIn(root: UsageCommand, session: CliSession, given: string | undefined): Promise<void> {
+async function logIn(
+  root: UsageCommand,
+  session: CliSession,
+  given: string | undefined,
+  { sso, ...flags }: LoginFlags,
+): Promise<void> {
   const { io, contexts } = session;
-  if (root.getOptionValue('token') === undefined && !io.env['SYNOD_TOKEN']) {
+  const hasToken = root.getOptionValue('token') !== undefined || Boolean(io.env['SYNOD_TOKEN']);
+  const hasIdentityFile = root.getOptionValue('identityTokenFile') !== undefined || io.env['SYNOD_IDENTITY_TOKEN_FILE'];
+  if (!sso && Object.keys(flags).length > 0)
+    throw new UsageError({ code: 'invalidCombination', option: '--sso' }, '--provider and --device need --sso');
+  if (sso) {
+    session.useToken((await signIn(session, flags)).token);
+    if (io.env['SYNOD_TOKEN'] || hasIdentityFile)
+      session.note('SYNOD_TOKEN and SYNOD_IDENTITY_TOKEN_FILE take precedence over this session: unset them');
+  } else if (!hasToken && !hasIdentityFile) {
     const typed = io.askHidden
       ? await io.askHidden('token (none for an open cluster): ')
       : decodeText(await readAll(io.stdin, MAX_TOKEN_BYTES), 'standard input');
     if (typed.trim() !== '') session.useToken(typed.trim());
   }
-  const { address, token, tlsCert, tlsKey, tlsCa, insecure, context } = session.globals;
+  const { address, token, identityTokenFile, tlsCert, tlsKey, tlsCa, insecure, context } = session.globals;
   const caller = await session.client.access.caller();
   if (token !== undefined && caller.token === undefined) {
     throw new CliError(
@@ -99,15 +124,31 @@ async function logIn(root: UsageCommand, session: CliSession, given: string | un
     );
   }
   const name = given ?? context ?? 'default';
-  const files = Object.entries({ 'tls-cert': tlsCert, 'tls-key': tlsKey, 'tls-ca': tlsCa });
-  await contexts.save(name, {
+  const files = Object.entries({
+    'tls-cert': tlsCert,
+    'tls-key': tlsKey,
+    'tls-ca': tlsCa,
+    'identity-token-file': !token && identityTokenFile,
+  });
+  const options = {
     address,
     ...Object.fromEntries(files.flatMap(([key, file]) => (file ? [[key, resolve(file)]] : []))),
     ...(insecure ? { insecure } : {}),
     ...(token === undefined ? {} : { token }),
-  });
+  };
+  await contexts.save(name, options, { isSession: token !== undefined && caller.token?.provider !== undefined });
   await contexts.use(name);
   await session.show({ context: name, ...caller }, (shown) => `the context is ${name}: ${callerText(shown)}`);
+}
+
+/** Ends the session that a context holds. The context is removed all the same if its cluster doesn't answer at once. */
+async function signOut(session: CliSession, name: string): Promise<void> {
+  if (!session.contexts.isSession(name)) return;
+  session.useContext(name);
+  await session.client.sso.signOut({ deadlineMs: SIGN_OUT_DEADLINE_MS }).catch((error: unknown) => {
+    if (error instanceof SynodClientError && error.code === 'unauthenticated') return;
+    session.note(`the session lasts until it expires, because it could not be ended: ${(error as Error).message}`);
+  });
 }
 
 function callerText({ access, principal, token }: Caller): string {

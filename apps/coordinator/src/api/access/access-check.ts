@@ -1,3 +1,4 @@
+import type { CommandType } from '@synod/jobs';
 import type { RpcSecurity } from '@synod/rpc';
 import type { Kernel } from '../../kernel/kernel.js';
 import { Gate } from './gate.js';
@@ -17,13 +18,16 @@ export interface AccessCheck {
   stop(): Promise<void>;
 }
 
+/** The commands that may withdraw the authorization of calls in progress. */
+const ENDS_CALLS = new Set<CommandType>(['setAccess', 'revokeToken', 'revokeSessions', 'setSso']);
+
 export function createAccessCheck(kernel: Kernel, { directory, security }: AccessCheckOptions): AccessCheck {
   const { view, reads, identity, clock, timers, logger } = kernel;
   const refusals = new Refusals(directory, { clock, logger });
   const firstMode = identity.needsTokens === true ? 'tokens' : 'open';
   const gate = new Gate({ access: view.access, firstMode, security, reads, refusals, clock, timers });
   kernel.onApplied((_applied, envelopes) => {
-    if (envelopes.some(({ body }) => body.type === 'setAccess' || body.type === 'revokeToken')) gate.sweep();
+    if (envelopes.some(({ body }) => ENDS_CALLS.has(body.type))) gate.sweep();
   });
   kernel.onReplaced(() => gate.sweep());
   return {

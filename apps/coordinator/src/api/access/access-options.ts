@@ -11,6 +11,12 @@ export const ACCESS_OPTIONS = {
     choices: ['open', 'tokens'],
     group: 'Security',
   }),
+  tokenListen: option.address({
+    summary:
+      'Address of an additional gRPC server for callers that have a token or sign in, but have no client certificate. ' +
+      'The HTTP server then accepts such callers in an open cluster too. Default: none',
+    group: 'Security',
+  }),
 };
 
 /**

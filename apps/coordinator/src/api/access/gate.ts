@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { AccessMode, AccessView } from '@synod/jobs';
 import { clusterKeyIn, onlyFor, rpcError, tokenIn, unmappedHost } from '@synod/rpc';
-import type { CallContext, CallGuard, RpcSecurity } from '@synod/rpc';
+import type { CallContext, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { leaderWaitMs } from '../rpc-context.js';
@@ -44,7 +44,12 @@ interface GatedCall extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
   readonly permission: Permission;
   readonly address: string;
   readonly digest: TokenDigest | undefined;
+  /** True if the caller was let in without a certificate. It then needs a valid token even in an open cluster. */
+  readonly needsToken: boolean;
 }
+
+/** Authorizes one call. `needsToken` says that the call's listener has let the caller in without a certificate. */
+export type Guard = (call: CallContext, needsToken?: boolean) => void | Promise<void>;
 
 /**
  * Authorizes every gRPC and HTTP call before its handler runs.
@@ -75,7 +80,8 @@ export class Gate {
       modules.security.allowUnidentified === true || !canAuthenticateProcesses(modules.security);
     const confirm = (): void => {
       // Ignore a failure to reach the leader. If failures persist for `MAX_UNCONFIRMED_MS`, tokens stop being accepted.
-      if (this.mode === 'tokens') this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
+      const checksTokens = this.mode === 'tokens' || [...this.open].some(({ needsToken }) => needsToken);
+      if (checksTokens) this.confirm(MAX_UNCONFIRMED_MS).catch(() => undefined);
     };
     this.cancelTimers = [
       modules.timers.every(SWEEP_MS, () => this.sweep()),
@@ -91,7 +97,7 @@ export class Gate {
    * Returns the function that authorizes calls to one RPC or HTTP route. If the route declares no `permission`, the
    * function refuses every call.
    */
-  guard(method: string, permission: Permission | undefined): CallGuard {
+  guard(method: string, permission: Permission | undefined): Guard {
     if (permission === undefined) {
       return () => {
         throw rpcError('PERMISSION_DENIED', 'UNDECLARED', `${method} declares no permission, so all calls are denied.`);
@@ -101,15 +107,16 @@ export class Gate {
     // Restrict internal RPCs to the cluster's own processes, even while access tokens are not required. Internal RPCs
     // can submit any command, and they share a port with the public API, so any client could otherwise call them.
     const whileOpen = permission.inner ? onlyFor(permission.processes ?? [], this.modules.security) : undefined;
-    return (call) => {
+    return (call, needsToken = false) => {
       const secret = tokenIn(call.metadata);
       const gated = {
         call,
         method,
         permission,
         address: hostOf(call.peer),
-        identity: call.identity,
-        hasClusterKey: key?.matches(call.metadata) === true,
+        identity: needsToken ? undefined : call.identity,
+        hasClusterKey: !needsToken && key?.matches(call.metadata) === true,
+        needsToken,
         digest: secret === undefined ? undefined : digestOf(secret),
       };
       if (!this.needsConfirmation(gated)) return this.admit(gated, whileOpen);
@@ -135,14 +142,16 @@ export class Gate {
    */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
-    if (this.mode === 'open') {
-      this.lastOpenAtMs = nowMs;
-      // A client's stream may last for days. Its token may have become known, or invalid, since the stream began.
-      for (const gated of this.open) if (gated.digest !== undefined && !gated.permission.inner) this.judge(gated);
-      return;
-    }
-    const isCutOff = this.isUnconfirmed && nowMs - this.lastOpenAtMs > MAX_UNCONFIRMED_MS;
+    if (this.mode === 'open') this.lastOpenAtMs = nowMs;
+    const { isUnconfirmed } = this;
+    const wasRecentlyOpen = nowMs - this.lastOpenAtMs <= MAX_UNCONFIRMED_MS;
     for (const gated of this.open) {
+      if (!this.requiresToken(gated)) {
+        // A client's stream may last for days. Its token may have become known, or invalid, since the stream began.
+        if (gated.digest !== undefined && !gated.permission.inner) this.judge(gated);
+        continue;
+      }
+      const isCutOff = isUnconfirmed && (gated.needsToken || !wasRecentlyOpen);
       const { caller, denial } = this.judge(gated);
       const endedBy = denial ? errorOf(denial) : isCutOff ? noLeader() : undefined;
       if (endedBy === undefined) continue;
@@ -163,6 +172,10 @@ export class Gate {
     for (const cancel of this.cancelTimers) cancel();
   }
 
+  private requiresToken({ needsToken }: GatedCall): boolean {
+    return needsToken || this.mode === 'tokens';
+  }
+
   private get isUnconfirmed(): boolean {
     return this.modules.clock.monotonicMs() - this.confirmedAtMs > MAX_UNCONFIRMED_MS;
   }
@@ -176,7 +189,7 @@ export class Gate {
     const { digest, permission } = gated;
     if (digest === undefined || permission.public) return false;
     const credentials = this.credentialsOf(gated);
-    if (this.mode === 'open') return permission.inner === true && credentials.token === undefined;
+    if (!this.requiresToken(gated)) return permission.inner === true && credentials.token === undefined;
     return credentials.token === undefined || this.isUnconfirmed;
   }
 
@@ -190,7 +203,7 @@ export class Gate {
     const { call, permission } = gated;
     const { caller, denial } = this.judge(gated);
     if (denial !== undefined) {
-      if (this.mode === 'tokens') throw errorOf(denial);
+      if (this.requiresToken(gated)) throw errorOf(denial);
       whileOpen?.(call);
       this.modules.refusals.count(caller, denial.reason);
     }
@@ -221,9 +234,10 @@ export class Gate {
       token,
       mayRelay: identity
         ? identity.role === 'coordinator'
-        : gated.hasClusterKey || (this.allowsUnidentified && this.mode === 'open'),
+        : gated.hasClusterKey || (this.allowsUnidentified && !this.requiresToken(gated)),
       tokenId: token?.tokenId ?? '',
       queues: token?.queues ?? [],
+      ...(gated.needsToken && { needsToken: true as const }),
     };
     setCaller(call, caller);
     return { caller, denial };

@@ -1,6 +1,6 @@
 import type { Identity } from '@synod/base';
 import { tokenState } from '@synod/jobs';
-import type { TokenRecord } from '@synod/jobs';
+import type { SignIn, TokenRecord } from '@synod/jobs';
 import type { Permission } from './permissions.js';
 
 /** The credentials that a caller presented. */
@@ -59,9 +59,10 @@ export function judge(permission: Permission, credentials: Credentials, nowMs: n
   if (token === undefined) return presentsToken ? TOKEN_INVALID : TOKEN_MISSING;
   const state = tokenState(token, nowMs);
   if (state !== 'valid') {
+    const advice = token.signIn ? 'sign in again, as with `synod login --sso`' : 'ask an admin for another';
     return unauthenticated(
       `TOKEN_${state.toUpperCase()}`,
-      `The ${tokenName(token)} ${state === 'revoked' ? 'was revoked' : 'has expired'}: ask an admin for another.`,
+      `The ${describe(token)} ${state === 'revoked' ? 'was revoked' : 'has expired'}: ${advice}.`,
     );
   }
   if (!permission.roles.includes(token.role)) return wrongRole(permission, token.role);
@@ -69,13 +70,22 @@ export function judge(permission: Permission, credentials: Credentials, nowMs: n
   return {
     status: 'PERMISSION_DENIED',
     reason: 'WRONG_QUEUE',
-    message: `This needs a token for all queues, and the ${tokenName(token)} is for ${token.queues.join(', ')}.`,
+    message: `This needs a token for all queues, and the ${describe(token)} is for ${token.queues.join(', ')}.`,
   };
 }
 
 /** The name of a token's holder in job records and the audit log. */
-export function tokenName({ name, tokenId }: TokenRecord): string {
-  return `token ${name} (${tokenId})`;
+export function tokenName({ name, tokenId, signIn }: TokenRecord): string {
+  return signIn ? userName(name, signIn) : `token ${name} (${tokenId})`;
+}
+
+/** The name of whoever has signed in. It is the same for all their sessions, and has the subject, which they can't choose. */
+export function userName(name: string, { provider, subject }: SignIn): string {
+  return name === subject ? `user ${subject} (${provider})` : `user ${name} (${provider} ${subject})`;
+}
+
+function describe(token: TokenRecord): string {
+  return token.signIn ? `session of ${tokenName(token)}` : tokenName(token);
 }
 
 function unauthenticated(reason: string, message: string): Denial {

@@ -2,6 +2,7 @@ import type { CallContext } from '@synod/rpc';
 import { isRelayed } from '../relayed.js';
 import { expectReply, leaderWaitMs } from '../rpc-context.js';
 import type { RpcContext } from '../rpc-context.js';
+import { callerOf } from './caller.js';
 
 /**
  * The longest `target` (what a request acts on) in an audit event. Longer ones are truncated. Any valid member id fits.
@@ -22,7 +23,7 @@ export async function noteRequest(
   if (isRelayed(call)) return;
   const command = { type: 'noteRequest', request, target: target.slice(0, MAX_TARGET_CHARACTERS) } as const;
   const reply = propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
-  if (view.access.mode() === 'tokens') expectReply(await reply, 'requestNoted');
+  if (view.access.mode() === 'tokens' || callerOf(call)?.needsToken) expectReply(await reply, 'requestNoted');
   // Access tokens aren't required, so the call doesn't depend on the token check in this command. Don't wait for the
   // reply: backups and leadership transfers must work even when the log can't be written.
   else reply.catch(() => undefined);

@@ -17,6 +17,8 @@ export interface Permission {
   readonly inner?: true;
   /** If true, anyone may call the method, without an access token. */
   readonly public?: true;
+  /** If true, a public method is part of signing in. It is also served to callers that have no certificate. */
+  readonly isSignIn?: true;
   /**
    * If true, the method also accepts tokens that are restricted to certain queues. The method's handler must then
    * enforce that restriction itself, or reveal nothing about any queue.
@@ -34,6 +36,7 @@ export interface Permission {
 export type Permissions = ReadonlyMap<string, Permission>;
 
 export const PUBLIC = { roles: [], public: true } as const;
+export const SIGN_IN = { ...PUBLIC, isSignIn: true } as const;
 export const READ = { roles: ['reader', 'runner', 'submitter', 'operator', 'admin'], byQueue: true } as const;
 export const ANY_TOKEN = { ...READ, roles: [...READ.roles, 'worker'] } as const;
 export const SUBMIT = { roles: ['submitter', 'operator', 'admin'], byQueue: true, isChange: true } as const;

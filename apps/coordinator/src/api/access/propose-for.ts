@@ -1,4 +1,4 @@
-import { ACCESS_LEVEL } from '@synod/jobs';
+import { ACCESS_LEVEL, SSO_LEVEL } from '@synod/jobs';
 import type { JobsView } from '@synod/jobs';
 import type { Propose } from '../../kernel/commands/gateway-options.js';
 import type { ProposeFor } from '../rpc-context.js';
@@ -16,7 +16,9 @@ export function proposeForCallers(propose: Propose, view: Pick<JobsView, 'access
     if (caller === undefined || view.featureLevel < ACCESS_LEVEL) return propose(command, options);
     const refusal = view.access.refusalOf(command, caller);
     if (refusal !== undefined) return Promise.resolve({ type: 'refused', refusal });
+    const { address, tokenId, trusted } = caller;
+    const logged = view.featureLevel < SSO_LEVEL ? { address, tokenId, trusted } : caller;
     // Object.assign is faster than a spread here: on Node 20 a spread takes microseconds for each added property.
-    return propose(command, Object.assign({}, options, { principal: caller.principal, caller }));
+    return propose(command, Object.assign({}, options, { principal: caller.principal, caller: logged }));
   };
 }

@@ -1,4 +1,4 @@
-import { createRpcServer } from '@synod/rpc';
+import { createRpcServer, rpcError } from '@synod/rpc';
 import type { RpcSecurity, RpcServer, ServiceConstructor } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { Kernel } from '../../kernel/kernel.js';
@@ -17,13 +17,16 @@ export interface GrpcApiOptions {
   readonly accessCheck: AccessCheck;
   readonly describe: DescribeError;
   readonly security: RpcSecurity;
+  /** If true, the server asks for no client certificate, and serves only signing in and callers with a valid token. */
+  readonly isTokenListener?: boolean;
 }
 
 /** The service names that the gRPC health check reports on. The empty name stands for the whole server. */
 const HEALTH_NAMES = ['', 'synod.v1.JobService', 'synod.v1.AgentService'];
 
 /** The gRPC server with all services. It doesn't listen yet. */
-export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, security }: GrpcApiOptions): RpcServer {
+export function createGrpcApi(kernel: Kernel, options: GrpcApiOptions): RpcServer {
+  const { rpcs, accessCheck, describe, security, isTokenListener = false } = options;
   const { gate, handshakeRefused } = accessCheck;
   const permissions = permissionsOf(rpcs);
   const server = createRpcServer({
@@ -32,7 +35,14 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
     describe,
     handshakeRefused,
     requestCheck,
-    guard: (path) => gate.guard(methodAt(path), permissions.get(methodAt(path))),
+    asksForCertificates: !isTokenListener,
+    reflection: !isTokenListener,
+    guard: (path) => {
+      const permission = permissions.get(methodAt(path));
+      if (isTokenListener && !permission?.roles.length && !permission?.isSignIn) return refuseWithoutCertificate;
+      const guard = gate.guard(methodAt(path), permission);
+      return (call) => guard(call, isTokenListener);
+    },
     failed: (call, status) => gate.failed(call, status),
   });
   // Pass the same map of all handlers to every gRPC service. Each service uses only the handlers whose names match its
@@ -50,4 +60,9 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
     for (const name of HEALTH_NAMES) server.setServing(name, usable);
   });
   return server;
+}
+
+function refuseWithoutCertificate(): never {
+  const message = 'This address serves only callers with a token: call the address of --listen, with a certificate.';
+  throw rpcError('PERMISSION_DENIED', 'CERTIFICATE_NEEDED', message);
 }

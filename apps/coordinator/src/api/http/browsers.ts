@@ -55,13 +55,19 @@ export function isBrowserWithProxyLogin({ headers }: FastifyRequest): boolean {
   return /^basic /i.test(headers.authorization ?? '') && headers['user-agent']?.startsWith('Mozilla/') === true;
 }
 
+/** Whether the request's connection has a client certificate from the cluster's authority. */
+export function hasCertificate({ socket }: FastifyRequest): boolean {
+  const peer = socket as TLSSocket;
+  return peer.authorized && peer.getPeerX509Certificate() !== undefined;
+}
+
 /**
- * Makes the HTTPS server ask for client certificates only while the cluster doesn't require access tokens. Without
- * tokens, a certificate is the only way to authenticate a caller. With tokens, no certificate is requested, so that
- * browsers can connect.
+ * Makes the HTTPS server ask for client certificates only while the cluster doesn't require access tokens. With tokens,
+ * no certificate is requested, so that browsers can connect. An open cluster demands one, unless `tokensSuffice`.
  */
-export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean): void {
-  const server = app.server as unknown as Server & { requestCert: boolean };
+export function askForCertificates(app: FastifyInstance, needsTokens: () => boolean, tokensSuffice: boolean): void {
+  const server = app.server as unknown as Server & { requestCert: boolean; rejectUnauthorized: boolean };
+  server.rejectUnauthorized = !tokensSuffice;
   server.prependListener('connection', () => {
     if (server.requestCert !== needsTokens()) return;
     server.requestCert = !needsTokens();
@@ -69,11 +75,11 @@ export function askForCertificates(app: FastifyInstance, needsTokens: () => bool
     // resume a session that began without a client certificate, and would count as authorized.
     server.setTicketKeys(randomBytes(TICKET_KEY_BYTES));
   });
+  if (tokensSuffice) return;
   // Also check for a client certificate on every request. The request may arrive on an old connection, opened at a time
   // when the cluster used access tokens and asked for no certificate.
-  app.addHook('onRequest', async ({ socket }, reply) => {
-    const peer = socket as TLSSocket;
-    if (needsTokens() || (peer.authorized && peer.getPeerX509Certificate() !== undefined)) return;
+  app.addHook('onRequest', async (request, reply) => {
+    if (needsTokens() || hasCertificate(request)) return;
     reply.header('connection', 'close');
     const detail = 'This cluster no longer uses tokens, so it needs a client certificate: reconnect with one.';
     throw new HttpError(problemOf(403, 'CERTIFICATE_NEEDED', 'Not allowed', detail));

@@ -36,12 +36,12 @@ export interface HttpApiOptions {
   readonly accessCheck: AccessCheck;
   readonly describe: DescribeError;
   readonly metrics: ExposedMetrics;
-  readonly transport: Pick<Transport, 'clusterClient'>;
+  readonly origins: MemberOrigins;
   readonly address: string;
   readonly security: RpcSecurity;
   readonly version: string;
-  /** The URL of this server, once it listens. */
-  readonly ownUrl: () => string | undefined;
+  /** Whether a caller with a token needs no client certificate even in an open cluster. */
+  readonly tokensSuffice: boolean;
   /** The value of `--console-url`. */
   readonly consoleUrl: string | undefined;
   readonly starting: () => boolean;
@@ -85,7 +85,8 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
     permissions: permissionsOf(rpcs),
     gate: accessCheck.gate,
     handshakeRefused: accessCheck.handshakeRefused,
-    origins: memberOrigins(kernel, options),
+    origins: options.origins,
+    tokensSuffice: options.tokensSuffice,
     publicUrl,
     clusterId,
     describe,
@@ -116,7 +117,13 @@ function rpcRoutes(
   });
 }
 
-function memberOrigins(kernel: Kernel, { transport, ownUrl, consoleUrl }: HttpApiOptions): MemberOrigins {
+/** Tracks where the members serve the console. `ownUrl` returns the URL of this coordinator's server, once it listens. */
+export function memberOrigins(
+  kernel: Kernel,
+  transport: Pick<Transport, 'clusterClient'>,
+  ownUrl: () => string | undefined,
+  consoleUrl: string | undefined,
+): MemberOrigins {
   return new MemberOrigins({
     timers: kernel.timers,
     consoleUrl,

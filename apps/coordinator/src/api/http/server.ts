@@ -14,7 +14,7 @@ import { isLarge } from '../large-messages/message-parts.js';
 import { patienceOf } from '../rpc-context.js';
 import { admittedBody, needsAdmission } from './admitted-body.js';
 import type { AdmissionModules } from './admitted-body.js';
-import { allowConsoleOrigins, askForCertificates, isBrowserWithProxyLogin } from './browsers.js';
+import { allowConsoleOrigins, askForCertificates, hasCertificate, isBrowserWithProxyLogin } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
@@ -70,6 +70,8 @@ export interface HttpServerModules extends WebhookRouteModules, AdmissionModules
    * authentication, such as health checks, are served.
    */
   readonly starting: () => boolean;
+  /** Whether a caller with a token needs no client certificate even in an open cluster. */
+  readonly tokensSuffice?: boolean;
 }
 
 /**
@@ -117,7 +119,8 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     const bytes = body as Buffer;
     done(null, bytes.length === 0 ? undefined : new UnparsedBody(bytes, () => readBody(bytes, parse)));
   });
-  if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
+  if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens', modules.tokensSuffice ?? false);
+  const needsToken = (request: FastifyRequest) => tls?.requestCert === true && !hasCertificate(request);
   allowConsoleOrigins(app, modules.origins, tls === undefined && isLoopbackAddress(address), publicUrl);
   observe(app, modules.metrics);
   addDocs(app, publicUrl?.basePath ?? '');
@@ -126,13 +129,13 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
   for (const route of modules.routes) {
     const { rawBody } = route;
     if (rawBody === undefined) {
-      addRoute(app, route, checks, modules, calls);
+      addRoute(app, route, checks, modules, calls, needsToken);
       continue;
     }
     // A Fastify plugin has body parsers of its own.
     void app.register(async (scope) => {
       readRawBodies(scope, rawBody);
-      addRoute(scope, route, checks, modules, calls);
+      addRoute(scope, route, checks, modules, calls, needsToken);
     });
   }
   addWebhookRoute(app, modules);
@@ -185,6 +188,7 @@ function addRoute(
   checks: RequestChecks,
   modules: HttpServerModules,
   calls: Set<HttpCall>,
+  needsToken: (request: FastifyRequest) => boolean,
 ): void {
   const check = checks.of(route);
   const method = route.rpc ?? route.operationId;
@@ -192,7 +196,7 @@ function addRoute(
   const guard = modules.gate.guard(method, permission);
   // During startup, only routes that need no authentication (public routes) are served. The other routes can't be
   // served yet, because the setting that says whether tokens are required is not loaded.
-  const isPublic = permission?.public === true;
+  const isPublic = permission?.public === true && !permission.isSignIn;
   const cookie = cookieName(modules.clusterId);
   const carriesJobs = route.body?.maxBytes === JOBS_BODY_MAX_BYTES;
   const admitted = new WeakMap<FastifyRequest, CallContext>();
@@ -215,7 +219,7 @@ function addRoute(
       });
       try {
         if (!isPublic && modules.starting()) throw stillStarting();
-        await guard(call);
+        await guard(call, needsToken(request));
         admitted.set(request, call);
       } catch (error) {
         call.fail(error);

@@ -100,11 +100,11 @@ export function accessRpcs(modules: AccessRpcModules) {
         // Answer from local state if no leader responds. The web console can't start without this call, and operators
         // need the console most during an outage.
         await reads.pass(Math.min(GET_CALLER_WAIT_MS, leaderWaitMs(call.remainingMs))).catch(() => undefined);
-        const { principal = '', token } = callerOf(call) ?? {};
+        const { principal = '', token, needsToken } = callerOf(call) ?? {};
         return {
           access: accessModes.toWire[gate.mode],
           principal,
-          methods: methodsFor(gate.mode === 'tokens' ? token : undefined, modules.permissions()),
+          methods: methodsFor(gate.mode === 'tokens' || needsToken ? token : undefined, modules.permissions()),
           token: token ? tokenToWire(token, wallMs()) : null,
         };
       }),

@@ -71,6 +71,8 @@ export function targetOf(command: Command): string {
       return `token ${command.token.tokenId}`;
     case 'revokeToken':
       return `token ${command.tokenId}`;
+    case 'revokeSessions':
+      return `user ${command.user}`;
     case 'setAccess':
       return `mode ${command.mode}`;
     default:

@@ -11,12 +11,17 @@ import type { Context } from './active-job.js';
 
 /** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity. */
 export function createSession(
-  { addresses, security, token, workerToken, prefetch }: ConnectionOptions,
+  { addresses, security, token, identityTokenFile, workerToken, workerIdentityTokenFile, prefetch }: ConnectionOptions,
   queue: string,
   options: WorkerOptions,
   handler: (context: Context) => Promise<unknown>,
 ): SynodWorker {
   const { name } = options;
+  const own = {
+    token: workerToken ?? (process.env['SYNOD_WORKER_TOKEN'] || undefined),
+    identityTokenFile: workerIdentityTokenFile,
+  };
+  const hasOwnCredentials = (own.token ?? own.identityTokenFile) !== undefined;
   const session = new SynodWorker({
     ...(addresses && { addresses }),
     ...(security && { security }),
@@ -24,7 +29,7 @@ export function createSession(
       workerId: `${hostname().slice(0, 40)}-${randomUUID().slice(0, 8)}${WORKER_NAME_SEPARATOR}${safeName(name)}`,
       labels: { [WORKER_NAME_LABEL]: labelOf(name) },
     }),
-    token: workerToken ?? (process.env['SYNOD_WORKER_TOKEN'] || token),
+    ...(hasOwnCredentials ? own : { token, identityTokenFile }),
     prefetch,
     keep: keepOf(options),
     log: false,

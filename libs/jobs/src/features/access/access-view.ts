@@ -2,6 +2,8 @@ import type { Command } from '../../model/commands/commands.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { AuditRecord } from '../../model/records/cluster/audit.js';
+import type { SsoProviderRecord } from '../../model/records/cluster/sso.js';
+import { byAge } from '../../model/tables/access-table.js';
 import { checkCaller } from './check-caller.js';
 import type { AccessMode, CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
 
@@ -10,8 +12,12 @@ export interface AccessView {
   /** Returns the cluster's setting for whether callers need an access token, or undefined if it was never set. */
   mode(): AccessMode | undefined;
   token(tokenId: string): TokenRecord | undefined;
-  /** All tokens, oldest first. */
+  /** The tokens that are not sessions, oldest first. */
   tokens(): readonly TokenRecord[];
+  /** The sessions of single sign-on, oldest first, including expired and revoked ones. */
+  sessions(): readonly TokenRecord[];
+  /** The providers of single sign-on. A provider stays the same object until the providers are set again. */
+  ssoProviders(): readonly SsoProviderRecord[];
   /** Returns up to `limit` audit records for which `matches` is true, newest first. */
   audit(matches: (record: AuditRecord) => boolean, limit: number): readonly AuditRecord[];
   /** Returns the refusal that this caller would get for this command now, or undefined if the command is allowed. */
@@ -24,6 +30,8 @@ export function accessView(state: () => JobsState): AccessView {
     mode: () => state().access.mode,
     token: (tokenId) => state().access.token(tokenId),
     tokens: () => state().access.tokens(),
+    sessions: () => state().access.sessions().sort(byAge),
+    ssoProviders: () => state().access.sso.providers,
     audit: (matches, limit) => state().audit.find(matches, limit),
     refusalOf: (command, caller) => checkCaller(state(), command, caller),
   };

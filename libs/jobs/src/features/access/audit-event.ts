@@ -68,6 +68,16 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     }
     case 'revokeToken':
       return auditEvent('token', command.tokenId, 'revoked');
+    case 'startSession': {
+      const { tokenId, role, queues } = command.token;
+      return auditEvent('token', tokenId, 'signed in', given({ role, queues: queues.join(' ') }));
+    }
+    case 'revokeSessions':
+      return auditEvent('token', `sessions of ${command.user}`, 'revoked', given({ provider: command.provider }));
+    case 'setSso': {
+      const providers = command.providers.map(({ name }) => name).join(' ');
+      return auditEvent('cluster', 'sso', 'set', given({ providers: providers || 'none' }));
+    }
     case 'setAccess':
       return auditEvent('cluster', 'access', 'set', command.mode);
     case 'setBacklogBudget':
@@ -118,6 +128,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'abortValueUpload':
     case 'commitValue':
     case 'reviseAdoption':
+    case 'renewSession':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

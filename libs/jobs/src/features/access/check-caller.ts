@@ -4,7 +4,7 @@ import { queuesOfSpec, stepsOf } from '../../model/records/workflows/step-graph.
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { auditEventOf } from './audit-event.js';
-import { coversQueue, tokenState } from '../../model/records/cluster/tokens.js';
+import { coversQueue, signIn, tokenState } from '../../model/records/cluster/tokens.js';
 import type { CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
@@ -29,7 +29,7 @@ export function checkCaller(
   if (isOfWorker && caller === undefined) return undefined;
   // A wrong time must not lock out the token that corrects it. The coordinator has checked the expiry by its own clock.
   const token = validToken(state, caller?.tokenId, command.type === 'resetTime' ? 0 : state.timeMs);
-  if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
+  if (token === undefined && (state.access.mode === 'tokens' || caller?.needsToken)) return { code: 'tokenInvalid' };
   if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
   if (token === undefined || token.queues.length === 0) return undefined;
   const queues = [...queuesOf(state, command), ...queuesOfUpstreams(state, command)];
@@ -45,7 +45,8 @@ function validToken(state: JobsState, tokenId = '', timeMs = state.timeMs): Toke
 /**
  * Refuses a command for a worker that was registered with a different access token than `tokenId`. The only exception
  * is opening a new session under the worker's id. That is allowed when two conditions hold. First, the registered
- * worker doesn't run `exec` tasks. Second, that worker is offline or its token is no longer valid.
+ * worker doesn't run `exec` tasks. Second, that worker is offline, or its token is no longer valid, or both tokens are
+ * sessions of one subject under one rule.
  */
 function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
   const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';
@@ -53,8 +54,17 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
   const owner = known?.description.token?.tokenId;
   if (known === undefined || owner === tokenId) return undefined;
   const isFree = known.state !== 'online' || (owner !== undefined && validToken(state, owner) === undefined);
-  const mayTake = command.type === 'openAgentSession' && !known.description.runsExec && isFree;
+  const mayTake =
+    command.type === 'openAgentSession' &&
+    !known.description.runsExec &&
+    (isFree || isSameSignIn(state, owner, tokenId));
   return mayTake ? undefined : { code: 'workerIdTaken', workerId };
+}
+
+function isSameSignIn({ access }: JobsState, leftTokenId = '', rightTokenId = ''): boolean {
+  const left = access.token(leftTokenId)?.signIn;
+  const right = access.token(rightTokenId)?.signIn;
+  return left !== undefined && right !== undefined && signIn.equal(left, right);
 }
 
 /** Returns all queues that a command touches, either by name or through the jobs and schedules that it changes. */

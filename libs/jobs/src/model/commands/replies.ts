@@ -208,6 +208,11 @@ const commandRefusal = choice('code', {
   notificationUnknown: record({ code: only('notificationUnknown'), name: text }),
   tooManyNotifications: record({ code: only('tooManyNotifications'), limit: count }),
   tooManyTokens: record({ code: only('tooManyTokens'), limit: count }),
+  /** The rule that a sign-in had matched was changed before the command was applied. */
+  ssoRuleChanged: record({ code: only('ssoRuleChanged') }),
+  sessionEnded: record({ code: only('sessionEnded') }),
+  sessionsUnknown: record({ code: only('sessionsUnknown') }),
+  tooManySessions: record({ code: only('tooManySessions'), limit: count, perSubject: flag }),
   /** There is no set of working days with this name. `known` names the sets that exist. */
   workdaysUnknown: record({ code: only('workdaysUnknown'), name: text, known: texts }),
   /** A set of working days can't be deleted, because `count` schedules use it. `scheduleIds` names the first few. */
@@ -392,6 +397,7 @@ export const storedReply = choice('type', {
     change: word('created', 'updated', 'adopted', 'deleted', 'unchanged'),
   }),
   accessChanged: record({ type: only('accessChanged'), changed: flag }),
+  sessionsEnded: record({ type: only('sessionsEnded'), count }),
   notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
   backlogBudgetSet: record({ type: only('backlogBudgetSet') }),

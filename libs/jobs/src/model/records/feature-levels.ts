@@ -390,5 +390,8 @@ export const RETRY_REPAIRS_LEVEL = 14;
 /** The feature level from which a worker can register and ask for no jobs in one command. */
 export const DRAINING_HELLO_LEVEL = 16;
 
+/** The feature level from which people and programs can sign in, and a command can say that its caller needs a token. */
+export const SSO_LEVEL = 16;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 16;

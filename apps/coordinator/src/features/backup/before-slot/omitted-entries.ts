@@ -20,6 +20,8 @@ export interface OmittedEntries {
   readonly revokedTokenIds: readonly string[];
   /** True if an entry made the cluster require access tokens. */
   readonly requiresTokens: boolean;
+  /** Whether they have changed the rules of single sign-on, or revoked somebody's sessions. */
+  readonly endsSessions: boolean;
   /** False if an entry is missing or damaged, or if a command can't be decoded. */
   readonly areReadable: boolean;
 }
@@ -34,6 +36,7 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
   const reportedJobIds: JobId[] = [];
   const revokedTokenIds = new Set<string>();
   let requiresTokens = false;
+  let endsSessions = false;
   let areReadable = true;
   for (let slot = fromSlot; slot <= log.lastSlot; slot += 1) {
     const entry = log.entryAt(slot);
@@ -52,6 +55,7 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
       if (body?.type === 'submitJobs' && body.proposedWorker !== undefined) assignedOnSubmission.push(...body.specs);
       if (body?.type === 'reportAttempts') for (const { jobId } of body.reports) reportedJobIds.push(jobId);
       if (body?.type === 'revokeToken') revokedTokenIds.add(body.tokenId);
+      if (body?.type === 'setSso' || body?.type === 'revokeSessions') endsSessions = true;
       if (body?.type === 'setAccess') requiresTokens = body.mode === 'tokens';
     }
   }
@@ -64,6 +68,7 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
     reportedJobIds,
     revokedTokenIds: [...revokedTokenIds],
     requiresTokens,
+    endsSessions,
     areReadable,
   };
 }
@@ -84,6 +89,11 @@ export function omittedText(omitted: OmittedEntries, access: JobsView['access'],
     const token = access.token(tokenId);
     if (token === undefined || token.revoked) continue;
     text.push(`Token ${tokenId} (${token.name}) stays valid. Revoke it again: synod token revoke ${tokenId}`);
+  }
+  if (omitted.endsSessions) {
+    text.push(
+      'The earlier rules and sessions of single sign-on stay valid. Repeat synod sso set and synod sso revoke.',
+    );
   }
   if (omitted.requiresTokens && access.mode() !== 'tokens') {
     text.push('The cluster stays open to callers without a token. Close it again: synod cluster access tokens');

@@ -1,4 +1,4 @@
-import { count, flag, orUndefined, text, texts, word } from '../../../record-declarations/cells.js';
+import { added, count, flag, only, orUndefined, text, texts, word } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { sinceWords } from '../../../record-declarations/since.js';
@@ -7,7 +7,10 @@ export const accessMode = word('open', 'tokens');
 /** With `open`, anyone who can connect may do everything. With `tokens`, users and programs need an access token. */
 export type AccessMode = ValueOf<typeof accessMode>;
 
-const tokenRole = sinceWords({ runner: 10 }, word('reader', 'submitter', 'worker', 'operator', 'admin', 'runner'));
+export const tokenRole = sinceWords(
+  { runner: 10 },
+  word('reader', 'submitter', 'worker', 'operator', 'admin', 'runner'),
+);
 export type TokenRole = ValueOf<typeof tokenRole>;
 
 export const newToken = record({
@@ -23,7 +26,24 @@ export const newToken = record({
 });
 export type NewToken = ValueOf<typeof newToken>;
 
-export const tokenRecord = record({ ...newToken.fields, createdAtMs: count, createdBy: text, revoked: flag });
+export const signIn = record({
+  provider: text,
+  issuer: text,
+  subject: text,
+  /** The rule that has given the session its role. */
+  ruleId: count,
+});
+/** Who has signed in. A person or program is an issuer and a subject. */
+export type SignIn = ValueOf<typeof signIn>;
+
+export const tokenRecord = record({
+  ...newToken.fields,
+  createdAtMs: count,
+  createdBy: text,
+  revoked: flag,
+  /** Set if the token is a session of single sign-on. */
+  signIn: added(signIn, 'signIn'),
+});
 export type TokenRecord = ValueOf<typeof tokenRecord>;
 
 export const commandCaller = record({
@@ -33,6 +53,8 @@ export const commandCaller = record({
   tokenId: text,
   /** True if the caller needs no token, because it is a coordinator or can write to a coordinator's data directory. */
   trusted: flag,
+  /** Set if the caller has no certificate, and so needs a valid token even in an open cluster. From feature level 16. */
+  needsToken: added(only(true), 'needsToken'),
 });
 /**
  * Who sent a command: a user or program outside the cluster. Commands that the cluster issues itself have no caller.
@@ -48,6 +70,11 @@ export const MAX_TOKENS = 10_000;
 export function tokenState({ revoked, expiresAtMs }: TokenRecord, nowMs: number): 'valid' | 'expired' | 'revoked' {
   if (revoked) return 'revoked';
   return expiresAtMs !== undefined && expiresAtMs <= nowMs ? 'expired' : 'valid';
+}
+
+/** Returns a key that is equal for the sessions of one person or program. An issuer contains no spaces. */
+export function userKeyOf({ issuer, subject }: SignIn): string {
+  return `${issuer} ${subject}`;
 }
 
 export function coversQueue({ queues }: Pick<TokenRecord, 'queues'>, queue: string): boolean {

@@ -13,7 +13,11 @@ export interface AccessToken {
   'createdAtMs'?: (number | string | Long) | undefined;
   'createdBy'?: (string) | undefined;
   'expiresAtMs'?: (number | string | Long) | undefined;
+  'provider'?: (string) | undefined;
+  'subject'?: (string) | undefined;
   '_expiresAtMs'?: "expiresAtMs" | undefined;
+  '_provider'?: "provider" | undefined;
+  '_subject'?: "subject" | undefined;
 }
 
 export interface AccessToken__Output {
@@ -25,5 +29,9 @@ export interface AccessToken__Output {
   'createdAtMs': (string);
   'createdBy': (string);
   'expiresAtMs'?: (string);
+  'provider'?: (string);
+  'subject'?: (string);
   '_expiresAtMs'?: "expiresAtMs";
+  '_provider'?: "provider";
+  '_subject'?: "subject";
 }

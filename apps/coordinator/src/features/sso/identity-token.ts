@@ -1,0 +1,41 @@
+import type { SsoProviderRecord } from '@synod/jobs';
+import { IDENTITY_TOKEN_MAX_BYTES } from '@synod/wire';
+import { quoted, refused } from './claims.js';
+import type { Claims } from './claims.js';
+
+/** Finds the provider that must verify a token. The token's unverified claims only select among the settings. */
+export function providerOfToken(providers: readonly SsoProviderRecord[], token: string): SsoProviderRecord {
+  const { iss, aud } = unverifiedClaims(token);
+  const ofIssuer = providers.filter(({ issuer }) => issuer === iss);
+  if (ofIssuer.length === 0) {
+    const issuer = quoted(typeof iss === 'string' ? iss : '');
+    throw refused('ISSUER_UNKNOWN', `No provider has the issuer ${issuer}: an admin adds one with \`synod sso set\`.`);
+  }
+  const audiences = [aud].flat().filter((audience) => typeof audience === 'string');
+  const provider = ofIssuer.find(({ audience }) => audiences.includes(audience));
+  if (provider !== undefined) return provider;
+  const wanted = ofIssuer.map(({ audience }) => audience).join(' or ');
+  const message = `The identity token is for the audience ${quoted(audiences.join(' '))}: get one for ${wanted}.`;
+  throw refused('AUDIENCE_MISMATCH', message);
+}
+
+function unverifiedClaims(token: string): Claims {
+  if (token.length > IDENTITY_TOKEN_MAX_BYTES) {
+    throw refused('IDENTITY_INVALID', `An identity token may have ${IDENTITY_TOKEN_MAX_BYTES} bytes at most.`);
+  }
+  const [, payload = ''] = /^[\w-]+\.([\w-]+)\.[\w-]*$/.exec(token) ?? [];
+  const claims = readJsonObject(payload);
+  if (claims !== undefined) return claims;
+  const advice = token.startsWith('synod_') ? ': give an access token as SYNOD_TOKEN' : '';
+  throw refused('IDENTITY_INVALID', `The identity token is not a signed JSON Web Token${advice}.`);
+}
+
+/** Decodes a JSON object from base64url. Returns undefined for anything else. */
+export function readJsonObject(base64: string): Claims | undefined {
+  try {
+    const value: unknown = JSON.parse(Buffer.from(base64, 'base64url').toString());
+    return typeof value === 'object' && value !== null ? (value as Claims) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,95 @@
+import { readFile } from 'node:fs/promises';
+import { request as requestPlain, type IncomingMessage } from 'node:http';
+import { request as requestSecure } from 'node:https';
+import { createSecureContext } from 'node:tls';
+import { formatAddress } from '@synod/base';
+import { isPlainLoopback, isProviderUrl } from '@synod/contracts';
+import type { SsoProvider } from '@synod/jobs';
+import { proxyFor, refuseUpgrade, requestThrough, routeNote } from '@synod/outbound';
+import type { ProxySettings } from '@synod/outbound';
+import { unavailable } from '@synod/rpc';
+
+export const PROVIDER_TIMEOUT_MS = 5_000;
+const MAX_RESPONSE_BYTES = 1024 * 1024;
+const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+interface ProviderRequest {
+  readonly method: string;
+  readonly headers: Headers | Record<string, string>;
+  readonly body?: unknown;
+}
+
+/** The form of `fetch` that openid-client and jose call. */
+export type ProviderFetch = (url: string, request: ProviderRequest) => Promise<Response>;
+
+/** The error for a provider that gives no usable answer. Another coordinator may reach it, so clients try again. */
+export function providerUnreachable({ name }: SsoProvider, cause: string): Error {
+  return unavailable('PROVIDER_UNREACHABLE', `The coordinator can't use the provider ${name}: ${cause}`);
+}
+
+/** Returns a `fetch` that heeds the provider's authority and the outbound proxy, and follows no redirect. */
+export function providerFetch(provider: SsoProvider, proxy: ProxySettings | undefined): ProviderFetch {
+  // Plain HTTP is for providers on loopback. The documents of any other provider must not lead to this host's services.
+  const mayBePlain = isPlainLoopback(new URL(provider.jwksUri || provider.issuer));
+  return async (address, request) => {
+    const url = new URL(address);
+    try {
+      if (!isProviderUrl(address) || (url.protocol === 'http:' && !mayBePlain)) throw new Error('it needs https');
+      return await send(url, request, provider.ca, proxyFor(url, proxy));
+    } catch (error) {
+      throw providerUnreachable(provider, `${url.origin}${url.pathname}: ${causeOf(error)}${routeNote(url, proxy)}`);
+    }
+  };
+}
+
+/** Reads the keys of the Kubernetes cluster that this process runs in. Its token goes to that API server alone. */
+export async function fetchClusterKeys(provider: SsoProvider): Promise<Response> {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = process.env;
+  try {
+    if (host === undefined) throw new Error('inCluster needs a coordinator that runs in a Kubernetes pod');
+    const url = new URL(`https://${formatAddress({ host, port: Number(port) })}/openid/v1/jwks`);
+    const token = await readFile(`${SERVICE_ACCOUNT}/token`, 'utf8');
+    const ca = provider.ca || (await readFile(`${SERVICE_ACCOUNT}/ca.crt`, 'utf8'));
+    return await send(url, { method: 'GET', headers: { authorization: `Bearer ${token.trim()}` } }, ca, undefined);
+  } catch (error) {
+    throw providerUnreachable(provider, causeOf(error));
+  }
+}
+
+function causeOf(error: unknown): string {
+  const { name, code = '', message } = error as NodeJS.ErrnoException;
+  if (name === 'AbortError') return `no answer within ${PROVIDER_TIMEOUT_MS} ms`;
+  const isUntrusted = /SELF_SIGNED|UNABLE_TO_(GET|VERIFY)/.test(code);
+  return isUntrusted ? `${message}; give the certificate of its authority as caFile` : message || code;
+}
+
+async function send(url: URL, request: ProviderRequest, ca: string, proxy: URL | undefined): Promise<Response> {
+  const body = Buffer.from(request.body instanceof URLSearchParams ? request.body.toString() : '');
+  const options = {
+    method: request.method,
+    headers: { ...Object.fromEntries(new Headers(request.headers)), 'content-length': String(body.length) },
+    signal: AbortSignal.timeout(PROVIDER_TIMEOUT_MS),
+    secureContext: ca === '' ? undefined : createSecureContext({ ca }),
+  };
+  if (proxy !== undefined) return responseOf(await requestThrough(proxy, { url, body, ...options }));
+  const message = await new Promise<IncomingMessage>((resolve, reject) => {
+    const call = (url.protocol === 'https:' ? requestSecure : requestPlain)(url, { ...options, agent: false }, resolve);
+    refuseUpgrade(call, reject);
+    call.on('error', reject).end(body);
+  });
+  return responseOf(message);
+}
+
+async function responseOf(message: IncomingMessage): Promise<Response> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of message as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_RESPONSE_BYTES) throw new Error(`its answer has more than ${MAX_RESPONSE_BYTES} bytes`);
+    chunks.push(chunk);
+  }
+  const { statusCode: status = 0, headers } = message;
+  // Only these statuses can carry an answer of OAuth. Any other one is more useful in the message than its page.
+  if (![200, 400, 401, 403, 428].includes(status)) throw new Error(`it has answered with status ${status}`);
+  return new Response(Buffer.concat(chunks), { status, headers: { 'content-type': headers['content-type'] ?? '' } });
+}

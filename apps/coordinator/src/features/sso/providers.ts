@@ -1,0 +1,39 @@
+import type { SsoProviderRecord } from '@synod/jobs';
+import { resourceExhausted } from '@synod/rpc';
+import type { Provider, ProviderModules } from './oidc/provider.js';
+
+/** The most calls that wait for one provider. Anyone may start a sign-in, and a provider may hang. */
+const MAX_PENDING_CALLS = 256;
+const RETRY_AFTER_MS = 1_000;
+
+interface Connection {
+  readonly provider: Promise<Provider>;
+  pendingCalls: number;
+}
+
+/** Holds what this coordinator has fetched from each provider. A change of the settings starts afresh. */
+export class Providers {
+  private readonly connections = new WeakMap<SsoProviderRecord, Connection>();
+
+  constructor(private readonly modules: ProviderModules) {}
+
+  async use<Result>(settings: SsoProviderRecord, action: (provider: Provider) => Promise<Result>): Promise<Result> {
+    const connection = this.connections.get(settings) ?? { provider: this.load(settings), pendingCalls: 0 };
+    this.connections.set(settings, connection);
+    if (connection.pendingCalls >= MAX_PENDING_CALLS) {
+      throw resourceExhausted('OVERLOADED', `Too many sign-ins wait for ${settings.name}: try again.`, RETRY_AFTER_MS);
+    }
+    connection.pendingCalls += 1;
+    try {
+      return await action(await connection.provider);
+    } finally {
+      connection.pendingCalls -= 1;
+    }
+  }
+
+  /** The libraries for OpenID Connect are loaded only here, so that a cluster without providers never pays for them. */
+  private async load(settings: SsoProviderRecord): Promise<Provider> {
+    const oidc = await import('./oidc/provider.js');
+    return new oidc.Provider(settings, this.modules);
+  }
+}

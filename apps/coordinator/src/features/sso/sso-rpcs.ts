@@ -1,0 +1,90 @@
+import { revokeSessionsFromWire, setSsoFromWire, ssoProviderToWire, tokenToWire } from '@synod/contracts';
+import { tokenState } from '@synod/jobs';
+import type { Command } from '@synod/jobs';
+import { unary } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { ADMIN } from '../../api/access/permissions.js';
+import { optionalPage } from '../../api/optional-pages.js';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
+import { defineRpcs } from '../../api/rpc.js';
+import type { SsoModules } from './sessions.js';
+
+const EXAMPLE_PROVIDER = {
+  name: 'company',
+  issuer: 'https://login.example.com',
+  audience: 'synod',
+  rules: [{ claims: { groups: 'data' }, role: 'submitter', queues: ['reports'] }],
+};
+
+/** The RPCs with which an admin manages providers and sessions. */
+export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
+  const tag = 'sso';
+
+  async function endSessionsBy(command: Command, call: CallContext) {
+    const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
+    return { endedSessions: expectReply(reply, 'sessionsEnded').count };
+  }
+
+  return defineRpcs({
+    setSso: {
+      permission: ADMIN,
+      http: {
+        method: 'PUT',
+        path: '/v1/sso',
+        tag,
+        summary: 'Set the providers and rules of single sign-on',
+        bodyRequired: true,
+        problems: [409],
+        example: { providers: [EXAMPLE_PROVIDER] },
+      },
+      handler: unary(async (request, call) => {
+        await reads.pass(leaderWaitMs(call.remainingMs));
+        return endSessionsBy(setSsoFromWire(request, view.access.ssoProviders()), call);
+      }),
+    },
+
+    getSso: {
+      permission: { roles: ADMIN.roles },
+      http: { method: 'GET', path: '/v1/sso', tag, summary: 'Get the providers and rules, without their secrets' },
+      handler: unary(async (_, call) => {
+        await reads.pass(leaderWaitMs(call.remainingMs));
+        return { providers: view.access.ssoProviders().map(ssoProviderToWire) };
+      }),
+    },
+
+    listSessions: {
+      permission: { roles: ADMIN.roles },
+      http: {
+        method: 'GET',
+        path: '/v1/sso/sessions',
+        tag,
+        summary: 'List the valid sessions',
+        inQuery: ['pageSize', 'pageToken'],
+      },
+      handler: unary(async (request, call) => {
+        await reads.pass(leaderWaitMs(call.remainingMs));
+        const nowMs = clock.wallMs();
+        const { items, nextPageToken } = optionalPage(
+          view.access.sessions().filter((session) => tokenState(session, nowMs) === 'valid'),
+          request,
+          ({ createdAtMs, tokenId }) => `${String(createdAtMs).padStart(16, '0')}_${tokenId}`,
+        );
+        return { sessions: items.map((session) => tokenToWire(session, nowMs)), nextPageToken };
+      }),
+    },
+
+    revokeSessions: {
+      permission: ADMIN,
+      http: {
+        method: 'POST',
+        path: '/v1/sso:revoke',
+        tag,
+        summary: 'End all sessions of one person or program',
+        bodyRequired: true,
+        problems: [404, 409],
+        example: { user: 'ann@example.com' },
+      },
+      handler: unary((request, call) => endSessionsBy(revokeSessionsFromWire(request), call)),
+    },
+  });
+}

@@ -1,0 +1,128 @@
+import { callUnary } from '@synod/rpc';
+import {
+  readAccessToken,
+  readBeginSignInResponse,
+  readFinishSignInResponse,
+  readNewSession,
+  readSignInProvider,
+  readSsoProvider,
+  writeSetSsoRequest,
+  type WireNewSession,
+} from '@synod/wire';
+import type { CallOptions, Calls } from '../connection/calls.js';
+import { wholeList } from '../connection/whole-list.js';
+import { checked } from '../convert/checks.js';
+import type {
+  AccessToken,
+  NewSession,
+  PendingSignIn,
+  SignInOutcome,
+  SignInProvider,
+  SsoProvider,
+} from '../generated/api-types.js';
+
+/** For calls that wait for a provider. A try that is given up may use up a code, or leave a session behind. */
+const PATIENT = { enoughMs: 20_000 };
+
+/** Single sign-on: providers, their rules, and sessions. Available as `client.sso`. */
+export class SsoClient {
+  /** @internal Use `client.sso`. */
+  constructor(private readonly calls: Calls) {}
+
+  /**
+   * Replaces all providers and their rules, and ends each session that the new rules might decide differently. Each rule
+   * needs either `queues` or `allQueues: true`.
+   */
+  set(providers: readonly SsoProvider[], options: CallOptions = {}): Promise<{ readonly endedSessions: number }> {
+    const request = writeSetSsoRequest(checked('SetSsoRequest', { providers }));
+    return this.calls.change(({ sso }, once) => callUnary(sso, 'setSso', request, once), options);
+  }
+
+  /** Removes all providers, which ends all sessions. */
+  disable(options: CallOptions = {}): Promise<{ readonly endedSessions: number }> {
+    return this.calls.change(({ sso }, once) => callUnary(sso, 'setSso', { disable: true }, once), options);
+  }
+
+  /** Returns the providers and their rules. Client secrets are hidden, in a form with which `set` keeps them. */
+  async get(options: CallOptions = {}): Promise<readonly SsoProvider[]> {
+    const { providers } = await this.calls.withFailover(({ sso }, once) => callUnary(sso, 'getSso', {}, once), options);
+    return providers.map(readSsoProvider) as SsoProvider[];
+  }
+
+  /** Lists the valid sessions, oldest first. */
+  async sessions(options: CallOptions = {}): Promise<readonly AccessToken[]> {
+    const pages = await wholeList((page) =>
+      this.calls.withFailover(({ sso }, once) => callUnary(sso, 'listSessions', page, once), options),
+    );
+    return pages.flatMap(({ sessions }) => sessions.map(readAccessToken));
+  }
+
+  /**
+   * Ends all sessions that have this subject or name.
+   * @throws SynodClientError `notFound` if there are none
+   */
+  revokeSessions(
+    user: string,
+    { provider = '', ...options }: CallOptions & { readonly provider?: string | undefined } = {},
+  ): Promise<{ readonly endedSessions: number }> {
+    return this.calls.change(({ sso }, once) => callUnary(sso, 'revokeSessions', { user, provider }, once), options);
+  }
+
+  /** Lists the providers that a caller can sign in with. It needs no token. */
+  async providers(options: CallOptions = {}): Promise<readonly SignInProvider[]> {
+    const { providers } = await this.calls.withFailover(
+      ({ sso }, once) => callUnary(sso, 'listSignInProviders', {}, once),
+      options,
+    );
+    return providers.map(readSignInProvider);
+  }
+
+  /** Starts a person's sign-in. Without a `redirectUri`, it uses the device flow. */
+  async beginSignIn(
+    provider: string,
+    { redirectUri = '', ...options }: CallOptions & { readonly redirectUri?: string } = {},
+  ): Promise<PendingSignIn> {
+    const request = { provider, redirectUri };
+    return readBeginSignInResponse(
+      await this.calls.withFailover(({ sso }, once) => callUnary(sso, 'beginSignIn', request, once), {
+        ...PATIENT,
+        ...options,
+      }),
+    );
+  }
+
+  /** Finishes a sign-in with the query string that the browser has brought back, or asks how a device flow stands. */
+  async finishSignIn(
+    handle: string,
+    { callbackQuery = '', ...options }: CallOptions & { readonly callbackQuery?: string } = {},
+  ): Promise<SignInOutcome> {
+    const request = { handle, callbackQuery };
+    return readFinishSignInResponse(
+      await this.calls.withFailover(({ sso }, once) => callUnary(sso, 'finishSignIn', request, once), {
+        ...PATIENT,
+        ...options,
+      }),
+    );
+  }
+
+  /**
+   * Starts a session with an OpenID Connect token, or renews the session whose secret is `renew`. With the option
+   * `identityTokenFile`, a client does that by itself.
+   */
+  async exchange(
+    identityToken: string,
+    { renew = '', ...options }: CallOptions & { readonly renew?: string | undefined } = {},
+  ): Promise<NewSession> {
+    const request = { identityToken, renew };
+    const { session } = await this.calls.change(
+      ({ sso }, once) => callUnary(sso, 'exchangeToken', request, once),
+      options,
+    );
+    return readNewSession(session as WireNewSession);
+  }
+
+  /** Ends this client's own session. It does nothing if the client's token is not a session. */
+  async signOut(options: CallOptions = {}): Promise<void> {
+    await this.calls.change(({ sso }, once) => callUnary(sso, 'signOut', {}, once), options);
+  }
+}

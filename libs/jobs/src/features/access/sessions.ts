@@ -1,0 +1,75 @@
+import type { CommandEnvelope } from '../../model/commands/commands.js';
+import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
+import type { RenewSession, RevokeSessions, StartSession } from '../../model/commands/sso-commands.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { KEEP_EXPIRED_SESSION_MS, MAX_SESSIONS, MAX_SESSIONS_PER_SUBJECT } from '../../model/records/cluster/sso.js';
+import { signIn as signInRecord, tokenState } from '../../model/records/cluster/tokens.js';
+import type { SignIn, TokenRecord } from '../../model/records/cluster/tokens.js';
+import { byAge } from '../../model/tables/access-table.js';
+
+export function startSession(
+  state: JobsState,
+  { token, signIn }: StartSession,
+  { principal, stampMs }: CommandEnvelope,
+): StoredReply {
+  const { access } = state;
+  if (access.token(token.tokenId) !== undefined) return { type: 'accessChanged', changed: false };
+  if (!access.sso.providers.some(({ ruleIds }) => ruleIds.includes(signIn.ruleId))) {
+    return { type: 'refused', refusal: { code: 'ssoRuleChanged' } };
+  }
+  const refusal = makeRoom(state, signIn);
+  if (refusal !== undefined) return { type: 'refused', refusal };
+  access.setToken({ ...token, createdAtMs: stampMs, createdBy: principal, revoked: false, signIn });
+  return { type: 'accessChanged', changed: true };
+}
+
+/** Only expired and revoked sessions make room, because the cluster can't know which valid ones are in use. */
+function makeRoom(state: JobsState, signIn: SignIn): CommandRefusal | undefined {
+  const { access, timeMs } = state;
+  for (const { tokenId, expiresAtMs = Infinity } of access.sessionsOf(signIn)) {
+    if (expiresAtMs + KEEP_EXPIRED_SESSION_MS <= timeMs) access.dropToken(tokenId);
+  }
+  const own = access.sessionsOf(signIn);
+  if (own.length >= MAX_SESSIONS_PER_SUBJECT && !dropOldestEnded(state, own)) {
+    return { code: 'tooManySessions', limit: MAX_SESSIONS_PER_SUBJECT, perSubject: true };
+  }
+  if (access.sessionCount >= MAX_SESSIONS && !dropOldestEnded(state, access.sessions())) {
+    return { code: 'tooManySessions', limit: MAX_SESSIONS, perSubject: false };
+  }
+  return undefined;
+}
+
+/** Returns false if all of the sessions are valid. */
+function dropOldestEnded({ access, timeMs }: JobsState, sessions: readonly TokenRecord[]): boolean {
+  const ended = sessions.filter((session) => tokenState(session, timeMs) !== 'valid');
+  if (ended.length === 0) return false;
+  access.dropToken(ended.reduce((oldest, session) => (byAge(session, oldest) < 0 ? session : oldest)).tokenId);
+  return true;
+}
+
+/** An expired session can be renewed, but a revoked one can't. A renewal that arrives late shortens nothing. */
+export function renewSession({ access }: JobsState, { tokenId, signIn, expiresAtMs }: RenewSession): StoredReply {
+  const session = access.token(tokenId);
+  if (session?.signIn === undefined || session.revoked || !signInRecord.equal(session.signIn, signIn)) {
+    return { type: 'refused', refusal: { code: 'sessionEnded' } };
+  }
+  access.setToken({ ...session, expiresAtMs: Math.max(expiresAtMs, session.expiresAtMs ?? 0) });
+  return { type: 'accessChanged', changed: true };
+}
+
+export function revokeSessions(state: JobsState, { user, provider }: RevokeSessions): StoredReply {
+  const sessions = state.access
+    .sessions()
+    .filter(
+      ({ name, signIn }) => (name === user || signIn?.subject === user) && [signIn?.provider, ''].includes(provider),
+    );
+  if (sessions.length === 0) return { type: 'refused', refusal: { code: 'sessionsUnknown' } };
+  return endSessions(state, sessions);
+}
+
+/** Revokes sessions, including expired ones, which could otherwise be renewed. The reply counts the valid ones. */
+export function endSessions({ access, timeMs }: JobsState, sessions: readonly TokenRecord[]): StoredReply {
+  const count = sessions.filter((session) => tokenState(session, timeMs) === 'valid').length;
+  for (const session of sessions) if (!session.revoked) access.setToken({ ...session, revoked: true });
+  return { type: 'sessionsEnded', count };
+}

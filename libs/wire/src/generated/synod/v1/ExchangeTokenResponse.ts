@@ -1,0 +1,11 @@
+// Original file: synod/v1/sso_service.proto
+
+import type { NewSession as _synod_v1_NewSession, NewSession__Output as _synod_v1_NewSession__Output } from '../../synod/v1/NewSession.js';
+
+export interface ExchangeTokenResponse {
+  'session'?: (_synod_v1_NewSession | null) | undefined;
+}
+
+export interface ExchangeTokenResponse__Output {
+  'session': (_synod_v1_NewSession__Output | null);
+}

@@ -1,0 +1,11 @@
+// Original file: synod/v1/sso_service.proto
+
+import type { SsoProvider as _synod_v1_SsoProvider, SsoProvider__Output as _synod_v1_SsoProvider__Output } from '../../synod/v1/SsoProvider.js';
+
+export interface GetSsoResponse {
+  'providers'?: readonly (_synod_v1_SsoProvider)[] | undefined;
+}
+
+export interface GetSsoResponse__Output {
+  'providers': (_synod_v1_SsoProvider__Output)[];
+}

@@ -1,0 +1,10 @@
+// Original file: synod/v1/sso_service.proto
+
+
+export interface SetSsoResponse {
+  'endedSessions'?: (number) | undefined;
+}
+
+export interface SetSsoResponse__Output {
+  'endedSessions': (number);
+}
