@@ -28,3 +28,4 @@ export { Authority } from './harness/authority.js';
 export { failAndKill, failOnce, THREE_RECEIVERS } from './harness/killed-notifier.js';
 export { Receivers } from './harness/receivers.js';
 export { launchChromium, see, Visitor } from './harness/browser.js';
+export { AUDIENCE, TokenIssuer } from './sso/token-issuer.js';

@@ -1,5 +1,7 @@
 import { bytes, count, duration, WIRE } from './figures.mjs';
 
+const SSO = 'libs/jobs/src/model/records/cluster/sso.ts';
+
 export const CLUSTER = [
   {
     title: 'Access',
@@ -7,6 +9,14 @@ export const CLUSTER = [
       ['Valid access tokens', count('libs/jobs/src/model/records/cluster/tokens.ts', 'MAX_TOKENS')],
       ['Queues that one token names', count(WIRE, 'TOKEN_MAX_QUEUES')],
       ['`--ttl` of an access token', duration(WIRE, 'TOKEN_TTL_MAX_MS')],
+      ['Sessions of single sign-on', count(SSO, 'MAX_SESSIONS')],
+      ['Sessions of one person or program', count(SSO, 'MAX_SESSIONS_PER_SUBJECT')],
+      ['`ttl` of a session', duration(WIRE, 'SESSION_TTL_MAX_MS')],
+      ['Providers of single sign-on', count(WIRE, 'SSO_MAX_PROVIDERS')],
+      ['Rules of all providers', count(WIRE, 'SSO_MAX_RULES')],
+      ['Claims in one rule', count(WIRE, 'SSO_MAX_RULE_CLAIMS')],
+      ['All providers and rules together', bytes(WIRE, 'SSO_MAX_BYTES')],
+      ['Identity token', bytes(WIRE, 'IDENTITY_TOKEN_MAX_BYTES')],
       [
         'Valid join tokens of one coordinator',
         count('apps/coordinator/src/features/join/join-token-store.ts', 'MAX_VALID_JOIN_TOKENS'),

@@ -21,6 +21,7 @@ import {
 
 /** Where the cluster has a limit, the size leaves room for the few things that the calls add. */
 const FULL_SIZES = {
+  sessions: 19_000,
   schedules: 19_990,
   days: 365,
   finishedJobs: 100_000,

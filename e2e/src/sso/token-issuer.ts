@@ -18,6 +18,8 @@ export class TokenIssuer {
   readonly requests: string[] = [];
   /** While this is true, every request gets the status 503. */
   isDown = false;
+  /** If set, the issuer also has a device flow, in which a person with these claims has always just confirmed. */
+  person: JWTPayload | undefined;
   private readonly server: Server = createServer((request, response) => {
     this.requests.push(request.url ?? '');
     void this.answer(new URL(request.url ?? '', this.url)).then((answer) => {
@@ -69,7 +71,15 @@ export class TokenIssuer {
   /** The path `/actions` answers as `ACTIONS_ID_TOKEN_REQUEST_URL` does, for the subject in its query. */
   private async answer({ pathname, searchParams }: URL): Promise<object> {
     if (pathname === '/keys') return this.publicKeys();
-    if (pathname !== '/actions') return { issuer: this.url, jwks_uri: `${this.url}/keys` };
+    if (pathname === '/device')
+      return { device_code: 'd', user_code: 'u', verification_uri: this.url, expires_in: 600 };
+    if (pathname === '/token')
+      return { token_type: 'Bearer', access_token: 'a', id_token: await this.sign({ iat: 1, ...this.person }) };
+    if (pathname !== '/actions') {
+      const forPeople = { device_authorization_endpoint: `${this.url}/device`, token_endpoint: `${this.url}/token` };
+      const algorithms = { id_token_signing_alg_values_supported: ['ES256'] };
+      return { issuer: this.url, jwks_uri: `${this.url}/keys`, ...algorithms, ...(this.person && forPeople) };
+    }
     return { value: await this.sign({ sub: searchParams.get('sub') ?? '', aud: searchParams.get('audience') ?? '' }) };
   }
 }

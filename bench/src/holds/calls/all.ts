@@ -6,6 +6,7 @@ import { JOB_READ_CALLS } from './job-reads.js';
 import { MEMBER_CALLS } from './members.js';
 import { SCHEDULE_CALLS } from './schedules.js';
 import { SETTING_CALLS } from './settings.js';
+import { SSO_CALLS } from './sso.js';
 import { WORKER_CALLS } from './workers.js';
 
 /** The calls of all RPCs, in the order in which they are made. */
@@ -13,6 +14,7 @@ export const CALLS: Calls = {
   ...JOB_READ_CALLS,
   ...SCHEDULE_CALLS,
   ...SETTING_CALLS,
+  ...SSO_CALLS,
   ...JOB_CHANGE_CALLS,
   ...WORKER_CALLS,
   ...FILE_CALLS,

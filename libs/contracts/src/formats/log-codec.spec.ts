@@ -36,6 +36,7 @@ import {
   stampCommand,
 } from '../index.js';
 import { GOLDEN_VALUE_REF_COMMANDS } from './golden/golden-value-refs.spec-support.js';
+import { GOLDEN_SSO_COMMANDS } from './golden/golden-sso.spec-support.js';
 import { GOLDEN_VALUE_STORE_COMMANDS } from './golden/golden-value-store.spec-support.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
@@ -66,6 +67,7 @@ const GOLDEN = [
   ...GOLDEN_REPAIR_COMMANDS,
   ...GOLDEN_ROUND_COMMANDS,
   ...GOLDEN_REFILL_COMMANDS,
+  ...GOLDEN_SSO_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -70,6 +70,7 @@ describe('the OpenAPI document', () => {
       'BundleService',
       'DefinitionService',
       'SecretService',
+      'SsoService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

@@ -4,6 +4,7 @@ import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
 import { MESSAGE_ACTIONS } from './messages.js';
 import { OPERATOR_ACTIONS } from './operator.js';
+import { SSO_ACTIONS } from './sso.js';
 import { ORDER_ACTIONS } from './orders.js';
 import { PIPELINE_ACTIONS } from './pipelines.js';
 import { REPLICA_ACTIONS } from './replicas.js';
@@ -22,6 +23,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...DEFINITION_ACTIONS,
   ...LEADER_ACTIONS,
   ...OPERATOR_ACTIONS,
+  ...SSO_ACTIONS,
   ...VALUE_ACTIONS,
   ...REPLICA_ACTIONS,
 };

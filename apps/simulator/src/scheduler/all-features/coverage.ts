@@ -18,6 +18,10 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   abortValueUpload: 'there is no value store',
   commitValue: 'there is no value store',
   reviseAdoption: 'there is no value store',
+  setSso: 'tokens are verified outside the virtual time, so two runs of a seed would differ',
+  startSession: 'there is no provider',
+  renewSession: 'there is no provider',
+  revokeSessions: 'there is no provider',
 };
 
 /** The uses of a command that are features of their own. */
