@@ -115,6 +115,11 @@ secretsKey:
   # Who writes the Secret NAME-secrets-key, with the key for named secrets: `synod`, you (`existing`), or nobody (`none`).
   source: synod
 
+sso:
+  # Opens port 7701 for callers that have a token or sign in, but have no client certificate. It also mounts the
+  # coordinators' service account token, which a provider with `inCluster` needs. `synod sso set` declares the providers.
+  enabled: false
+
 # Scrapes the coordinators with the Prometheus Operator.
 serviceMonitor:
   enabled: false

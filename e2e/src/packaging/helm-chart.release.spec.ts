@@ -224,6 +224,31 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     });
   });
 
+  it.each([
+    ['', 'default'],
+    ['coordinators.serviceAccountName=own', 'own'],
+  ])('with sso.enabled and "%s", coordinators get the token listener and the account %s', async (settings, account) => {
+    const objects = await accepted(`sso.enabled=true,${settings}`);
+    const podOf = (kind: string) => objects.find((object) => object.kind === kind)?.spec.template?.spec;
+    expect(podOf('StatefulSet')).toMatchObject({ serviceAccountName: account, automountServiceAccountToken: true });
+    expect(podOf('StatefulSet')?.containers[0].args).toContain('--token-listen=[::]:7701');
+    expect(podOf('StatefulSet')?.containers[0].ports).toContainEqual(
+      expect.objectContaining({ name: 'grpc-token', containerPort: 7701 }),
+    );
+    const port: unknown = expect.objectContaining({ port: 7701, targetPort: 'grpc-token' });
+    const services = objects.filter(({ kind }) => kind === 'Service');
+    expect(services.map(({ spec }) => spec['ports'])).toEqual(Array(2).fill(expect.arrayContaining([port])));
+    expect(podOf('Deployment')).toMatchObject({ automountServiceAccountToken: false });
+    await expect(admitPod(objects, 'StatefulSet')).resolves.toMatchObject({ kind: 'Pod' });
+  });
+
+  it.each(['', 'sso=null'])('with "%s", coordinators have no token listener and no account token', async (settings) => {
+    const objects = await accepted(settings);
+    expect(JSON.stringify(objects)).not.toMatch(/token-listen|grpc-token/);
+    const coordinators = objects.find(({ kind }) => kind === 'StatefulSet');
+    expect(coordinators?.spec.template?.spec).toMatchObject({ automountServiceAccountToken: false });
+  });
+
   it('KEDA, and not the chart, sets the number of agents when autoscaling is on', async () => {
     const { stdout } = await template(`${MONITORED},${SCALED},agents.replicas=77`);
     expect(stdout).not.toContain('replicas: 77');

@@ -156,3 +156,10 @@ capabilities:
 {{- define "synod.secretsKeySource" -}}
 {{- (.Values.secretsKey).source | default "synod" -}}
 {{- end }}
+
+{{/* The port for callers without a client certificate, or nothing if no value needs that listener. */}}
+{{- define "synod.tokenPort" -}}
+{{- if (.Values.sso).enabled -}}
+7701
+{{- end -}}
+{{- end }}

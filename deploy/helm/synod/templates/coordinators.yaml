@@ -32,7 +32,13 @@ spec:
       {{- end }}
     spec:
       {{- include "synod.podSettings" (list . $values) | nindent 6 }}
+      {{- if (.Values.sso).enabled }}
+      # A provider with `inCluster` reads the API server's keys with this account's token.
+      serviceAccountName: {{ $values.serviceAccountName | default "default" | quote }}
+      automountServiceAccountToken: true
+      {{- else }}
       {{- include "synod.serviceAccount" $values | nindent 6 }}
+      {{- end }}
       securityContext: {{- include "synod.unprivilegedPod" . | nindent 8 }}
       affinity:
         podAntiAffinity:
@@ -59,6 +65,9 @@ spec:
             - --advertise=$(SYNOD_ID).{{ include "synod.coordinatorDomain" . }}:7401
             - --access=tokens
             - --auto-join
+            {{- with include "synod.tokenPort" . }}
+            - '--token-listen=[::]:{{ . }}'
+            {{- end }}
             {{- with $valueStore.location }}
             - {{ printf "--value-store=%s" . | quote }}
             {{- end }}
@@ -91,6 +100,10 @@ spec:
               containerPort: 7401
             - name: https
               containerPort: 7501
+            {{- with include "synod.tokenPort" . }}
+            - name: grpc-token
+              containerPort: {{ . }}
+            {{- end }}
           # A new coordinator serves HTTP only once it is a member, which takes until the other pods run. After an hour
           # it is restarted, and continues to wait.
           startupProbe:

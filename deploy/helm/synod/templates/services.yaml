@@ -13,6 +13,9 @@ spec:
   ports:
     - { name: grpc, port: 7401, targetPort: grpc, appProtocol: tcp }
     - { name: https, port: 7501, targetPort: https }
+    {{- with include "synod.tokenPort" . }}
+    - { name: grpc-token, port: {{ . }}, targetPort: grpc-token, appProtocol: tcp }
+    {{- end }}
 ---
 # Leads clients to a coordinator that is ready.
 apiVersion: v1
@@ -33,3 +36,6 @@ spec:
   ports:
     - { name: grpc, port: 7401, targetPort: grpc, appProtocol: tcp }
     - { name: https, port: 7501, targetPort: https }
+    {{- with include "synod.tokenPort" . }}
+    - { name: grpc-token, port: {{ . }}, targetPort: grpc-token, appProtocol: tcp }
+    {{- end }}
