@@ -221,3 +221,33 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
     });
   },
 );
+
+(missing === undefined ? describe : describe.skip)('two hosts with the .deb', () => {
+  let hosts: DebianHosts;
+
+  beforeAll(async () => {
+    hosts = await DebianHosts.open(['a', 'b'], consul);
+    expect(await runToEnd(process.execPath, ['tools/package-deb.mjs', hosts.shared])).toMatchObject({ status: 0 });
+    for (const host of ['a', 'b']) await hosts.run(host, 'dpkg -i /run/shared/*.deb');
+  });
+  afterAll(() => hosts.close());
+
+  it('synod setup gives --token-listen and --console-url to coordinators only, and refuses the port for joining', async () => {
+    const flags = '--token-listen 0.0.0.0:7701 --console-url https://synod.example.org';
+    await expect(hosts.run('a', 'synod setup init --token-listen 0.0.0.0:7601')).rejects.toThrow('another purpose');
+    await hosts.run('a', `synod setup init ${flags}`);
+    const admin = '--config /etc/synod/admin.yaml';
+    const token = (await hosts.run('a', `synod token bootstrap ${admin} --data /var/lib/synod-coordinator`)).trim();
+    const joinAs = async (role: string) => {
+      const joinToken = await hosts.run('a', `SYNOD_TOKEN=${token} synod cluster invite ${admin} --role ${role}`);
+      return hosts.run('b', `synod setup join ${joinToken.trim()} ${flags}`);
+    };
+    await expect(joinAs('agent')).rejects.toThrow('--token-listen is for coordinators');
+    await joinAs('coordinator');
+    for (const host of ['a', 'b']) {
+      const whoami = `SYNOD_TOKEN=${token} synod whoami --address ${host}:7701 --tls-ca /etc/synod/admin/ca.pem`;
+      expect(await hosts.run('a', whoami)).toContain('role admin');
+      expect(readFileSync(hosts.pathOf(host, CONFIG), 'utf8')).toContain('console-url: https://synod.example.org');
+    }
+  });
+});

@@ -1,10 +1,11 @@
-import { CONSUL_OPTIONS, UsageError, type UsageCommand } from '@synod/config';
+import { CONSUL_OPTIONS, option, UsageError, type UsageCommand } from '@synod/config';
 import { proxySettings } from '@synod/outbound';
 import type { Command } from 'commander';
 import { checked, withExamples, words } from '../flags/flags.js';
 import { provideKeySecret } from '../kubernetes/key-secret.js';
 import { secretsOfOwnNamespace } from '../kubernetes/secret-store.js';
 import type { CliSession } from '../session/session.js';
+import { PORTS } from '../setup/service-options.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
 import { valueStoreSetup } from '../setup/value-store.js';
 import { readJoinToken, JOIN_TOKEN_HELP } from '../tls/read-join-token.js';
@@ -88,7 +89,25 @@ function withHostFlags(command: Command, { io }: CliSession): Command {
       "a coordinator's store for large values: a shared directory, or s3://BUCKET/PREFIX with this shell's AWS variables",
       (text) => valueStoreSetup(text, io.env),
     )
+    .option(
+      '--token-listen <host:port>',
+      "a coordinator's address for callers without a client certificate, such as 0.0.0.0:7701",
+      tokenAddress,
+    )
+    .option(
+      '--console-url <url>',
+      "public URL of a coordinator's console, for a reverse proxy and for links in notifications",
+      checked('--console-url', option.url({ summary: '' })),
+    )
     .option('--no-start', 'write the files without starting the service, so that you can add options first');
+}
+
+function tokenAddress(value: string): string {
+  checked('--token-listen', option.address({ summary: '' }))(value);
+  const port = Number(value.split(':').at(-1));
+  if (port !== PORTS.coordinator && port !== PORTS.http && port !== PORTS.join) return value;
+  const message = `coordinators use the port ${port} for another purpose: give --token-listen a port such as 7701`;
+  throw new UsageError({ code: 'invalidValue', option: '--token-listen' }, message);
 }
 
 function proxyUrl(value: string): string {

@@ -2,7 +2,7 @@ import { formatAddress } from '@synod/base';
 import type { CertificateFiles } from '../tls/tls-files.js';
 import type { Subject } from '../tls/tls-subject.js';
 
-export const PORTS = { registry: 7400, coordinator: 7401, http: 7501 } as const;
+export const PORTS = { registry: 7400, coordinator: 7401, http: 7501, join: 7601 } as const;
 
 export function tlsOptions({ cert, key, ca }: CertificateFiles): object {
   return { 'tls-cert': cert, 'tls-key': key, 'tls-ca': ca };

@@ -26,6 +26,8 @@ export interface SetupFlags {
   readonly replaces?: string;
   readonly outboundProxy?: string;
   readonly valueStore?: ValueStoreSetup;
+  readonly tokenListen?: string;
+  readonly consoleUrl?: string;
   readonly start: boolean;
 }
 
@@ -69,7 +71,7 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
     'tls-ca-key': keyFile,
     'secrets-key-file': await provideKeyFile(service.directory, newSecretsKey()),
     'outbound-proxy': flags.outboundProxy,
-    'value-store': flags.valueStore?.location,
+    ...coordinatorOptions(flags),
   });
   return finish(service, subject, flags);
 }
@@ -80,12 +82,12 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
   const { replaces, consul, outboundProxy } = flags;
   if (role === 'client')
     throw invalidOption('word', 'this join token is for a client, which is not a service: use synod tls join');
-  if (role !== 'coordinator' && replaces !== undefined)
-    throw invalidOption('--replaces', `--replaces is for coordinators, and this join token is for the role ${role}`);
-  if (role !== 'coordinator' && flags.valueStore !== undefined)
+  const [misplaced] =
+    Object.entries({ replaces, ...coordinatorOptions(flags) }).find(([, value]) => value !== undefined) ?? [];
+  if (role !== 'coordinator' && misplaced !== undefined)
     throw invalidOption(
-      '--value-store',
-      `--value-store is for coordinators, and this join token is for the role ${role}`,
+      `--${misplaced}`,
+      `--${misplaced} is for coordinators, and this join token is for the role ${role}`,
     );
   if (role === 'registry' && outboundProxy !== undefined)
     throw invalidOption(
@@ -105,11 +107,16 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
           'join-token': invitation,
           replaces,
           'secrets-key-file': await provideKeyFile(service.directory, secretsKeys),
-          'value-store': flags.valueStore?.location,
+          ...coordinatorOptions(flags),
         }
       : { coordinators };
   await service.configure({ ...serviceOptions(subject, files, consul), ...cluster, 'outbound-proxy': outboundProxy });
   return finish(service, subject, flags);
+}
+
+/** Returns the configuration keys for the flags that only coordinators take. */
+function coordinatorOptions({ valueStore, tokenListen, consoleUrl }: SetupFlags): Record<string, string | undefined> {
+  return { 'value-store': valueStore?.location, 'token-listen': tokenListen, 'console-url': consoleUrl };
 }
 
 function subjectOf(role: ServiceRole, { name, host }: SetupFlags): Subject {

@@ -37,7 +37,7 @@ export function addLoginCommands(root: UsageCommand, session: CliSession): void 
       contextName,
     );
   withExamples(login, [
-    ['synod login prod --sso --address a:7601 --tls-ca ca.pem', 'sign in, and save the context prod'],
+    ['synod login prod --sso --address a:7701 --tls-ca ca.pem', 'sign in, and save the context prod'],
     [
       'synod login prod --address a:7401 --tls-ca ca.pem --tls-cert ann.pem --tls-key ann.key',
       'prompt for the token and save the context prod',
