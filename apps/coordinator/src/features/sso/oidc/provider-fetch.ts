@@ -12,6 +12,9 @@ import { unavailable } from '@synod/rpc';
 export const PROVIDER_TIMEOUT_MS = 5_000;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+const DOCUMENT_ADVICE = 'if it is a Kubernetes API server, which demands a token, give inCluster: true or jwksFile';
+const ACCOUNT_ADVICE =
+  "the coordinator's service account needs a valid token for the API server, and the ClusterRole system:service-account-issuer-discovery";
 
 interface ProviderRequest {
   readonly method: string;
@@ -35,7 +38,10 @@ export function providerFetch(provider: SsoProvider, proxy: ProxySettings | unde
     const url = new URL(address);
     try {
       if (!isProviderUrl(address) || (url.protocol === 'http:' && !mayBePlain)) throw new Error('it needs https');
-      return await send(url, request, provider.ca, proxyFor(url, proxy));
+      const response = await send(url, request, provider.ca, proxyFor(url, proxy));
+      // The discovery document and the keys are the only requests that carry neither a form nor a token.
+      const isForDocument = request.method === 'GET' && !new Headers(request.headers).has('authorization');
+      return isForDocument ? requireOk(response, DOCUMENT_ADVICE) : response;
     } catch (error) {
       throw providerUnreachable(provider, `${url.origin}${url.pathname}: ${causeOf(error)}${routeNote(url, proxy)}`);
     }
@@ -50,14 +56,23 @@ export async function fetchClusterKeys(provider: SsoProvider): Promise<Response>
     const url = new URL(`https://${formatAddress({ host, port: Number(port) })}/openid/v1/jwks`);
     const token = await readFile(`${SERVICE_ACCOUNT}/token`, 'utf8');
     const ca = provider.ca || (await readFile(`${SERVICE_ACCOUNT}/ca.crt`, 'utf8'));
-    return await send(url, { method: 'GET', headers: { authorization: `Bearer ${token.trim()}` } }, ca, undefined);
+    const request = { method: 'GET', headers: { authorization: `Bearer ${token.trim()}` } };
+    return requireOk(await send(url, request, ca, undefined), ACCOUNT_ADVICE);
   } catch (error) {
     throw providerUnreachable(provider, causeOf(error));
   }
 }
 
+/** The libraries don't say which status they have received. `advice` is added if the request lacked permission. */
+function requireOk(response: Response, advice: string): Response {
+  if (response.ok) return response;
+  const isDenied = response.status === 401 || response.status === 403;
+  throw new Error(`it has answered with status ${response.status}${isDenied ? `; ${advice}` : ''}`);
+}
+
 function causeOf(error: unknown): string {
   const { name, code = '', message } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return `${message}; mount the pod's service account token, as the chart's sso.enabled does`;
   if (name === 'AbortError') return `no answer within ${PROVIDER_TIMEOUT_MS} ms`;
   const isUntrusted = /SELF_SIGNED|UNABLE_TO_(GET|VERIFY)/.test(code);
   return isUntrusted ? `${message}; give the certificate of its authority as caFile` : message || code;
