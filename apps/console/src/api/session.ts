@@ -5,6 +5,7 @@ import { needsToken, read, send } from './requests.js';
 import type { Caller, Cluster } from './types.js';
 
 const OTHERS_TIMEOUT_MS = 5_000;
+const END_SESSION_TIMEOUT_MS = 5_000;
 const SESSION_PATH = withBase('/v1/session');
 
 export const caller = signal<Caller | undefined>(undefined);
@@ -43,6 +44,7 @@ export async function signIn(token: string): Promise<void> {
 
 export async function signOut(): Promise<void> {
   await findCoordinator();
+  if (caller.peek()?.token?.provider) await endSession();
   await send(current.peek() + SESSION_PATH, { method: 'DELETE' });
   // Sign out at the other coordinators, and record those where it failed. Ignore failures on the current coordinator's
   // host. Cookies are shared by all ports of a host, so the request above has already deleted the cookie for that host.
@@ -50,6 +52,12 @@ export async function signOut(): Promise<void> {
   notSignedOutAt.value = (await atOthers({ method: 'DELETE' })).filter((it) => new URL(it).hostname !== hostname);
   tabs.postMessage(false);
   setSignedIn(false);
+}
+
+/** Ends a session of single sign-on. That needs a leader, and the cookies must be removed even if there is none. */
+async function endSession(): Promise<void> {
+  const stops = [AbortSignal.timeout(END_SESSION_TIMEOUT_MS)];
+  await send(current.peek() + withBase('/v1/sso:signOut'), { method: 'POST' }, stops).catch(() => undefined);
 }
 
 function setSignedIn(isSignedIn: boolean): void {

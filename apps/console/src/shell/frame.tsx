@@ -78,7 +78,19 @@ function Connection() {
         {isPaused.value ? 'Go live' : 'Freeze view'}
       </button>
       <TimeZonePicker />
+      <Person />
     </div>
+  );
+}
+
+/** Names the person who has signed in at a provider. */
+function Person() {
+  const token = caller.value?.token;
+  if (!token?.provider) return null;
+  return (
+    <span class="person" title={token.name}>
+      {token.name}
+    </span>
   );
 }
 

@@ -1,21 +1,46 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { notSignedOutAt, signIn } from '../api/session.js';
-import { useWork } from '../components/action.js';
+import { Action, useWork } from '../components/action.js';
 import { Field, Form } from '../components/fields.js';
 import { Failure, Page } from '../components/layout.js';
 import { Brand } from './frame.js';
+import { beginSignIn, isFinishing, listProviders, refusal } from './single-sign-on.js';
 
 export function SignIn() {
   const [token, setToken] = useState('');
-  const { start, isBusy, error } = useWork(() => signIn(token.trim()));
+  const { start, isBusy, error } = useWork(() => {
+    refusal.value = undefined;
+    return signIn(token.trim());
+  });
+  const [providers, setProviders] = useState<readonly string[]>([]);
+  // If the providers can't be listed, the form for a token still works.
+  useEffect(() => void listProviders().then(setProviders, () => undefined), []);
+  if (isFinishing.value) {
+    return (
+      <main class="sign-in">
+        <Brand />
+        <p role="status">Signing in…</p>
+      </main>
+    );
+  }
   return (
     <main class="sign-in">
       <Brand />
       <Page title="Sign in">
+        <Failure text={refusal.value} />
+        {providers.length > 0 && (
+          <div class="card stack">
+            {providers.map((name) => (
+              <Action key={name} class="primary" run={() => beginSignIn(name)}>
+                Sign in with {name}
+              </Action>
+            ))}
+          </div>
+        )}
         <Form class="card stack" submit={start}>
           <Field label="Token" type="password" required value={token} set={setToken} />
           <Failure text={error} />
-          <button class="primary" aria-disabled={isBusy}>
+          <button class={providers.length > 0 ? undefined : 'primary'} aria-disabled={isBusy}>
             Sign in
           </button>
           <p class="muted">
