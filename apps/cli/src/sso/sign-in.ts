@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { on, once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NewSession } from '@synod/client';
 import { UsageError } from '@synod/config';
@@ -72,7 +73,8 @@ async function signInInBrowser(session: CliSession, provider: string, signal: Ab
       (error: Error) => error.message,
     );
     response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8', 'x-content-type-options': 'nosniff' });
-    await once(response.end(text), 'close');
+    // The person may have closed the tab by now.
+    await finished(response.end(text)).catch(() => undefined);
     return (await outcome).session as NewSession;
   } finally {
     server.close();
