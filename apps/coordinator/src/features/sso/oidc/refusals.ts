@@ -53,5 +53,7 @@ export function signInRefusal({ name }: SsoProvider, error: unknown): Error {
   const problem = innermostMessage(error);
   if (problem.includes('"nonce"'))
     return refused('NONCE_MISMATCH', 'The ID token belongs to another sign-in: sign in again.');
+  if (problem.includes('"iss"'))
+    return refused('ISSUER_MISMATCH', `This answer doesn't name the provider ${name} as its issuer: sign in again.`);
   return ownErrorIn(error) ?? refused('SIGN_IN_INVALID', `The answer of the provider ${name} is invalid: ${problem}.`);
 }
