@@ -34,6 +34,7 @@ const INPUTS = {
   StatsOptions: { from: ['GetStatsRequest'] },
   Definition: {},
   SecretUpdate: { from: ['SetSecretRequest'], omit: ['name'] },
+  SsoSettings: { from: ['SetSsoRequest'], omit: ['disable'] },
 };
 
 /** The Python names of the messages that the client returns. They become dataclasses, with the messages in them. */
@@ -74,7 +75,17 @@ const RESULTS = {
   DefinitionChange: 'DefinitionChange',
   ApplyDefinitionResponse: 'AppliedDefinition',
   PruneDefinitionResponse: 'PrunedDefinition',
+  SetSsoResponse: 'SsoChange',
+  AccessToken: 'AccessToken',
+  RevokeSessionsResponse: 'SessionsRevocation',
+  SignInProvider: 'SignInProvider',
+  BeginSignInResponse: 'PendingSignIn',
+  FinishSignInResponse: 'SignInOutcome',
+  NewSession: 'NewSession',
 };
+
+/** The text fields of results that `repr` leaves out. */
+const SECRET_FIELDS = new Set(['NewSession.token', 'BeginSignInResponse.handle']);
 
 /** Enums that only the parameters of methods use. */
 const EXTRA_ENUMS = ['JobGrouping'];
@@ -238,6 +249,7 @@ function inputAnnotation(field) {
 
 /** Returns the type and the default. Every field has a default, because an older cluster doesn't send newer fields. */
 function resultAnnotation(field) {
+  if (SECRET_FIELDS.has(pathOf(field))) return 'str = dataclasses.field(default="", repr=False)';
   const kind = kindOf(field);
   const { type = kind, zero } = SCALARS[kind] ?? {};
   if (field.map) return `Mapping[str, ${type}] = dataclasses.field(default_factory=dict)`;

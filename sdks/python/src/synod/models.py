@@ -182,6 +182,17 @@ DayOffPolicy: TypeAlias = Literal["skip", "next", "previous"]
 - `previous`: The time moves to the previous working day, at the same time of day."""
 
 
+TokenRole: TypeAlias = Literal["reader", "submitter", "worker", "operator", "admin", "runner"]
+"""What the holder of a token may do.
+- `reader`: May read jobs, their output and the cluster's status.
+- `submitter`: May read, and also submit and change jobs and schedules.
+- `worker`: May connect as a worker that runs handler functions, and nothing else.
+- `operator`: May do what a submitter may, and also configure queues, drain workers, transfer
+leadership and read the audit log.
+- `admin`: May do everything, including managing tokens, members and backups.
+- `runner`: May read, and also trigger schedules as they are defined. Needs feature level 10."""
+
+
 AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"]
 """The state of an attempt.
 - `snoozed`: The attempt put its job back to run again later. It counts neither as a failure nor as a
@@ -290,6 +301,9 @@ the leader, and accepts no new work.
 it had crashed.
 - `slow`: A disk write has been pending for too long. A coordinator in this state doesn't act as the
 leader."""
+
+
+TokenState: TypeAlias = Literal["valid", "expired", "revoked"]
 
 
 class JobSpec(TypedDict, total=False):
@@ -1625,6 +1639,58 @@ class SecretUpdate(TypedDict, total=False):
     """Up to 64 KiB of text, which jobs get unchanged. If unset, an existing secret keeps its value."""
     queues: Sequence[str]
     """The queues whose jobs may use the secret, at most 100. If empty, an existing secret keeps its queues."""
+
+
+class SsoSettings(TypedDict, total=False):
+    """The fields of the message SetSsoRequest."""
+
+    providers: Sequence[SsoProvider]
+    """At most 20 providers. The list may be empty only together with `disable`."""
+
+
+class SsoProvider(TypedDict, total=False):
+    """An OpenID Connect provider, and what its tokens are good for."""
+
+    name: str
+    """The name that people see: up to 64 letters, digits and the characters . _ -."""
+    issuer: str
+    """The claim `iss` of its tokens. It is an HTTPS URL, or an HTTP URL on loopback."""
+    audience: str
+    """The value that the claim `aud` must have or contain. For people, it is also Synod's client id at the
+    provider."""
+    rules: Sequence[SsoRule]
+    """The first rule that matches a token decides. A token that matches none is refused."""
+    client_secret: str
+    """Synod's client secret, if the provider demands one. Responses hide it, and the hidden form keeps the
+    present secret."""
+    scopes: Sequence[str]
+    """The scopes that a person's sign-in asks for, besides `openid`. The default is `profile` and `email`,
+    and also `groups` if the provider offers that."""
+    ca: str
+    """The PEM certificates of the authorities to trust for the provider, in place of the public ones."""
+    jwks_uri: str
+    """The URL of the provider's keys. If set, its discovery document is not read, and only programs can
+    sign in."""
+    jwks: str
+    """The provider's public keys, as a JSON Web Key Set. If set, the provider is never called, and only
+    programs can sign in."""
+    in_cluster: bool
+    """If true, the keys are those of the Kubernetes cluster that the coordinators run in. They read them
+    from its API server, with their own service account. Only programs can sign in."""
+
+
+class SsoRule(TypedDict, total=False):
+    """Gives a role to the tokens that have certain claims."""
+
+    claims: Mapping[str, str]
+    """Each claim must equal its value, or be a list that contains it. A name that begins with `/` is a JSON
+    Pointer to a nested claim. A rule that names `email` matches only if `email_verified` is true."""
+    role: TokenRole
+    queues: Sequence[str]
+    """The queues that the session is restricted to. Give either these or all_queues."""
+    all_queues: bool
+    ttl: dt.timedelta
+    """How long a session lasts, from 1 second to 30 days. The default (0) is 12 hours."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3427,3 +3493,84 @@ class PrunedDefinition:
 
     change: str = ""
     """`deleted`, or `unchanged` if there is no such definition."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SsoChange:
+    """What a change of the providers has done."""
+
+    ended_sessions: int = 0
+    """How many valid sessions the change has ended."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AccessToken:
+    """An access token, without its secret."""
+
+    id: str = ""
+    name: str = ""
+    role: TokenRole | None = None
+    queues: Sequence[str] = dataclasses.field(default_factory=list)
+    """The queues that the token is restricted to. Empty means all queues."""
+    state: TokenState | Literal["unknown"] = "unknown"
+    created_at: dt.datetime = EPOCH
+    created_by: str = ""
+    expires_at: dt.datetime | None = None
+    """When the token expires. Unset if the token is valid until it is revoked."""
+    provider: str | None = None
+    """For a session of single sign-on, the name of its provider."""
+    subject: str | None = None
+    """For a session of single sign-on, the claim `sub` of the person or program."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SessionsRevocation:
+    """What a revocation has done."""
+
+    ended_sessions: int = 0
+    """How many valid sessions have ended."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SignInProvider:
+    """What anyone may know about a provider."""
+
+    name: str = ""
+    issuer: str = ""
+    for_people: bool = False
+    """False if the provider only issues tokens to programs, and has no page on which people sign in."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class PendingSignIn:
+    """A sign-in that waits for the person."""
+
+    url: str = ""
+    """The provider's page that the person must open."""
+    handle: str = dataclasses.field(default="", repr=False)
+    """The sign-in's state, for FinishSignIn. Keep it secret."""
+    user_code: str = ""
+    """In the device flow, the code that the person confirms on that page."""
+    poll_interval: dt.timedelta = dt.timedelta(0)
+    """In the device flow, how long to wait before each call of FinishSignIn."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SignInOutcome:
+    """The outcome of a sign-in."""
+
+    session: NewSession | None = None
+    """Unset while a device flow still waits for the person."""
+    slow_down: bool = False
+    """True if the provider asks for 5 seconds more between the calls."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class NewSession:
+    """A session that has just started or been renewed."""
+
+    token: str = dataclasses.field(default="", repr=False)
+    """The session's secret, which is used like that of any access token."""
+    id: str = ""
+    ttl: dt.timedelta = dt.timedelta(0)
+    """How long the session lasts from now on."""

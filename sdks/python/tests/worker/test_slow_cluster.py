@@ -40,7 +40,9 @@ async def slow_coordinator() -> AsyncIterator[Connector]:
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()
     try:
-        yield Connector(Mock(addresses=[f"127.0.0.1:{port}"], worker_id="w", token="", uses_tls=False))
+        yield Connector(
+            Mock(addresses=[f"127.0.0.1:{port}"], worker_id="w", token="", identity_token_file=None, uses_tls=False)
+        )
     finally:
         await server.stop(None)
 

@@ -30,6 +30,8 @@ _REFUSED_REASONS = frozenset(
         "CHECKPOINT_FAILING",
         "CATCHING_UP",
         "VALUE_STORE_UNAVAILABLE",
+        "PROVIDER_UNREACHABLE",
+        "SESSION_ENDED",
     }
 )
 """The reasons with which an unavailable coordinator says that it did nothing."""

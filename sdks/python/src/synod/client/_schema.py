@@ -24,6 +24,7 @@ ENUMS: dict[str, list[str]] = {
     "WebhookVerification": ["token", "github", "standard", "stripe"],
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "DayOffPolicy": ["skip", "next", "previous"],
+    "TokenRole": ["reader", "submitter", "worker", "operator", "admin", "runner"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
     "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
@@ -37,6 +38,7 @@ ENUMS: dict[str, list[str]] = {
     "WorkerScheduling": ["active", "cordoned", "draining"],
     "MemberRole": ["follower", "candidate", "leader"],
     "DiskState": ["ok", "low", "full", "slow"],
+    "TokenState": ["valid", "expired", "revoked"],
 }
 
 FIELDS: dict[str, dict[str, Field]] = {
@@ -544,6 +546,28 @@ FIELDS: dict[str, dict[str, Field]] = {
     "SecretUpdate": {
         "value": Field("value", "string", has_presence=True),
         "queues": Field("queues", "string", is_list=True),
+    },
+    "SsoSettings": {
+        "providers": Field("providers", "SsoProvider", is_list=True),
+    },
+    "SsoProvider": {
+        "name": Field("name", "string"),
+        "issuer": Field("issuer", "string"),
+        "audience": Field("audience", "string"),
+        "rules": Field("rules", "SsoRule", is_list=True),
+        "client_secret": Field("clientSecret", "string"),
+        "scopes": Field("scopes", "string", is_list=True),
+        "ca": Field("ca", "string"),
+        "jwks_uri": Field("jwksUri", "string"),
+        "jwks": Field("jwks", "string"),
+        "in_cluster": Field("inCluster", "bool"),
+    },
+    "SsoRule": {
+        "claims": Field("claims", "string", is_map=True),
+        "role": Field("role", "TokenRole"),
+        "queues": Field("queues", "string", is_list=True),
+        "all_queues": Field("allQueues", "bool"),
+        "ttl": Field("ttlMs", "duration"),
     },
     "Job": {
         "job_id": Field("jobId", "string"),
@@ -1327,5 +1351,43 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "PrunedDefinition": {
         "change": Field("change", "string"),
+    },
+    "SsoChange": {
+        "ended_sessions": Field("endedSessions", "int32"),
+    },
+    "AccessToken": {
+        "id": Field("id", "string"),
+        "name": Field("name", "string"),
+        "role": Field("role", "TokenRole"),
+        "queues": Field("queues", "string", is_list=True),
+        "state": Field("state", "TokenState"),
+        "created_at": Field("createdAtMs", "time"),
+        "created_by": Field("createdBy", "string"),
+        "expires_at": Field("expiresAtMs", "time", has_presence=True),
+        "provider": Field("provider", "string", has_presence=True),
+        "subject": Field("subject", "string", has_presence=True),
+    },
+    "SessionsRevocation": {
+        "ended_sessions": Field("endedSessions", "int32"),
+    },
+    "SignInProvider": {
+        "name": Field("name", "string"),
+        "issuer": Field("issuer", "string"),
+        "for_people": Field("forPeople", "bool"),
+    },
+    "PendingSignIn": {
+        "url": Field("url", "string"),
+        "handle": Field("handle", "string"),
+        "user_code": Field("userCode", "string"),
+        "poll_interval": Field("pollIntervalMs", "duration"),
+    },
+    "SignInOutcome": {
+        "session": Field("session", "NewSession", has_presence=True),
+        "slow_down": Field("slowDown", "bool"),
+    },
+    "NewSession": {
+        "token": Field("token", "string"),
+        "id": Field("id", "string"),
+        "ttl": Field("ttlMs", "duration"),
     },
 }

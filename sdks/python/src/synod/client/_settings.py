@@ -22,30 +22,42 @@ _DEFAULT_PORTS = {"http": 80, "https": 443}
 class Settings:
     endpoints: Sequence[Endpoint]
     token: str = field(repr=False)
+    identity_token_file: str = ""
+    """An absolute path. It is empty if there is a token."""
+    tls_files: Sequence[str] = ()
 
 
 def resolve_settings(
     address: str | Sequence[str] | None,
     *,
     token: str | None,
+    identity_token_file: FilePath | None = None,
     tls_ca: FilePath | None,
     tls_cert: FilePath | None,
     tls_key: FilePath | None,
     insecure: bool | None,
 ) -> Settings:
-    """Check the arguments. One that is None is taken from its environment variable."""
+    """Check the arguments. One that is None is taken from its environment variable.
+
+    An argument takes precedence over a variable, and among those of one kind, a token takes precedence over a file.
+    """
     env = os.environ
     if address is None:
         address = env.get("SYNOD_ADDRESS", "").strip() or _DEFAULT_ADDRESS
     if insecure is None:
         insecure = env.get("SYNOD_INSECURE", "").lower() in ("1", "true", "yes", "on")
-    token = env.get("SYNOD_TOKEN", "") if token is None else token
+    if token is None and identity_token_file is None:
+        token, identity_token_file = env.get("SYNOD_TOKEN"), env.get("SYNOD_IDENTITY_TOKEN_FILE")
+    token = "" if token is None else token
     tls_ca = env.get("SYNOD_TLS_CA") if tls_ca is None else tls_ca
     tls_cert = env.get("SYNOD_TLS_CERT") if tls_cert is None else tls_cert
     tls_key = env.get("SYNOD_TLS_KEY") if tls_key is None else tls_key
 
     if not isinstance(token, str):
         raise InvalidArgumentError.for_wrong_type("token", "a str", token)
+    if not isinstance(identity_token_file, str | os.PathLike | None):
+        raise InvalidArgumentError.for_wrong_type("identity_token_file", "the path of a file", identity_token_file)
+    token = header_value(token.strip(), "token")
 
     scheme = "https" if tls_ca or tls_cert or tls_key else "http"
     urls = [_url_of(item.strip(), scheme, insecure) for item in _address_list(address) if item.strip()]
@@ -54,7 +66,12 @@ def resolve_settings(
 
     uses_tls = any(url.startswith("https:") for url in urls)
     ssl_context = create_context(tls_ca, tls_cert, tls_key) if uses_tls else None
-    return Settings([_endpoint_of(url, ssl_context) for url in urls], header_value(token.strip(), "token"))
+    return Settings(
+        endpoints=[_endpoint_of(url, ssl_context) for url in urls],
+        token=token,
+        identity_token_file=os.path.abspath(identity_token_file) if identity_token_file and not token else "",
+        tls_files=[os.path.abspath(path) for path in (tls_ca, tls_cert, tls_key) if path and uses_tls],
+    )
 
 
 def header_value(value: object, name: str) -> str:

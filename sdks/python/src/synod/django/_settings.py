@@ -15,7 +15,7 @@ DEFAULT_DEADLINE = timedelta(seconds=10)
 WORKER_ID_VARIABLE = "SYNOD_DJANGO_WORKER_ID"
 """How `synod_worker` tells its processes the id of their worker."""
 
-_CONNECTION_KEYS = ("ADDRESS", "TOKEN", "TLS_CA", "TLS_CERT", "TLS_KEY", "INSECURE")
+_CONNECTION_KEYS = ("ADDRESS", "TOKEN", "IDENTITY_TOKEN_FILE", "TLS_CA", "TLS_CERT", "TLS_KEY", "INSECURE")
 
 
 class _Rule(NamedTuple):
@@ -33,6 +33,7 @@ _PATH = _Rule("the path of a file", lambda value: isinstance(value, str | os.Pat
 RULES = {
     "ADDRESS": _Rule("a string or a list of them", lambda value: isinstance(value, str) or _is_list_of_strings(value)),
     "TOKEN": _Rule("a string", lambda value: isinstance(value, str)),
+    "IDENTITY_TOKEN_FILE": _PATH,
     "TLS_CA": _PATH,
     "TLS_CERT": _PATH,
     "TLS_KEY": _PATH,

@@ -17,6 +17,7 @@ from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.secrets import AsyncSecrets
+from synod.client._async.sso import AsyncSso
 from synod.client._bulk import OMITTED, selected_ids
 from synod.client._encode import encode
 from synod.client._job_id import TypedJob
@@ -26,6 +27,7 @@ from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
 from synod.client._sync.secrets import Secrets
+from synod.client._sync.sso import Sso
 from synod.handlers import Handler, find_handlers
 from synod.hooks.submissions import with_submit_middleware
 from synod.testing.jobs import RunningAttempt, needs_cluster
@@ -64,6 +66,7 @@ class TestClient(Client):
         self.schedules = RecordedSchedules(self._calls, self._jobs)
         self.queues = Queues(self._calls)
         self.secrets = Secrets(self._calls)
+        self.sso = Sso(self._calls)
         self.definitions = Definitions(self._calls, self._submitter)
 
     @with_submit_middleware
@@ -195,6 +198,7 @@ class AsyncTestClient(AsyncClient):
         self.schedules = AsyncRecordedSchedules(self._calls, self._jobs)
         self.queues = AsyncQueues(self._calls)
         self.secrets = AsyncSecrets(self._calls)
+        self.sso = AsyncSso(self._calls)
         self.definitions = AsyncDefinitions(self._calls, self._submitter)
 
     @with_submit_middleware

@@ -26,6 +26,7 @@ _SAFEGUARDS_THAT_OVERRULE_CELERY = (
     "log-records",
     "process-state",
 )
+_CREDENTIALS = (("token", "identity_token_file"), ("submit_token", "submit_identity_token_file"))
 _SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _AMOUNT_PER_UNIT = {"": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
 
@@ -63,6 +64,7 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     if problem := host.problem():
         parser.exit(1, f"{problem}\n")
     values: dict[str, Any] = {option.name: parsed.get(option.name) for option in fields(WorkerOptions)}
+    values |= _credentials(parsed, parser)
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
     values["has_default_processes"] = values["processes"] is None
@@ -181,15 +183,22 @@ def _add_connection_options(parser: argparse.ArgumentParser, environment: Mappin
     add(
         "--token",
         type=_token,
-        default=environment.get("SYNOD_TOKEN") or None,
         help="a token with the role worker; other users can see flags, so prefer SYNOD_TOKEN",
     )
     add(
         "--submit-token",
         type=_token,
         metavar="TOKEN",
-        default=environment.get("SYNOD_SUBMIT_TOKEN") or None,
         help="a token with the role submitter, for tasks that call .delay (default: --token)",
+    )
+    add(
+        "--identity-token-file",
+        metavar="FILE",
+        help="sign in with the OpenID Connect token in this file, in place of --token",
+    )
+    add("--submit-identity-token-file", metavar="FILE", help="the same, in place of --submit-token")
+    parser.set_defaults(
+        credential_variables={name: environment.get(f"SYNOD_{name.upper()}") for pair in _CREDENTIALS for name in pair}
     )
     add("--tls-ca", metavar="FILE", default=environment.get("SYNOD_TLS_CA"), help="the cluster's CA certificate")
     add("--tls-cert", metavar="FILE", default=environment.get("SYNOD_TLS_CERT"), help="this worker's certificate")
@@ -200,6 +209,19 @@ def _add_connection_options(parser: argparse.ArgumentParser, environment: Mappin
         default=environment.get("SYNOD_INSECURE", "").lower() in ("1", "true", "yes", "on"),
         help="allow addresses other than loopback without TLS",
     )
+
+
+def _credentials(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> dict[str, str | None]:
+    """A flag takes precedence over a variable, and among those of one kind, a token takes precedence over a file."""
+    chosen: dict[str, str | None] = {}
+    for token, file in _CREDENTIALS:
+        given = parsed if parsed.get(token) or parsed.get(file) else parsed["credential_variables"]
+        try:
+            chosen[token] = _token(given[token]) if given[token] else None
+        except argparse.ArgumentTypeError as error:
+            parser.error(f"SYNOD_{token.upper()}: {error}")
+        chosen[file] = os.path.abspath(given[file]) if given[file] and not given[token] else None
+    return chosen
 
 
 def _security_problem(options: WorkerOptions) -> str | None:

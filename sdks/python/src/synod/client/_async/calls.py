@@ -8,18 +8,19 @@ from functools import partial
 from typing import Any
 
 from synod._clock import monotonic_seconds
+from synod._identity import ENDED_TOKEN_REASONS, IdentitySession
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.client._async.exchange import AsyncExchange
-from synod.client._async_io import AsyncPool, run_in_parallel, sleep
+from synod.client._async_io import AsyncPool, run_blocking, run_in_parallel, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
-from synod.client._http import TransportError
+from synod.client._http import ConnectError, TransportError
 from synod.client._large_payloads import PayloadRefs
 from synod.client._problems import explain_failed_upload, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
 from synod.client._surplus_payloads import detach_surplus, is_size_refusal
-from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError
+from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError, UnavailableError
 from synod.models import NotKept, ValueRef
 
 _PARALLEL_SMALL_UPLOADS = 16
@@ -29,11 +30,43 @@ _PARALLEL_SMALL_UPLOADS = 16
 class AsyncCalls:
     """The connections and the failover state that all parts of a client share."""
 
-    def __init__(self, settings: Settings, deadline_seconds: float, connect_deadline_seconds: float) -> None:
+    def __init__(
+        self,
+        settings: Settings,
+        deadline_seconds: float,
+        connect_deadline_seconds: float,
+        session: IdentitySession | None = None,
+    ) -> None:
         self.settings = settings
         self.deadline_seconds = deadline_seconds
         self.coordinators = Coordinators(settings.endpoints, connect_deadline_seconds)
         self.pool = AsyncPool(settings.endpoints)
+        self._session = session
+        if session is not None:
+            session.users.add(self)
+
+    async def aclose(self) -> None:
+        if self._session is not None:
+            self._session.users.discard(self)
+        await self.pool.aclose()
+
+    async def token(self) -> str:
+        """Return the token for the next try. A failed sign-in raises an error that counts as the try's failure."""
+        if self._session is None:
+            return self.settings.token
+        try:
+            return self._session.valid_token() or await run_blocking(self._session.sign_in)
+        except UnavailableError as error:
+            if error.reason not in ("UNREACHABLE", "OUT_OF_DESCRIPTORS"):
+                raise
+            raise ConnectError("the sign-in got no answer") from error
+
+    def note_refusal(self, error: SynodError, token: str) -> SynodError:
+        """Return the error of a try that sent `token`. If its session has ended, the call goes on with a new one."""
+        if self._session is None or error.reason not in ENDED_TOKEN_REASONS:
+            return error
+        self._session.refused(token)
+        return UnavailableError(str(error), reason="SESSION_ENDED")
 
     async def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
         """Try the request until a coordinator serves it, and return the response's JSON.
@@ -154,7 +187,8 @@ class AsyncCalls:
 
     async def _try(self, request: Request, content: bytes, failover: Failover) -> dict[str, Any]:
         endpoint = failover.endpoint
-        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds, content)
+        token = await self.token()
+        outgoing = request.build(endpoint, token, failover.try_seconds, content)
         connection = await self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
             exchange = AsyncExchange(connection, outgoing)
@@ -167,4 +201,7 @@ class AsyncCalls:
             await self.pool.release(connection)
         else:
             await connection.aclose()
-        return json_of(exchange.response, answer, endpoint.url)
+        try:
+            return json_of(exchange.response, answer, endpoint.url)
+        except SynodError as error:
+            raise self.note_refusal(error, token) from None

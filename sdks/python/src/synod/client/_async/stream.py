@@ -94,8 +94,10 @@ async def _read(
     failover = Failover(calls.coordinators, request, deadline_seconds)
     while True:
         calls.check_open()
-        outgoing = _resuming(request, cursor).build(failover.endpoint, calls.settings.token, failover.try_seconds)
+        token = ""
         try:
+            token = await calls.token()
+            outgoing = _resuming(request, cursor).build(failover.endpoint, token, failover.try_seconds)
             async with aclosing(await AsyncConnection.open(failover.endpoint, outgoing.send_seconds)) as connection:
                 exchange = AsyncExchange(connection, outgoing)
                 await exchange.start()
@@ -115,7 +117,9 @@ async def _read(
                         yield event
                         failover.restart()
             raise TransportError("the stream ended early")
-        except (SynodError, TransportError) as failure:
+        except SynodError as failure:
+            pause_seconds = failover.failed(calls.note_refusal(failure, token))
+        except TransportError as failure:
             pause_seconds = failover.failed(failure)
         await sleep(pause_seconds)
 

@@ -82,13 +82,15 @@ async def _read(calls: AsyncCalls, job_id: str, ref: ValueRef, deadline_seconds:
 
 async def _receive(calls: AsyncCalls, request: Request, failover: Failover) -> AsyncGenerator[bytes, None]:
     endpoint = failover.endpoint
-    outgoing = request.build(endpoint, calls.settings.token, failover.try_seconds)
+    token = await calls.token()
+    outgoing = request.build(endpoint, token, failover.try_seconds)
     connection = await calls.pool.acquire(endpoint, outgoing.send_seconds)
     exchange = AsyncExchange(connection, outgoing)
     try:
         await exchange.start()
         if exchange.response.status != 200:
-            raise error_of_response(exchange.response, await exchange.read_body(), endpoint.url)
+            error = error_of_response(exchange.response, await exchange.read_body(), endpoint.url)
+            raise calls.note_refusal(error, token)
         failover.succeeded()
         while chunk := await exchange.read_chunk():
             yield chunk

@@ -20,6 +20,7 @@ from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
 from synod.client._sync.schedules import Schedules
 from synod.client._sync.secrets import Secrets
+from synod.client._sync.sso import Sso
 from synod.client._sync.stream import Stream
 from synod.client._sync.values import download, load_result
 from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
@@ -44,6 +45,7 @@ from synod.client._request import (
     value_download,
 )
 from synod.client._settings import header_value, resolve_settings
+from synod.client._sign_in import session_of
 from synod.client._submission_warnings import warn_of_submission
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
@@ -71,6 +73,9 @@ class Client:
             prints it; the client calls the HTTP port, which is 100 higher. Give an http(s) URL for another port or a
             reverse proxy. Defaults to `SYNOD_ADDRESS`, or else to the ports of `synod dev`.
         token: An access token. Defaults to `SYNOD_TOKEN`.
+        identity_token_file: A file with an OpenID Connect token, such as a Kubernetes service account's. The client
+            signs in with it, and renews its session. Defaults to `SYNOD_IDENTITY_TOKEN_FILE`. An argument takes
+            precedence over a variable, and among those of one kind, a token takes precedence over a file.
         tls_ca: The PEM file of the cluster's authority, which turns TLS on. Defaults to `SYNOD_TLS_CA`.
         tls_cert: The PEM file of a client certificate. Defaults to `SYNOD_TLS_CERT`. TLS files are read only once.
         tls_key: The certificate's private key. Defaults to `SYNOD_TLS_KEY`.
@@ -85,6 +90,7 @@ class Client:
         schedules: The methods for schedules.
         queues: The methods for queues.
         secrets: The methods for named secrets.
+        sso: The methods for single sign-on.
         definitions: The methods that apply schedules, queues, working days and notifications.
     """
 
@@ -93,6 +99,7 @@ class Client:
         address: str | Sequence[str] | None = None,
         *,
         token: str | None = None,
+        identity_token_file: FilePath | None = None,
         tls_ca: FilePath | None = None,
         tls_cert: FilePath | None = None,
         tls_key: FilePath | None = None,
@@ -102,15 +109,25 @@ class Client:
         submitter: str = "",
     ) -> None:
         settings = resolve_settings(
-            address, token=token, tls_ca=tls_ca, tls_cert=tls_cert, tls_key=tls_key, insecure=insecure
+            address,
+            token=token,
+            identity_token_file=identity_token_file,
+            tls_ca=tls_ca,
+            tls_cert=tls_cert,
+            tls_key=tls_key,
+            insecure=insecure,
         )
         self._calls = Calls(
-            settings, to_seconds(deadline, "deadline"), to_seconds(connect_deadline, "connect_deadline")
+            settings,
+            to_seconds(deadline, "deadline"),
+            to_seconds(connect_deadline, "connect_deadline"),
+            session_of(settings),
         )
         self._submitter = header_value(submitter, "submitter")
         self.schedules = Schedules(self._calls, submitter)
         self.queues = Queues(self._calls)
         self.secrets = Secrets(self._calls)
+        self.sso = Sso(self._calls)
         self.definitions = Definitions(self._calls, submitter)
 
     def __enter__(self) -> Self:
@@ -121,7 +138,7 @@ class Client:
 
     def close(self) -> None:
         """Close this process's connections. Later calls raise `ClientClosedError`. Jobs are not affected."""
-        self._calls.pool.close()
+        self._calls.close()
 
     @with_submit_middleware
     def submit(

@@ -97,8 +97,10 @@ def _read(
     failover = Failover(calls.coordinators, request, deadline_seconds)
     while True:
         calls.check_open()
-        outgoing = _resuming(request, cursor).build(failover.endpoint, calls.settings.token, failover.try_seconds)
+        token = ""
         try:
+            token = calls.token()
+            outgoing = _resuming(request, cursor).build(failover.endpoint, token, failover.try_seconds)
             with closing(Connection.open(failover.endpoint, outgoing.send_seconds)) as connection:
                 exchange = Exchange(connection, outgoing)
                 exchange.start()
@@ -118,7 +120,9 @@ def _read(
                         yield event
                         failover.restart()
             raise TransportError("the stream ended early")
-        except (SynodError, TransportError) as failure:
+        except SynodError as failure:
+            pause_seconds = failover.failed(calls.note_refusal(failure, token))
+        except TransportError as failure:
             pause_seconds = failover.failed(failure)
         sleep(pause_seconds)
 

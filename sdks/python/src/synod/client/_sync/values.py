@@ -85,13 +85,15 @@ def _read(calls: Calls, job_id: str, ref: ValueRef, deadline_seconds: float) -> 
 
 def _receive(calls: Calls, request: Request, failover: Failover) -> Generator[bytes, None, None]:
     endpoint = failover.endpoint
-    outgoing = request.build(endpoint, calls.settings.token, failover.try_seconds)
+    token = calls.token()
+    outgoing = request.build(endpoint, token, failover.try_seconds)
     connection = calls.pool.acquire(endpoint, outgoing.send_seconds)
     exchange = Exchange(connection, outgoing)
     try:
         exchange.start()
         if exchange.response.status != 200:
-            raise error_of_response(exchange.response, exchange.read_body(), endpoint.url)
+            error = error_of_response(exchange.response, exchange.read_body(), endpoint.url)
+            raise calls.note_refusal(error, token)
         failover.succeeded()
         while chunk := exchange.read_chunk():
             yield chunk

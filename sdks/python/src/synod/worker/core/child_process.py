@@ -110,7 +110,7 @@ class ChildProcess:
         self._chunks: dict[int, list[bytes]] = defaultdict(list)
         """The large values that the child is handing over, by their numbers."""
         self._fork_server = fork_server
-        self._spawn(environment, load.worker_file_fd)
+        self._spawn(environment, load)
         self._events = events
         self._recipient = Recipient(self._stops.enqueue, lambda: not self._is_ending)
         if fork_server is None:
@@ -301,7 +301,7 @@ class ChildProcess:
         elif attempt.requested_signal is not None:
             _logger.warning("As in Celery, a thread can't be terminated, so %s runs on.", attempt)
 
-    def _spawn(self, environment: Mapping[str, str], worker_file_fd: int) -> None:
+    def _spawn(self, environment: Mapping[str, str], load: messages.Load) -> None:
         shared_fd = host.anonymous_file()
         os.ftruncate(shared_fd, shared_state.SIZE_BYTES)
         self._shared = shared_state.SharedState(shared_fd)
@@ -324,7 +324,7 @@ class ChildProcess:
                     stdin=subprocess.DEVNULL,
                     stdout=their_stdout,
                     stderr=their_stderr,
-                    pass_fds=(*inherited, worker_file_fd),
+                    pass_fds=(*inherited, load.worker_file_fd, load.secrets_fd),
                     env=environment,
                     start_new_session=True,
                 )

@@ -41,7 +41,7 @@ class ForkServer:
             self.process = subprocess.Popen(
                 [sys.executable, "-m", "synod.worker.child", *map(str, fds)],
                 stdin=subprocess.DEVNULL,
-                pass_fds=(*fds, load.worker_file_fd),
+                pass_fds=(*fds, load.worker_file_fd, load.secrets_fd),
                 env=environment,
                 start_new_session=True,
             )

@@ -28,6 +28,8 @@ class Load(NamedTuple):
     queues: list[str]
     worker_file_fd: int
     """An anonymous file that all children of the worker inherit."""
+    secrets_fd: int
+    """Another such file, through which the children share their sessions of single sign-on."""
 
 
 class Sources(NamedTuple):

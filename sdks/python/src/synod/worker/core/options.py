@@ -28,6 +28,8 @@ class WorkerOptions:
     submit_addresses: list[str] | None
     token: str | None = field(repr=False)
     submit_token: str | None = field(repr=False)
+    identity_token_file: str | None
+    submit_identity_token_file: str | None
     tls_ca: str | None
     tls_cert: str | None
     tls_key: str | None
@@ -49,10 +51,13 @@ class WorkerOptions:
     @property
     def client_arguments(self) -> dict[str, Any]:
         """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
-        files = {"tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
+        token, file = self.submit_token, self.submit_identity_token_file
+        if not token and not file:
+            token, file = self.token, self.identity_token_file
+        files = {"identity_token_file": file, "tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
         return {
             "address": self.submit_addresses or self.addresses,
-            "token": self.submit_token or self.token or "",
+            "token": token or "",
             "insecure": self.insecure,
             # A handler may change the working directory before the client reads the files.
             **{name: os.path.abspath(path) if path else "" for name, path in files.items()},

@@ -115,6 +115,7 @@ class Supervisor:
         self._queue_by_handler: dict[str, str] = {}
         self._labels = options.labels
         self._worker_file_fd = host.anonymous_file()
+        self._secrets_fd = host.anonymous_file()
         self._extra_slots: ExtraSlots | None = None
         self._most_processes = 0
         """The most children that have been ready for attempts at one time."""
@@ -279,6 +280,7 @@ class Supervisor:
             options.celery,
             options.queues,
             self._worker_file_fd,
+            self._secrets_fd,
         )
         if self._fork_server and self._fork_server.process.poll() is not None:
             self._fork_server.close()

@@ -140,6 +140,15 @@ class Evictions(Message):
     attempts: Sequence[AttemptRef]
     def __init__(self, *, attempts: Sequence[AttemptRef] | None = ...) -> None: ...
 
+class ExchangeTokenRequest(Message):
+    identity_token: str
+    renew: str
+    def __init__(self, *, identity_token: str | None = ..., renew: str | None = ...) -> None: ...
+
+class ExchangeTokenResponse(Message):
+    session: NewSession
+    def __init__(self, *, session: NewSession | None = ...) -> None: ...
+
 class ExecLimits(Message):
     umask: int
     ulimits: Sequence[Ulimit]
@@ -379,6 +388,12 @@ class Mount(Message):
     target: str
     read_only: bool
     def __init__(self, *, source: str | None = ..., target: str | None = ..., read_only: bool | None = ...) -> None: ...
+
+class NewSession(Message):
+    token: str
+    id: str
+    ttl_ms: int
+    def __init__(self, *, token: str | None = ..., id: str | None = ..., ttl_ms: int | None = ...) -> None: ...
 
 class Output(Message):
     path: str

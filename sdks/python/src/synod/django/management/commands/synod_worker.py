@@ -53,16 +53,17 @@ class Command(BaseCommand):
 
 
 def _variables() -> dict[str, str]:
-    """The defaults of the flags. The setting's token is for submitting, so a worker's own SYNOD_TOKEN comes first."""
+    """The defaults of the flags. The setting's credentials are for submitting, so a worker's own come first."""
     try:
         from_settings = _settings.as_variables()
     except ImproperlyConfigured:
         # The system checks report the problem, or else `handle` does.
         from_settings = {}
-    token = from_settings.pop("SYNOD_TOKEN", "")
+    credentials = {key: from_settings.pop(f"SYNOD_{key}", "") for key in ("TOKEN", "IDENTITY_TOKEN_FILE")}
     variables = {**os.environ, **from_settings}
-    for name in ("SYNOD_TOKEN", "SYNOD_SUBMIT_TOKEN"):
-        variables[name] = variables.get(name) or token
+    for prefix in ("SYNOD_", "SYNOD_SUBMIT_"):
+        if not any(variables.get(prefix + key) for key in credentials):
+            variables |= {prefix + key: value for key, value in credentials.items()}
     return variables
 
 

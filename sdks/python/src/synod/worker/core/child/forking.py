@@ -15,6 +15,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
+from synod._identity import RENEWAL_THREAD
 from synod.worker.core import messages
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.process import Process
@@ -77,7 +78,8 @@ def enter_session(process: Process, shared_fd: int, stdout_fd: int, stderr_fd: i
 
 
 def _thread_names() -> set[str]:
-    return {thread.name for thread in threading.enumerate()}
+    """Leaves out the renewal of a session, which restarts by itself."""
+    return {thread.name for thread in threading.enumerate()} - {RENEWAL_THREAD}
 
 
 def _warn_of_threads(names: set[str]) -> None:

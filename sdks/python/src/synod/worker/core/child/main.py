@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection
 from typing import Any
 
 from synod._default_client import connect_as_worker
+from synod._identity import shared_secrets
 from synod.handlers import Handler
 from synod.hooks.events import observed_outcomes
 from synod.worker.core import messages
@@ -49,6 +50,7 @@ def main(
         return
 
     os.set_inheritable(load.worker_file_fd, False)
+    shared_secrets.use_file(load.secrets_fd)
     connect_as_worker(load.connection)
     is_shared = load.concurrency > 1
     # Modules may create clients that bind to the current event loop when they are imported.

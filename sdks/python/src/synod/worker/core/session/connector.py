@@ -2,20 +2,23 @@
 
 import asyncio
 import zlib
-from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager, suppress
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
 import grpc
 from google.protobuf.message import DecodeError, Message
 
+from synod._identity import ENDED_TOKEN_REASONS, IdentitySession
+from synod.errors import SynodError, UnauthenticatedError, UnavailableError
 from synod.worker.core.options import WorkerOptions
 from synod.worker.generated import wire
 
 Response = TypeVar("Response", bound=Message)
 
 _MAX_MESSAGE_BYTES = 8 * 1024 * 1024
+_SIGN_IN_TRY_SECONDS = 5
 _CHANNEL_OPTIONS = [
     ("grpc.max_receive_message_length", _MAX_MESSAGE_BYTES),
     ("grpc.keepalive_time_ms", 3_000),
@@ -66,7 +69,7 @@ class Stream(Generic[Response]):
         try:
             data = await self._call.read()
         except grpc.aio.AioRpcError as error:
-            raise CallError(error.details() or error.code().name, error.code(), _reason_of(error)) from error
+            raise _call_error(error) from error
         if not isinstance(data, bytes):
             return None
         try:
@@ -88,8 +91,13 @@ class Connector:
 
     def __init__(self, options: WorkerOptions) -> None:
         self.addresses = options.addresses
+        self.signs_in = options.identity_token_file is not None
         self._options = options
-        self._metadata = (("authorization", f"Bearer {options.token}"),) if options.token else ()
+        self._sign_in_address = self.first_address()
+        self._identity: IdentitySession | None = None
+        if file := options.identity_token_file:
+            self._identity = IdentitySession(repr((self.addresses, file)), file, self)
+            self._identity.users.add(self)
 
     def first_address(self) -> str:
         """Hashing the worker's id spreads the workers over the coordinators."""
@@ -101,23 +109,75 @@ class Connector:
     @asynccontextmanager
     async def call(self, address: str, method: str, response_type: type[Response]) -> AsyncIterator[Stream[Response]]:
         """Starts a streaming call of AgentService, and cancels it at the end of the block."""
-        async with self.open_channel(address) as channel:
-            with self.start(channel, f"AgentService/{method}", response_type) as stream:
-                yield stream
+        async with (
+            self.open_channel(address) as channel,
+            self.start(channel, f"AgentService/{method}", response_type) as stream,
+        ):
+            yield stream
 
     def open_channel(self, address: str) -> grpc.aio.Channel:
         if self._options.uses_tls:
             return grpc.aio.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS)
         return grpc.aio.insecure_channel(address, _CHANNEL_OPTIONS)
 
-    @contextmanager
-    def start(self, channel: grpc.aio.Channel, path: str, response_type: type[Response]) -> Iterator[Stream[Response]]:
+    @asynccontextmanager
+    async def start(
+        self, channel: grpc.aio.Channel, path: str, response_type: type[Response]
+    ) -> AsyncIterator[Stream[Response]]:
         """Like `call`, on the caller's channel. `path` is `SERVICE/METHOD`."""
-        call: Any = channel.stream_stream(f"/synod.v1.{path}")(metadata=self._metadata)
+        token = await self._token()
+        call: Any = channel.stream_stream(f"/synod.v1.{path}")(metadata=_metadata(token))
         try:
             yield Stream(call, response_type)
+        except CallError as error:
+            if self._identity is None or error.reason not in ENDED_TOKEN_REASONS:
+                raise
+            # The caller tries again, and then gets a new session.
+            self._identity.refused(token)
+            raise CallError(str(error), reason="SESSION_ENDED") from error
         finally:
             call.cancel()
+
+    def exchange(self, identity_token: str, renew: str) -> tuple[str, float]:
+        request = wire.ExchangeTokenRequest(identity_token=identity_token, renew=renew)
+        session = wire.ExchangeTokenResponse.FromString(
+            self._call_sso("ExchangeToken", request.SerializeToString())
+        ).session
+        return session.token, session.ttl_ms / 1000
+
+    def sign_out(self, token: str) -> None:
+        self._call_sso("SignOut", b"", token)
+
+    async def _token(self) -> str:
+        if self._identity is None:
+            return self._options.token or ""
+        try:
+            return self._identity.valid_token() or await asyncio.to_thread(self._identity.sign_in)
+        except SynodError as error:
+            is_refusal = isinstance(error, UnauthenticatedError)
+            code = grpc.StatusCode.UNAUTHENTICATED if is_refusal else grpc.StatusCode.UNAVAILABLE
+            raise CallError(str(error), code, error.reason) from error
+
+    def _call_sso(self, method: str, request: bytes, token: str = "") -> bytes:
+        """Tries each coordinator once. It blocks, and raises `SynodError`, because it serves the session's threads."""
+        for _ in self.addresses:
+            try:
+                with self._open_blocking_channel(self._sign_in_address) as channel:
+                    call: Any = channel.unary_unary(f"/synod.v1.SsoService/{method}")
+                    return bytes(call(request, timeout=_SIGN_IN_TRY_SECONDS, metadata=_metadata(token)))
+            except grpc.RpcError as error:
+                failure = _call_error(error)
+            except CallError as error:
+                failure = error
+            if failure.is_permanent or failure.reason == "SESSION_ENDED":
+                raise UnauthenticatedError(str(failure), reason=failure.reason)
+            self._sign_in_address = self.address_after(self._sign_in_address)
+        raise UnavailableError(str(failure), reason=failure.reason)
+
+    def _open_blocking_channel(self, address: str) -> grpc.Channel:
+        if self._options.uses_tls:
+            return grpc.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS)
+        return grpc.insecure_channel(address, _CHANNEL_OPTIONS)
 
     def _credentials(self) -> grpc.ChannelCredentials:
         """Reads the files for each connection, so that a renewed certificate needs no restart."""
@@ -135,9 +195,17 @@ def _read(path: str | None) -> bytes | None:
         raise CallError(f"can't read {path}: {error.strerror}") from error
 
 
-def _reason_of(error: grpc.aio.AioRpcError) -> str:
-    trailers = error.trailing_metadata()
-    status = trailers.get("grpc-status-details-bin") if trailers else None
+def _metadata(token: str) -> tuple[tuple[str, str], ...]:
+    return (("authorization", f"Bearer {token}"),) if token else ()
+
+
+def _call_error(error: Any) -> CallError:
+    """Takes the error of a blocking or an asyncio call."""
+    return CallError(error.details() or error.code().name, error.code(), _reason_of(error))
+
+
+def _reason_of(error: Any) -> str:
+    status = dict(tuple(error.trailing_metadata() or ())).get("grpc-status-details-bin")
     if isinstance(status, bytes):
         for detail in wire.Status.FromString(status).details:
             if detail.type_url.endswith("/google.rpc.ErrorInfo"):

@@ -119,7 +119,8 @@ class Session:
     async def _fail_over(self, error: CallError) -> None:
         if error.is_permanent:
             message = f"The coordinator at {self._address} refused the worker: {error}"
-            if error.code in (grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED):
+            is_denied = error.code in (grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED)
+            if is_denied and not self._connector.signs_in:
                 message += "\nSet SYNOD_TOKEN to a token from `synod token create --role worker`."
             raise WorkerError(message) from error
         rounds = self._failures // len(self._connector.addresses)

@@ -125,7 +125,7 @@ class ValueService:
         """Keeps the connection of a successful call, because a replay reads hundreds of values in a row."""
         channel = await self._take_channel(address)
         try:
-            with self._connector.start(channel, f"ValueService/{method}", response_type) as stream:
+            async with self._connector.start(channel, f"ValueService/{method}", response_type) as stream:
                 yield stream
         except BaseException:
             await channel.close(None)
