@@ -184,6 +184,8 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
     await confirm(page, 'Approve');
     expect(await cluster.client.get(`${jobId}.approve`)).toMatchObject({ signal: { principal: ANN } });
 
+    // The session outlasts a reload, which also removes the toast that covers the button.
+    await page.reload();
     await press(page, 'Sign out');
     await see(page, 'Sign in with company');
     await expectEnded(token);
