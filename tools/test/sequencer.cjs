@@ -24,6 +24,7 @@ const LONGEST = [
   'e2e/src/worker-conformance/any-worker.spec.ts',
   'e2e/src/containers/docker-stops.release.spec.ts',
   'e2e/src/cross-language/generated-clients.release.spec.ts',
+  'e2e/src/sso/keycloak.release.spec.ts',
   'e2e/src/values/downloads.release.spec.ts',
   'e2e/src/workers/worker-loss.spec.ts',
   'e2e/src/upgrades/from-level-13.release.spec.ts',
