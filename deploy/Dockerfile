@@ -4,6 +4,10 @@
 
 # Another base needs Node, npm, Debian's essential programs, and a user and group `node` with the id 1000.
 ARG BASE_IMAGE=docker.io/library/node:24-bookworm-slim
+# Another image needs a statically linked /bin/busybox.
+ARG BUSYBOX_IMAGE=docker.io/library/busybox:1.37-musl
+
+FROM ${BUSYBOX_IMAGE} AS busybox
 
 FROM ${BASE_IMAGE} AS build
 WORKDIR /src
@@ -44,6 +48,8 @@ ENTRYPOINT ["node", "/opt/synod/registry/main.cjs"]
 FROM base AS worker-agent
 COPY --from=build /src/dist/apps/worker-agent /opt/synod/worker-agent
 COPY deploy/init.sh /opt/synod/
+# Each job's pod gets a copy of BusyBox, so that its own image needs no shell.
+COPY --from=busybox /bin/busybox /usr/local/bin/busybox
 # The agent runs as root and its jobs as `node`, so that jobs can't read the agent's key.
 RUN chown root:root /data /tls
 ENV SYNOD_DATA=/data SYNOD_JOB_USER=node SYNOD_ALLOW_USERS=node

@@ -14,6 +14,7 @@ const ORDER = [
   'shared/output',
   'shared/containers',
   'shared/reports',
+  'shared/pods',
 
   'guard/secrets',
   'guard/output',
@@ -37,6 +38,12 @@ const ORDER = [
   'agent/session',
   'agent/lifecycle',
   'agent',
+
+  // A pod's runtime has an agent and a guard in one process.
+  'pod',
+
+  'launcher/kubernetes',
+  'launcher',
 
   '.',
 ];

@@ -51,6 +51,7 @@ const ORDER = [
   'features/outdated-runs',
   'features/workflows',
   'features/durable-steps/retry',
+  'features/pods',
   'features/workers',
   'features/worker-holds',
   'features/schedules',

@@ -34,6 +34,7 @@ import { notificationsFeature } from './features/notifications/index.js';
 import type { NotifySettings } from './features/notifications/notify-options.js';
 import { peersFeature } from './features/peers/index.js';
 import { placementFeature } from './features/placement/index.js';
+import { podsFeature } from './features/pods/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { explainingViewOfCaller, schedulesFeature } from './features/schedules/index.js';
 import { Keyring, KEYS_COMPONENT, secretsFeature, secretsKeysFeature } from './features/secrets/index.js';
@@ -146,6 +147,7 @@ export function createFeatures(
     checkMember: (asker, call): void => peers.exports.checkMember(asker, call),
     stores: options.logArchive,
   });
+  const pods = kernel.createFeature('pods', podsFeature, { workers: workers.exports });
   const placement = kernel.createFeature('placement', placementFeature, { workers: workers.exports });
   const jobs = kernel.createFeature('jobs', jobsFeature, {
     propose,
@@ -276,6 +278,7 @@ export function createFeatures(
     jobFiles,
     access,
     sso,
+    pods,
     discovery,
     peers,
     backup,

@@ -1,5 +1,5 @@
 import { CAPACITY_MAX } from '@synod/wire';
-import type { WireAttemptRefInput } from '@synod/wire';
+import type { WireAttemptRefInput, WireHelloInput } from '@synod/wire';
 import type { Api, Call } from './api.js';
 
 const HEARTBEAT_INTERVAL_MS = 1_000;
@@ -19,7 +19,7 @@ export class BareWorker {
     this.heartbeats = api.open('Heartbeat');
   }
 
-  static async connect(api: Api, workerId: string, { runsExec = false } = {}): Promise<BareWorker> {
+  static async connect(api: Api, workerId: string, abilities: WireHelloInput = {}): Promise<BareWorker> {
     const worker = new BareWorker(api, workerId);
     const { incarnation, session, heartbeats } = worker;
     session.send({
@@ -29,8 +29,8 @@ export class BareWorker {
         capacity: CAPACITY_MAX,
         labels: { name: workerId },
         handlers: [workerId],
-        runsExec,
         features: ['files', 'values'],
+        ...abilities,
       },
     });
     const { welcome } = await session.readUntil();

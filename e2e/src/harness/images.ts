@@ -32,6 +32,7 @@ export async function buildImages(podman: TestPodman, targets: readonly Target[]
     await buildImage(podman, [
       `--file=${join(ROOT, 'deploy/Dockerfile')}`,
       `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
+      `--build-arg=BUSYBOX_IMAGE=${BUSYBOX_IMAGE}`,
       `--volume=${join(ROOT, 'node_modules')}:/src/node_modules:ro`,
       `--target=${target}`,
       `--tag=${imageOf(target)}`,

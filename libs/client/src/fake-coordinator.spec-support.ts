@@ -164,6 +164,7 @@ export class FakeCoordinator {
       heartbeat: bidi((stream) => (behaviour.heartbeat ?? answerHeartbeats)(stream, this)),
       pushLogs: clientStream(async () => ({})),
       reportGuardEnded: unary(async () => ({})),
+      syncPods: unary(async () => ({})),
     });
     this.door = new FrontDoor(await server.listen('127.0.0.1:0'));
     this.address = await this.door.open();

@@ -386,3 +386,16 @@ export const STOPPED_HANDLER_WAIT_MAX_MS = 300_000;
 
 /** The highest limit on a queue's finished jobs that can be given. The cluster may keep fewer. */
 export const KEEP_JOBS_MAX = 1_000_000_000;
+
+/** The most pod templates of a launcher, and the most queues to which one is granted. */
+export const POD_TEMPLATES_MAX = 100;
+export const POD_TEMPLATE_QUEUES_MAX = 1_000;
+/** The range of the time for which a job may wait for its pod to start. */
+export const POD_START_TIMEOUT_MIN_MS = 1_000;
+export const POD_START_TIMEOUT_MAX_MS = 24 * 86_400_000;
+/** The most pods that a launcher lists in one request. */
+export const OBSERVED_PODS_MAX = 50_000;
+/** Kubernetes' reason for a problem of a pod is cut to this length. */
+export const POD_STATUS_MAX_CHARACTERS = 500;
+/** How long a pod may stay after its attempt, to deliver its report and its output. Its credential then expires. */
+export const POD_LINGER_MS = 120_000;

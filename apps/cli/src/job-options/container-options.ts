@@ -12,6 +12,7 @@ export interface ContainerFlags {
   readonly pull?: PullPolicy;
   readonly mount?: readonly Mount[];
   readonly network?: ContainerNetwork;
+  readonly podTemplate?: string;
 }
 
 export function addContainerFlags(command: Command): Command {
@@ -30,24 +31,32 @@ export function addContainerFlags(command: Command): Command {
     new Option('--network <network>', 'network of the container (default bridge)').choices(
       Object.keys(ENUM_NAMES.ContainerNetwork),
     ),
+    new Option('--pod-template <name>', "run in a Kubernetes pod of this template of the operator's"),
   ];
   for (const option of options) command.addOption(option.helpGroup('Container:'));
   return command;
 }
 
 /** Converts the flags to the fields of an exec task. */
-export function containerFields({ image, pull, mount, network }: ContainerFlags): Partial<ExecTaskSpec> {
+export function containerFields({ image, pull, mount, network, podTemplate }: ContainerFlags): Partial<ExecTaskSpec> {
   return {
     ...(image === undefined ? {} : { image }),
     ...(pull === undefined ? {} : { pull }),
     ...(mount === undefined ? {} : { mounts: mount }),
     ...(network === undefined ? {} : { network }),
+    ...(podTemplate === undefined ? {} : { podTemplate }),
   };
 }
 
 /** Throws if a new job has a flag that needs `--image`, but not that flag. */
-export function refuseWithoutImage({ image, keepEntrypoint, pull, mount, network }: ContainerFlags): void {
-  const flags = { '--keep-entrypoint': keepEntrypoint, '--pull': pull, '--mount': mount, '--network': network };
+export function refuseWithoutImage({ image, keepEntrypoint, pull, mount, network, podTemplate }: ContainerFlags): void {
+  const flags = {
+    '--keep-entrypoint': keepEntrypoint,
+    '--pull': pull,
+    '--mount': mount,
+    '--network': network,
+    '--pod-template': podTemplate,
+  };
   const [option] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (image === undefined && option !== undefined) {
     throw new UsageError({ code: 'invalidCombination', option }, `${option} is for containers: give --image, too`);

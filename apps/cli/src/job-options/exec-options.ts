@@ -99,6 +99,7 @@ const EXEC_FLAGS = {
   pull: '--pull',
   mount: '--mount',
   network: '--network',
+  podTemplate: '--pod-template',
   env: '--env',
   cwd: '--cwd',
   user: '--user',

@@ -11,6 +11,7 @@ export function containerLines({ exec, workflow }: JobSpec): [string, string][] 
     ['pull', exec?.pull],
     ...(exec?.mounts ?? []).map((mount) => ['mount', printable(mountText(mount))] as const),
     ['network', exec?.network],
+    ['pod template', exec?.podTemplate],
   ];
   return lines.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]]));
 }

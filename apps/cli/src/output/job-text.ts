@@ -223,7 +223,12 @@ function attemptText(job: Job, attempt: Attempt, paint: Paint): string {
   const times = `${localTime(attempt.startedAtMs ?? attempt.assignedAtMs)}, ${duration(attempt.startedAtMs, attempt.finishedAtMs)}`;
   const message = attempt.message === '' ? '' : `\n  ${attempt.message}`;
   const image = attempt.imageDigest === '' ? '' : `\n  image ${attempt.imageDigest}`;
-  return `attempt ${attempt.attempt}: ${paintState(paint, state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${message}\n`;
+  return `attempt ${attempt.attempt}: ${paintState(paint, state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${podText(attempt)}${message}\n`;
+}
+
+function podText({ pod }: Attempt): string {
+  if (pod === undefined || pod.name === '') return '';
+  return `\n  pod ${pod.name}${pod.status === '' ? '' : `: ${pod.status}`}`;
 }
 
 function exitText(exitCode: number | undefined): string {

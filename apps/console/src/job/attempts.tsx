@@ -31,9 +31,16 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
             </div>
             <p class="muted">
               {timeOf(it.assignedAtMs)} on{' '}
-              <a href={withBase(withQuery('/workers', { find: it.workerId }))}>{it.workerId}</a>,{' '}
-              <Took fromMs={it.startedAtMs ?? it.assignedAtMs} toMs={it.finishedAtMs} />
+              {it.pod?.name ? (
+                <>
+                  pod <code>{it.pod.name}</code>
+                </>
+              ) : (
+                <a href={withBase(withQuery('/workers', { find: it.workerId }))}>{it.workerId}</a>
+              )}
+              , <Took fromMs={it.startedAtMs ?? it.assignedAtMs} toMs={it.finishedAtMs} />
             </p>
+            {it.pod?.status && <p>Kubernetes: {it.pod.status}</p>}
             {it.imageDigest && (
               <p class="muted" title={it.imageDigest}>
                 Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>

@@ -44,6 +44,7 @@ export function containerFacts(spec: JobSpec | undefined): Readonly<Record<strin
       .map(({ source, target, readOnly }) => `${source}:${target}${readOnly ? ':ro' : ''}`)
       .join(', '),
     Network: exec?.network,
+    'Pod template': exec?.podTemplate,
   };
 }
 

@@ -1,4 +1,4 @@
-import { availableParallelism, freemem, hostname, loadavg } from 'node:os';
+import { hostname } from 'node:os';
 import { VERSION } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { restrictDirectory, rpcSecurity } from '@synod/config';
@@ -15,20 +15,17 @@ import {
 } from '@synod/observability';
 import {
   AttemptValues,
-  callOnOwnConnection,
   checkOwnIdentity,
   connect,
   CoordinatorAddresses,
   followCertificate,
-  Heartbeats,
   invitesCallers,
   LeaderSeeker,
-  LogPusher,
   WorkerSession,
   type RpcSecurity,
 } from '@synod/rpc';
 import { lockDirectory, openSpool } from '@synod/storage';
-import { services, type WireWorkerLoadInput } from '@synod/wire';
+import { services } from '@synod/wire';
 import { ContainerHost, type ContainerHostModules } from './containers/container-host.js';
 import { containerRules } from './config/container-rules.js';
 import { ContainerEngine } from '../shared/containers/engine.js';
@@ -46,13 +43,13 @@ import { hostResources } from './resources/host-resources.js';
 import type { HostResources } from './resources/host-resources.js';
 import { isHostStopping } from './lifecycle/host-shutdown.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
-import { FileLogReading } from './output/log-reading.js';
 import { LongAttempts } from './output/long-attempts.js';
 import { endOrphans, removeLeftovers } from './guard-link/orphans.js';
 import { coordinatorBundles } from './preparation/bundle-download.js';
 import { DirectoryPreparer } from './preparation/directory-preparer.js';
 import { DownloadCache } from './preparation/download-cache.js';
 import { Pruner } from './storage/pruner.js';
+import { heartbeatsOf, logPusher } from './session/streams.js';
 import { AgentSessionOwner } from './session/session-owner.js';
 import { AttemptSpool } from './storage/spool-records.js';
 import { ValueStorer } from './values/value-storer.js';
@@ -62,7 +59,7 @@ import { agentOptions, givenCoordinators, type AgentOptions } from './config/opt
 import { dataDirectory, createDataDirectory, type DataDirectory } from '../shared/storage/data-directory.js';
 import type { ReportTarget } from '../shared/protocol/guard-protocol.js';
 import { isRootWithoutPtrace } from '../shared/platform/environments.js';
-import { hostClock, messageOf } from '../shared/platform/platform.js';
+import { hostClock } from '../shared/platform/platform.js';
 
 /** What the agent can't guarantee on a host without Linux's /proc, such as macOS. */
 const WEAKER_WITHOUT_PROC = [
@@ -333,35 +330,6 @@ function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): Wo
   return features;
 }
 
-function heartbeatsOf(
-  worker: { readonly workerId: string; readonly incarnation: number },
-  agent: WorkerAgent,
-  coordinators: CoordinatorAddresses,
-  { security, log, session }: { readonly security: RpcSecurity; readonly log: Logger; session: () => WorkerSession },
-): Heartbeats {
-  return new Heartbeats(worker, {
-    clock,
-    timers,
-    coordinators,
-    onAcknowledged: (sentAtMs: number) => agent.heard(sentAtMs),
-    load: () => loadOf(agent),
-    shortestLeaseMs: () => agent.shortestLeaseMs,
-    connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
-    onStranded: (silent, answering) => session().leave(silent, answering),
-    onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),
-    onResumed: (address) => log.info({ address }, 'heartbeats resumed'),
-  });
-}
-
-function logPusher(agent: WorkerAgent, security: RpcSecurity, directory: DataDirectory, log: Logger): LogPusher {
-  return new LogPusher({
-    read: (request) => new FileLogReading(request, { timers, directory, isActive: (key) => agent.isActive(key) }),
-    open: (address, over) =>
-      callOnOwnConnection(services.AgentService, address, security, (client) => client.pushLogs(over)),
-    onFailure: ({ tailId }, error) => log.warn({ tailId, error: messageOf(error) }, 'a reader did not get a log'),
-  });
-}
-
 function guardListener(agent: WorkerAgent, health: HostHealth): GuardListener {
   return {
     welcomed: (attempts) => void agent.guardWelcomed(attempts),
@@ -386,11 +354,6 @@ function guardPort(link: () => GuardLink): WorkerAgentModules['guard'] {
     send: (message) => link().send(message),
     supports: (feature) => link().supports(feature),
   };
-}
-
-function loadOf(agent: WorkerAgent): WireWorkerLoadInput {
-  const loadPerProcessor = (loadavg()[0] ?? 0) / availableParallelism();
-  return { running: agent.running, loadPerProcessor, freeMemoryBytes: freemem() };
 }
 
 function offerOf({ labels, secrets, capacity }: AgentOptions) {

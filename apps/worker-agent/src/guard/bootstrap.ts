@@ -5,6 +5,7 @@ import { localHost } from './execution/attempt-host.js';
 import { inheritedEnvironment } from '../shared/execution/inherited-environment.js';
 import { Cgroups } from '../shared/resources/cgroups.js';
 import { FifoPool } from './output/fifo-pool.js';
+import { outputLimits } from './output/output-file.js';
 import { givenFileLimit } from './resources/file-limit.js';
 import { commandMemory } from './resources/command-memory.js';
 import { MemoryMonitor } from './resources/memory-monitor.js';
@@ -15,11 +16,6 @@ import type { GuardArguments } from '../shared/protocol/guard-arguments.js';
 import { listenForAgents } from './server.js';
 import { Watchdog } from './watchdog.js';
 
-/**
- * The stdout and stderr of an attempt are each stored in this many files. At the size limit the oldest file is deleted,
- * which drops only an eighth of the output.
- */
-const SEGMENTS = 8;
 const MEMORY_KILLS_INTERVAL_MS = 1_000;
 
 /**
@@ -39,8 +35,7 @@ export async function runGuard(given: GuardArguments): Promise<void> {
     log.info({}, 'guard stops');
     process.exit(0);
   };
-  const segmentBytes = Math.max(1, Math.floor(given.streamBytes / SEGMENTS));
-  const limits = { streamBytes: given.streamBytes, segmentBytes };
+  const limits = outputLimits(given.streamBytes);
   const cgroups =
     given.cgroup === undefined ? undefined : Cgroups.open(given.cgroup, directory.root, { timers: hostTimers, log });
   const env = inheritedEnvironment(process.env);

@@ -51,6 +51,7 @@ test('a guard whose agent died delivers more results than fit one message', asyn
     reportGuardEnded: unary(() => ({})),
     heartbeat: unimplemented,
     pushLogs: unimplemented,
+    syncPods: unimplemented,
   });
   const addresses = [await server.listen('127.0.0.1:0')];
   const target = { addresses, security, worker: { labels: {}, capacity: 200, version: '', host: '' } };

@@ -1,4 +1,5 @@
 import type { Keep } from '../../peers/resources.js';
+import { untilTrue } from '../../stalls/waiting.js';
 import { Api } from '../api.js';
 import { BareWorker } from '../bare-worker.js';
 import { forEachIndex, submitMany } from '../large-state.js';
@@ -45,6 +46,21 @@ export const WORKER_CALLS = {
     const { worker, attempts } = await connectBusyWorker(context, 'guarded', context.sizes.batchJobs);
     const { workerId, incarnation } = worker;
     await context.send('a full worker', { workerId, incarnation, ended: attempts });
+  },
+
+  async SyncPods({ api, keep, send, sizes }) {
+    const launcher = { startTimeoutMs: 600_000, templates: [{ name: 'default' }] };
+    const abilities = { launcher, features: ['containers'] };
+    const { workerId, incarnation } = keep(await BareWorker.connect(api, 'launching', abilities));
+    const spec = { queue: 'attempts', exec: { image: 'app', command: 'true' } };
+    await api.call('SubmitJobs', { specs: listOf(Math.min(sizes.batchJobs, 1_000), () => spec) });
+    const names: string[] = [];
+    const listing = (status: string) => ({ workerId, incarnation, pods: names.map((name) => ({ name, status })) });
+    await untilTrue('all pods to be ordered', async () => {
+      const { orders } = await api.call('SyncPods', listing(''));
+      return names.push(...orders.map(({ name }) => name)) >= Math.min(sizes.batchJobs, 1_000);
+    });
+    await send('a new status of each waiting pod', listing('no node fits'));
   },
 
   async CheckFence(context) {

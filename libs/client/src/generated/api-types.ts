@@ -177,6 +177,23 @@ export interface Attempt {
    * finished.
    */
   readonly progressValue?: string | undefined;
+  /**
+   * Set if the attempt is for a Kubernetes pod. `workerId` is the launcher until the pod has started, and then
+   * the pod.
+   */
+  readonly pod:
+    | {
+        /** Empty until the launcher creates the pod. */
+        readonly name: string;
+        /** When the attempt fails unless its pod has started, in Unix milliseconds. */
+        readonly startByMs: number;
+        /**
+         * What Kubernetes last said about a problem of the pod, such as an image that it can't pull. Empty if there is
+         * none.
+         */
+        readonly status: string;
+      }
+    | undefined;
 }
 
 /** An entry in the audit log: who did what, and from where. */
@@ -699,8 +716,8 @@ export interface Hindrance {
   /**
    * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
    * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call`, `message`,
-   * `stepBackOff`, `valueStore`, `valueStoreUnavailable` or `ahead`. The field `message` explains the code. New
-   * codes may be added.
+   * `stepBackOff`, `valueStore`, `valueStoreUnavailable`, `pod` or `ahead`. The field `message` explains the
+   * code. New codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */

@@ -463,6 +463,11 @@ export interface ExecTaskSpec {
    * this step find them in `$SYNOD_INPUTS/`step`. Needs a value store and feature level 14.
    */
   readonly outputs?: readonly string[];
+  /**
+   * The name of the operator's template for the command's Kubernetes pod. It needs `image`, and must be granted
+   * to the job's queue. Such a job runs only in a pod. Needs feature level 16.
+   */
+  readonly podTemplate?: string;
 }
 
 /**

@@ -76,6 +76,12 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return workerUnknown(refusal.workerId);
     case 'incarnationOutdated':
       return incarnationOutdated(refusal.newest);
+    case 'claimRefused':
+      return status(
+        'FAILED_PRECONDITION',
+        'CLAIM_REFUSED',
+        'This pod must not start its attempt: it was claimed before, was cancelled, or has passed its deadline.',
+      );
     case 'workerClosing':
       return status(
         'UNAVAILABLE',

@@ -99,6 +99,7 @@ function withDetails(wire: WireEventInput, event: JobEvent): WireEventInput | un
       wire.message = `${event.queue}: revision ${event.revision}${event.paused ? ', paused' : ''}`;
       return wire;
     case 'workerChanged':
+      if (event.isPod) return undefined;
       wire.workerId = event.workerId;
       wire.message = event.state;
       return wire;

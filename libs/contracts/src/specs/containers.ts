@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { podObstacle } from '@synod/jobs';
 import type { ExecTask, Mount } from '@synod/jobs';
 import { MOUNTS_MAX, NO_IMAGE, PATH_MAX_BYTES } from '@synod/wire';
 import { imageReferenceProblem } from './image-reference.js';
@@ -68,8 +69,11 @@ function mountPathProblem(path: unknown): string | undefined {
   return undefined;
 }
 
-/** Rejects the settings of a container on a command that has no image. */
+/** Rejects the settings of a container on a command that has no image, and a pod template if no pod can run the command. */
 export function checkContainer(task: ExecTask, prefix: string, violations: Violations): void {
+  const obstacle = task.podTemplate === undefined ? undefined : podObstacle(task);
+  if (obstacle !== undefined)
+    violations.add(prefix, 'pod_template', `is given, but no pod can run the job: ${obstacle}`);
   if (task.image !== undefined || (task.pull ?? task.mounts ?? task.network) === undefined) return;
   for (const field of ['pull', 'mounts', 'network'] as const) {
     if (task[field] !== undefined)

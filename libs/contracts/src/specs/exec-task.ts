@@ -8,7 +8,7 @@ import type { Environment } from '@synod/wire';
 import { base64, enumValue, inside, messageReader, orNone, text } from '../validation/reader.js';
 import type { Rule } from '../validation/reader.js';
 import { readRemoteFiles } from './remote-files.js';
-import { USER_RULE } from '../validation/rules.js';
+import { POD_TEMPLATE_RULE, USER_RULE } from '../validation/rules.js';
 import { checkNamedValues, secretReferences, secretNames, unmasked } from '../secrets/secrets.js';
 import { readOutputPaths } from '../jobs/values.js';
 import type { Violations } from '../validation/violations.js';
@@ -50,6 +50,7 @@ const readFields = messageReader<ExecTask>(
     pull: enumValue(pullPolicies, undefined),
     mounts: readMounts,
     network: enumValue(containerNetworks, undefined),
+    podTemplate: orNone(text(POD_TEMPLATE_RULE)),
   },
   ['outputs'],
 );

@@ -11,7 +11,7 @@ import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
 export function withInheritedContainer(job: WireJobSpec, parent: WireJobSpec): WireJobSpec {
   const { exec } = job;
   if (!exec || exec.image || !parent.exec?.image) return job;
-  const { image, pull, mounts, network } = parent.exec;
+  const { image, pull, mounts, network, podTemplate } = parent.exec;
   return {
     ...job,
     exec: {
@@ -20,6 +20,7 @@ export function withInheritedContainer(job: WireJobSpec, parent: WireJobSpec): W
       pull: exec.pull === 'PULL_POLICY_UNSPECIFIED' ? pull : exec.pull,
       mounts: exec.mounts.length === 0 ? mounts : exec.mounts,
       network: exec.network === 'CONTAINER_NETWORK_UNSPECIFIED' ? network : exec.network,
+      podTemplate: exec.podTemplate || podTemplate,
     },
   };
 }
@@ -31,9 +32,10 @@ export function withoutInheritedContainer(wire: WireJobSpecInput, own: Task, par
   // Without its image, a task that runs the image's entrypoint would be empty.
   const runsEntrypoint = own.command === '' && own.script === undefined;
   if (runsEntrypoint || !isDeepStrictEqual(containerOf(own), containerOf(parent))) return wire;
-  return { ...wire, exec: { ...wire.exec, image: undefined, pull: undefined, mounts: undefined, network: undefined } };
+  const unset = { image: undefined, pull: undefined, mounts: undefined, network: undefined, podTemplate: undefined };
+  return { ...wire, exec: { ...wire.exec, ...unset } };
 }
 
-function containerOf({ image, pull, mounts, network }: ExecTask): readonly unknown[] {
-  return [image, pull, mounts, network];
+function containerOf({ image, pull, mounts, network, podTemplate }: ExecTask): readonly unknown[] {
+  return [image, pull, mounts, network, podTemplate];
 }

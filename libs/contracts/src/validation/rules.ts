@@ -38,6 +38,7 @@ const qualifiedName = (maxCharacters: number): TextRule => ({
 });
 
 export const QUEUE_RULE: TextRule = { maxCharacters: QUEUE_NAME_MAX_CHARACTERS, pattern: NAME, form: NAME_FORM };
+export const POD_TEMPLATE_RULE: TextRule = QUEUE_RULE;
 export const HANDLER_RULE: TextRule = { ...qualifiedName(HANDLER_NAME_MAX_CHARACTERS), quotesText: true };
 export const NODE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);
 export const SCHEDULE_ID_RULE: TextRule = qualifiedName(NODE_ID_MAX_CHARACTERS);

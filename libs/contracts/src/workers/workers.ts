@@ -6,7 +6,14 @@ import type {
   WorkerDescription,
   WorkerRecord,
 } from '@synod/jobs';
-import { featureLabels, offeredResources, offerLabels, CHILD_JOBS_LABEL, visibleLabels } from '@synod/jobs';
+import {
+  POD_TEMPLATE_FEATURE_PREFIX,
+  featureLabels,
+  offeredResources,
+  offerLabels,
+  CHILD_JOBS_LABEL,
+  visibleLabels,
+} from '@synod/jobs';
 import {
   JOURNAL_NAME_MAX_CHARACTERS,
   STOPPED_HANDLERS_MAX,
@@ -24,6 +31,7 @@ import type {
 } from '@synod/wire';
 import { attemptRefFromWire } from './attempts.js';
 import type { WorkerLoad } from './attempts.js';
+import { readPodLauncher } from './pods.js';
 import { workerResources } from '../specs/demands.js';
 import { nodeKinds, workerSchedulings } from '../enums.js';
 import {
@@ -59,6 +67,8 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
   const features = violations
     .list('hello', 'features', hello.features, WORKER_FEATURES_MAX)
     .map((name, index) => violations.text('hello', `features[${index}]`, name, HANDLER_RULE));
+  const launcher = hello.launcher && readPodLauncher(hello.launcher, 'hello.launcher', violations);
+  if (launcher) features.push(...launcher.templates.map(({ name }) => POD_TEMPLATE_FEATURE_PREFIX + name));
   const description: WorkerDescription = {
     workerId: violations.text('hello', 'worker_id', hello.workerId, NODE_ID_RULE),
     incarnation: violations.unsigned('hello', 'incarnation', hello.incarnation, 1),
@@ -75,6 +85,7 @@ export function workerDescriptionFromHello(hello: WireHello): WorkerDescription 
     version: violations.text('hello', 'version', hello.version, VERSION_RULE),
     host: violations.text('hello', 'host', hello.host, HOST_RULE),
     ...(hello.keep && { keep: readKeepPolicy(hello.keep, 'hello.keep', violations) }),
+    ...(launcher && { launcher }),
   };
   if (description.keep?.freesKey) violations.add('hello.keep', 'frees_key', 'is not for a worker: give it to the jobs');
   violations.throwIfAny();

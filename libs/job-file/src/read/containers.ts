@@ -6,7 +6,7 @@ import type { Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
 /** The settings of a container. Unlike `image`, they are not inherited. */
-export const CONTAINER_KEYS: readonly string[] = ['pull', 'mounts', 'network'];
+export const CONTAINER_KEYS: readonly string[] = ['pull', 'mounts', 'network', 'podTemplate'];
 
 /** Parses the key `image`. The result is empty if that key is absent. @throws JobFileError */
 export function imageField({ image }: Fields, place: FilePlace): Pick<ExecTaskSpec, 'image'> {
@@ -14,11 +14,15 @@ export function imageField({ image }: Fields, place: FilePlace): Pick<ExecTaskSp
 }
 
 /** Parses the keys of {@link CONTAINER_KEYS} that are present. @throws JobFileError */
-export function containerSettings({ pull, mounts, network }: Fields, place: FilePlace): Partial<ExecTaskSpec> {
+export function containerSettings(
+  { pull, mounts, network, podTemplate }: Fields,
+  place: FilePlace,
+): Partial<ExecTaskSpec> {
   return {
     ...(pull === undefined ? {} : { pull: wordOf(pull, ENUM_NAMES.PullPolicy, place.at('pull')) }),
     ...(mounts === undefined ? {} : { mounts: parseMounts(mounts, place.at('mounts')) }),
     ...(network === undefined ? {} : { network: wordOf(network, ENUM_NAMES.ContainerNetwork, place.at('network')) }),
+    ...(podTemplate === undefined ? {} : { podTemplate: scalar(podTemplate, place.at('podTemplate')) }),
   };
 }
 

@@ -38,6 +38,11 @@ const FOREIGN_KEYS: readonly ForeignKey[] = [
   { keys: /^container$/, instead: 'image: python:3.13-slim', of: 'command' },
   { keys: /^entrypoint$/, instead: "exec: (it replaces the image's entrypoint)", of: 'command' },
   { keys: /^(volumes|volumeMounts)$/, instead: 'mounts: [/srv/data:/data:ro]', of: 'command' },
+  {
+    keys: /^(serviceAccountName|nodeSelector|tolerations|affinity|imagePullSecrets|podSpecPatch)$/,
+    instead: 'podTemplate: NAME (the operator writes such settings into a template)',
+    of: 'command',
+  },
   { keys: /^(imagePullPolicy|pull_policy)$/, instead: 'pull: missing, always or never', of: 'command' },
 ];
 

@@ -50,6 +50,10 @@ export const EXEC_PROPERTIES: Properties = {
       "Paths of the worker's host that the container sees, such as `/srv/data:/data:ro`. The agent must allow them.",
       oneOrListOf(ref('mount')),
     ),
+    podTemplate: described(
+      "The operator's template for the job's Kubernetes pod. It needs `image`, and must be granted to the job's queue.",
+      TEXT,
+    ),
   }),
   ...LIMITS,
   limitsPolicy,

@@ -42,8 +42,8 @@ function handlerFields(task: HandlerTaskSpec & { readonly payloadFile?: string }
   };
 }
 
-function containerFields({ image, pull, mounts, network }: ExecTaskSpec): Fields {
-  return filled({ image, pull, mounts: mounts?.map(mountText), network });
+function containerFields({ image, pull, mounts, network, podTemplate }: ExecTaskSpec): Fields {
+  return filled({ image, pull, mounts: mounts?.map(mountText), network, podTemplate });
 }
 
 function commandFields(exec: ExecTaskSpec): Fields {

@@ -27,6 +27,7 @@ import {
   suspendOnStoppingCall,
   uncatchableFailure,
 } from './clean-up-journal.js';
+import { isUnclaimed, nextPod, releasePod } from './attempt-pods.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
@@ -240,7 +241,9 @@ export function assignJob(
   const attempt = job.lastAttemptNumber + 1;
   const { workerId, incarnation } = worker;
   const given = new AttemptEntry(attempt, fencingToken, workerId, incarnation, entry.timeMs);
-  given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
+  const { launcher } = worker.description;
+  if (launcher === undefined) given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
+  else given.pod = nextPod(job, launcher, entry.timeMs);
   given.choice = choice;
   given.prefetched = worker.activeJobs.size >= worker.description.capacity;
   // The new attempt may push the oldest one out of the job's record.
@@ -374,7 +377,8 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
  * doesn't count towards `maxLostAttempts`.
  *
  * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
- * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss.
+ * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss,
+ * and neither does an attempt that no pod has claimed.
  */
 export function loseAttempt(
   state: JobsState,
@@ -386,6 +390,7 @@ export function loseAttempt(
   neverBegun = false,
 ): void {
   assert(end.outcome === 'lost', 'a lost attempt ends lost', () => job.jobId);
+  if (isUnclaimed(job.activeAttempt)) return takeBackAttempt(state, entry, job, end);
   const isDrained = drained || job.activeAttempt?.evicting === true;
   const isNewer = state.featureLevel >= LOSS_BACK_OFF_LEVEL;
   const hasNotStarted = isNewer && end.errorType === 'notStarted' && job.activeAttempt?.startedAtMs === undefined;
@@ -534,6 +539,7 @@ export function closeActiveAttempt(
   state.activeByQueue.remove(job.spec.queue, workerId);
   state.backlog.countAttempts(job, -1);
   attempt.close(end, finishedAtMs);
+  if (attempt.pod !== undefined) releasePod(state, worker, attempt.pod, entry.timeMs);
   if (job.journal !== undefined && state.featureLevel >= JOURNALS_V2_LEVEL) {
     const recordsCatches = supportsFeature(worker.description.labels, 'journalsV2');
     job.journal = withInferredCatches(job.journal, job.attempts, recordsCatches);

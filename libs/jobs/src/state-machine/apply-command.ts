@@ -27,6 +27,7 @@ import { fireSchedules } from '../features/schedules/fire-schedules.js';
 import { loseAttempts } from '../features/jobs/lose-attempts.js';
 import { applyNotificationCommand } from '../features/notifications/handlers.js';
 import { openAgentSession } from '../features/workers/open-agent-session.js';
+import { addPods, claimPod, notePods } from '../features/pods/handlers.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
 import { resetTime } from '../features/cluster-time/reset-time.js';
@@ -90,6 +91,12 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return cancelJob(state, entry, body);
     case 'openAgentSession':
       return openAgentSession(state, entry, body, envelope);
+    case 'addPods':
+      return addPods(state, body);
+    case 'claimPod':
+      return claimPod(state, entry, body, envelope);
+    case 'notePods':
+      return notePods(state, body);
     case 'closeWorker':
       return closeWorker(state, entry, body);
     case 'loseAttempts':

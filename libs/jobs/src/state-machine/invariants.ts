@@ -217,6 +217,7 @@ function checkWorkers(state: JobsState): void {
     const isFit = worker.state === 'online' ? !isClosing : isClosing || activeJobs.size === 0;
     assert(isFit, 'J2 an offline worker holds only attempts that a sweep will lose', () => workerId);
     checkScheduling(worker);
+    checkPod(state, worker);
     assert((worker.offlineOrder === 0) === (worker.state === 'online'), 'offline workers are in order', () => workerId);
     let previous = 0;
     for (const job of activeJobs) {
@@ -259,6 +260,14 @@ function checkActiveByQueue(state: JobsState): void {
     'J10 all active attempts are counted by queue',
     () => `${counted}`,
   );
+}
+
+function checkPod(state: JobsState, { workerId, pod, activeJobs }: WorkerEntry): void {
+  if (pod === undefined) return;
+  const isRunning = pod.claimedBy !== undefined && pod.endedAtMs === undefined;
+  assert(activeJobs.size === (isRunning ? 1 : 0), 'J2 a pod has its attempt from its claim to its end', () => workerId);
+  const isAwaited = state.jobs.peek(pod.jobId)?.activeAttempt?.pod?.name === workerId;
+  assert(pod.claimedBy !== undefined || isAwaited, 'J8 an unclaimed pod ends with its attempt', () => workerId);
 }
 
 function checkScheduling({ workerId, scheduled }: WorkerEntry): void {

@@ -133,8 +133,10 @@ export interface JobsView {
   /** How many of the jobs in `counts` are child jobs that are still in the state. */
   childCounts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;
-  /** Returns all known workers, sorted by `workerId`. */
+  /** Returns all known workers except pods, sorted by `workerId`. */
   workers(): readonly WorkerRecord[];
+  /** Returns the pods that have claimed their attempts. */
+  claimedPods(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
   /** The workers that are held for large jobs. */
   readonly workerHolds: WorkerHoldsView;

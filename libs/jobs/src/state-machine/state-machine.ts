@@ -407,6 +407,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.workers.records();
   }
 
+  claimedPods(): readonly WorkerRecord[] {
+    return this.state.workers.claimedPods();
+  }
+
   activeAttempts(workerId: string): readonly ActiveAttempt[] {
     return this.state.workers.get(workerId)?.activeAttempts() ?? [];
   }

@@ -2,6 +2,7 @@ import { graphOf, hasEnded, ChildStates, stepsOf } from '@synod/jobs';
 import type { JobRecord, JobsView, ChildPlace, ChildrenRecord, Step } from '@synod/jobs';
 import { heldStepReason } from './awaited-run-reason.js';
 import type { PendingReason } from './pending-reason.js';
+import { podReason } from './pod-reasons.js';
 
 const MAX_NAMED = 5;
 /** How many steps that are arrays are looked into. Any further such step is assumed to have a task on a worker. */
@@ -26,7 +27,7 @@ export function cleanUpText(jobId: string, { stoppedAtMs, failure }: ChildrenRec
 
 /** The child jobs of a workflow or array that stand for all others when it is explained. */
 export interface ChildSample {
-  /** Child jobs that no worker has, each under a name such as `ID.load` or `ID.convert.0`. */
+  /** Child jobs that no worker has or that wait for a pod, each under a name such as `ID.load` or `ID.convert.0`. */
   readonly pending: readonly { readonly name: string; readonly job: JobRecord }[];
   /** Whether any child job is on a worker. */
   readonly isWorking: boolean;
@@ -42,12 +43,17 @@ export function sampleChildren(view: JobsView, { jobId, spec, parts }: JobRecord
   const pending: ChildSample['pending'][number][] = [];
   let isWorking = false;
   let visitedArrays = 0;
+  let visitedRunning = 0;
   for (const { from, length, state } of new ChildStates(parts?.size ?? 0, parts?.states).runs()) {
     if (state !== 'ready' && state !== 'running') continue;
     for (let index = from; index < from + length; index += 1) {
       const step = steps[index];
       if (state === 'running' && (step === undefined || !isArrayStep(step))) {
-        isWorking = true;
+        const child =
+          pending.length < maxPending && (visitedRunning += 1) <= MAX_NAMED ? view.liveChild(jobId, index) : undefined;
+        if (child !== undefined && podReason(child))
+          pending.push({ name: `${name}.${step?.name ?? index}`, job: child });
+        else isWorking = true;
         continue;
       }
       if (state === 'ready' ? pending.length >= maxPending : (visitedArrays += 1) > MAX_VISITED_ARRAYS) {

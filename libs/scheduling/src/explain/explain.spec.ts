@@ -224,6 +224,7 @@ const CODES: Readonly<
       PendingReason['code'],
       | 'resourcesTaken'
       | 'workerHeld'
+      | 'pod'
       | 'handlerRunning'
       | 'needs'
       | 'arrayFull'

@@ -6,6 +6,7 @@ import { journalNotes } from './journal-notes.js';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
+import { endedPodNote, podReason } from './pod-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { snoozeReason } from './snooze-reason.js';
 import { stoppedHandlerNote, stoppedHandlerReasons } from './stopped-handler-reasons.js';
@@ -51,7 +52,11 @@ export function explainJob(
   const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
   const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   const summary =
-    summaryOf(job, hindrances) + stoppedHandlerNote(view, job) + journalNotes(job) + valueStoreNote(view, job);
+    summaryOf(job, hindrances) +
+    stoppedHandlerNote(view, job) +
+    journalNotes(job) +
+    valueStoreNote(view, job) +
+    endedPodNote(job);
   return { state: job.state, jobsBefore, summary, hindrances };
 }
 
@@ -103,7 +108,7 @@ function pendingReasonsOf(
   nowMs: number,
 ): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
-  if (place === undefined) return [];
+  if (place === undefined) return [podReason(job) ?? []].flat();
   if (view.hold !== undefined) return [CLUSTER_FROZEN];
   if (job.part?.awaited !== undefined) return [awaitedRunReason(view, job, job.part.awaited)];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
@@ -198,6 +203,7 @@ function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: read
       return 'nothing holds it: it is assigned with the next plan';
     case 'assigned': {
       const worker = attempts.at(-1)?.workerId ?? 'its worker';
+      if (attempts.at(-1)?.pod !== undefined) return `it starts when its pod ${worker} has prepared its files`;
       if (spec.task.kind === 'exec' && spec.task.image !== undefined) {
         return `it starts when ${worker} has its image and has created its container`;
       }
@@ -205,7 +211,7 @@ function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: read
       return hasFiles ? `it starts when ${worker} has prepared its files` : `it is on its way to ${worker}`;
     }
     case 'running':
-      return `it runs on ${attempts.at(-1)?.workerId ?? 'its worker'}`;
+      return `it runs ${attempts.at(-1)?.pod ? 'in the pod' : 'on'} ${attempts.at(-1)?.workerId ?? 'its worker'}`;
     default:
       return parts?.failure ? `it has ended: ${parts.failure}` : 'it has ended';
   }

@@ -11,16 +11,36 @@ import {
   visibleLabels,
   workerFits,
 } from '@synod/jobs';
+import { refusalOfLaunchers } from './pod-reasons.js';
 import { labelsFor, rejectionsText, resourcesText } from './worker-search.js';
+
+interface MissingNeeds {
+  readonly message: string;
+  readonly remedy: string;
+}
 
 /**
  * Explains why none of these workers can run the job. Either some requirement is met by no worker, or each requirement
  * is met by some worker but no worker meets them all.
  */
-export function missingNeeds(
-  workers: readonly WorkerRecord[],
-  spec: JobSpec,
-): { readonly message: string; readonly remedy: string } {
+export function missingNeeds(workers: readonly WorkerRecord[], spec: JobSpec): MissingNeeds {
+  const { task } = spec;
+  const refusal = refusalOfLaunchers(workers, spec);
+  if (task.kind === 'exec' && task.podTemplate !== undefined && (refusal ?? !workers.some((it) => it.launcher))) {
+    return {
+      message: refusal ?? `the job has the pod template ${task.podTemplate}, and no launcher of pods is online`,
+      remedy: `in the Helm chart, set pods.enabled and add ${spec.queue} to pods.templates.${task.podTemplate}.queues`,
+    };
+  }
+  if (refusal === undefined) return missingOnWorkers(workers, spec);
+  const { message, remedy } = missingOnWorkers(
+    workers.filter(({ launcher }) => launcher === undefined),
+    spec,
+  );
+  return { message: task.kind === 'exec' && task.image !== undefined ? `${refusal}; ${message}` : message, remedy };
+}
+
+function missingOnWorkers(workers: readonly WorkerRecord[], spec: JobSpec): MissingNeeds {
   const { task, workerLabels, queue } = spec;
   const able = workers.filter((worker) => workerFits(worker, { task, workerLabels: {} }));
   if (able.length === 0) return missingTask(task, flagsOf(labelsFor(spec)));
@@ -123,10 +143,7 @@ function hasWithdrawnGpus(labels: WorkerRecord['labels']): boolean {
   return Object.hasOwn(labels, ENGINE_PROBLEM_LABEL) && supportsFeature(labels, 'containers');
 }
 
-function missingEngine(
-  agents: readonly WorkerRecord[],
-  flags: string,
-): { readonly message: string; readonly remedy: string } {
+function missingEngine(agents: readonly WorkerRecord[], flags: string): MissingNeeds {
   const broken = agents.find(({ labels }) => Object.hasOwn(labels, ENGINE_PROBLEM_LABEL));
   if (broken === undefined) {
     return {
@@ -141,7 +158,7 @@ function missingEngine(
   };
 }
 
-function missingTask(task: Task, flags: string): { readonly message: string; readonly remedy: string } {
+function missingTask(task: Task, flags: string): MissingNeeds {
   switch (task.kind) {
     case 'wait':
     case 'workflow':

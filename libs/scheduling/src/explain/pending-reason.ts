@@ -29,6 +29,7 @@ export interface PendingReason {
     | 'workersUnheard'
     | 'resourcesTaken'
     | 'workerHeld'
+    | 'pod'
     | 'needs'
     | 'arrayFull'
     | 'clusterFull'

@@ -6,6 +6,7 @@ import {
   offerLabels,
   parseConstraint,
   CHILD_JOBS_LABEL,
+  HOST_LABEL,
   WORKER_ID_LABEL,
   workerFits,
 } from '@synod/jobs';
@@ -62,12 +63,12 @@ function eachNeed({ task, queue = '', workerLabels, constraints = [], resources 
   return [
     [
       task.kind === 'handler' ? `handler ${task.handler}` : task.kind,
-      (worker) => workerFits(worker, { task, workerLabels: {} }),
+      (worker) => workerFits(worker, { task, workerLabels: {}, ...(worker.launcher && { queue }) }),
     ],
     [`queue ${queue}`, ({ token }) => token === undefined || token.queues.length === 0 || token.queues.includes(queue)],
     ...Object.entries(workerLabels).map(([name, value]): Need => [
       labelText(name, value),
-      ({ labels }) => labels[name] === value,
+      ({ labels }) => name === HOST_LABEL || labels[name] === value,
     ]),
     ...constraints.map((text): Need => [text, (worker) => meetsConstraint(worker, text)]),
     ...Object.entries(resources).map(([name, amount]): Need => [

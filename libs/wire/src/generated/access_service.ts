@@ -5,6 +5,7 @@ import type { AccessServiceClient as _synod_v1_AccessServiceClient, AccessServic
 import type { AccessToken as _synod_v1_AccessToken, AccessToken__Output as _synod_v1_AccessToken__Output } from './synod/v1/AccessToken.js';
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
+import type { AttemptPod as _synod_v1_AttemptPod, AttemptPod__Output as _synod_v1_AttemptPod__Output } from './synod/v1/AttemptPod.js';
 import type { AuditRecord as _synod_v1_AuditRecord, AuditRecord__Output as _synod_v1_AuditRecord__Output } from './synod/v1/AuditRecord.js';
 import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from './synod/v1/AwaitedRun.js';
 import type { BackfillPlan as _synod_v1_BackfillPlan, BackfillPlan__Output as _synod_v1_BackfillPlan__Output } from './synod/v1/BackfillPlan.js';
@@ -155,6 +156,7 @@ export interface ProtoGrpcType {
       AccessToken: MessageTypeDefinition<_synod_v1_AccessToken, _synod_v1_AccessToken__Output>
       ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
       Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
+      AttemptPod: MessageTypeDefinition<_synod_v1_AttemptPod, _synod_v1_AttemptPod__Output>
       AttemptState: EnumTypeDefinition
       AuditRecord: MessageTypeDefinition<_synod_v1_AuditRecord, _synod_v1_AuditRecord__Output>
       AuditSubject: EnumTypeDefinition

@@ -9,6 +9,7 @@ import type { Assignment as _synod_v1_Assignment, Assignment__Output as _synod_v
 import type { Assignments as _synod_v1_Assignments, Assignments__Output as _synod_v1_Assignments__Output } from './synod/v1/Assignments.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
 import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v1_AttemptEnd__Output } from './synod/v1/AttemptEnd.js';
+import type { AttemptPod as _synod_v1_AttemptPod, AttemptPod__Output as _synod_v1_AttemptPod__Output } from './synod/v1/AttemptPod.js';
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
 import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
 import type { AttemptTimes as _synod_v1_AttemptTimes, AttemptTimes__Output as _synod_v1_AttemptTimes__Output } from './synod/v1/AttemptTimes.js';
@@ -101,6 +102,7 @@ import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime
 import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from './synod/v1/MailboxMessage.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
+import type { ObservedPod as _synod_v1_ObservedPod, ObservedPod__Output as _synod_v1_ObservedPod__Output } from './synod/v1/ObservedPod.js';
 import type { Outdated as _synod_v1_Outdated, Outdated__Output as _synod_v1_Outdated__Output } from './synod/v1/Outdated.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
 import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
@@ -113,6 +115,9 @@ import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__
 import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Output as _synod_v1_PlanJobsRequest__Output } from './synod/v1/PlanJobsRequest.js';
 import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from './synod/v1/PlanJobsResponse.js';
 import type { PlannedJob as _synod_v1_PlannedJob, PlannedJob__Output as _synod_v1_PlannedJob__Output } from './synod/v1/PlannedJob.js';
+import type { PodLauncher as _synod_v1_PodLauncher, PodLauncher__Output as _synod_v1_PodLauncher__Output } from './synod/v1/PodLauncher.js';
+import type { PodOrder as _synod_v1_PodOrder, PodOrder__Output as _synod_v1_PodOrder__Output } from './synod/v1/PodOrder.js';
+import type { PodTemplateGrant as _synod_v1_PodTemplateGrant, PodTemplateGrant__Output as _synod_v1_PodTemplateGrant__Output } from './synod/v1/PodTemplateGrant.js';
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
 import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
@@ -166,6 +171,8 @@ import type { SubmitJobsRequest as _synod_v1_SubmitJobsRequest, SubmitJobsReques
 import type { SubmitJobsResponse as _synod_v1_SubmitJobsResponse, SubmitJobsResponse__Output as _synod_v1_SubmitJobsResponse__Output } from './synod/v1/SubmitJobsResponse.js';
 import type { SubmitStreamRequest as _synod_v1_SubmitStreamRequest, SubmitStreamRequest__Output as _synod_v1_SubmitStreamRequest__Output } from './synod/v1/SubmitStreamRequest.js';
 import type { SubmitStreamResponse as _synod_v1_SubmitStreamResponse, SubmitStreamResponse__Output as _synod_v1_SubmitStreamResponse__Output } from './synod/v1/SubmitStreamResponse.js';
+import type { SyncPodsRequest as _synod_v1_SyncPodsRequest, SyncPodsRequest__Output as _synod_v1_SyncPodsRequest__Output } from './synod/v1/SyncPodsRequest.js';
+import type { SyncPodsResponse as _synod_v1_SyncPodsResponse, SyncPodsResponse__Output as _synod_v1_SyncPodsResponse__Output } from './synod/v1/SyncPodsResponse.js';
 import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from './synod/v1/TailLogs.js';
 import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
@@ -207,6 +214,7 @@ export interface ProtoGrpcType {
       Assignments: MessageTypeDefinition<_synod_v1_Assignments, _synod_v1_Assignments__Output>
       Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
       AttemptEnd: MessageTypeDefinition<_synod_v1_AttemptEnd, _synod_v1_AttemptEnd__Output>
+      AttemptPod: MessageTypeDefinition<_synod_v1_AttemptPod, _synod_v1_AttemptPod__Output>
       AttemptRef: MessageTypeDefinition<_synod_v1_AttemptRef, _synod_v1_AttemptRef__Output>
       AttemptReport: MessageTypeDefinition<_synod_v1_AttemptReport, _synod_v1_AttemptReport__Output>
       AttemptState: EnumTypeDefinition
@@ -314,6 +322,7 @@ export interface ProtoGrpcType {
       MailboxMessage: MessageTypeDefinition<_synod_v1_MailboxMessage, _synod_v1_MailboxMessage__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
+      ObservedPod: MessageTypeDefinition<_synod_v1_ObservedPod, _synod_v1_ObservedPod__Output>
       Outdated: MessageTypeDefinition<_synod_v1_Outdated, _synod_v1_Outdated__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
       Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
@@ -329,6 +338,10 @@ export interface ProtoGrpcType {
       PlanJobsRequest: MessageTypeDefinition<_synod_v1_PlanJobsRequest, _synod_v1_PlanJobsRequest__Output>
       PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
+      PodLauncher: MessageTypeDefinition<_synod_v1_PodLauncher, _synod_v1_PodLauncher__Output>
+      PodOrder: MessageTypeDefinition<_synod_v1_PodOrder, _synod_v1_PodOrder__Output>
+      PodOutcome: EnumTypeDefinition
+      PodTemplateGrant: MessageTypeDefinition<_synod_v1_PodTemplateGrant, _synod_v1_PodTemplateGrant__Output>
       PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
@@ -384,6 +397,8 @@ export interface ProtoGrpcType {
       SubmitJobsResponse: MessageTypeDefinition<_synod_v1_SubmitJobsResponse, _synod_v1_SubmitJobsResponse__Output>
       SubmitStreamRequest: MessageTypeDefinition<_synod_v1_SubmitStreamRequest, _synod_v1_SubmitStreamRequest__Output>
       SubmitStreamResponse: MessageTypeDefinition<_synod_v1_SubmitStreamResponse, _synod_v1_SubmitStreamResponse__Output>
+      SyncPodsRequest: MessageTypeDefinition<_synod_v1_SyncPodsRequest, _synod_v1_SyncPodsRequest__Output>
+      SyncPodsResponse: MessageTypeDefinition<_synod_v1_SyncPodsResponse, _synod_v1_SyncPodsResponse__Output>
       TailLogs: MessageTypeDefinition<_synod_v1_TailLogs, _synod_v1_TailLogs__Output>
       TaskRange: MessageTypeDefinition<_synod_v1_TaskRange, _synod_v1_TaskRange__Output>
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>

@@ -8,6 +8,8 @@ import type {
   WireAttempt,
   WireAttemptEndInput,
   WireAttemptInput,
+  WireAttemptPod,
+  WireAttemptPodInput,
   WireAttemptReportInput,
   WireAuditRecord,
   WireAwaitedRun,
@@ -938,6 +940,7 @@ export interface ReadExecTask {
   readonly mounts?: readonly (ReadMount)[];
   readonly network?: Word<'ContainerNetwork'>;
   readonly outputs?: readonly (string)[];
+  readonly podTemplate?: string;
 }
 
 export function readExecTask(wire: WireExecTask): ReadExecTask {
@@ -960,6 +963,7 @@ export function readExecTask(wire: WireExecTask): ReadExecTask {
   const network = CONTAINER_NETWORK[wire.network];
   if (network !== undefined) read.network = network;
   if (wire.outputs.length > 0) read.outputs = wire.outputs;
+  if (wire.podTemplate) read.podTemplate = wire.podTemplate;
   return read;
 }
 
@@ -1295,6 +1299,7 @@ export interface ReadAttempt {
   readonly resultRef: ReadValueRef | undefined;
   readonly outputs: readonly (ReadOutput)[];
   readonly progressValue: string | undefined;
+  readonly pod: ReadAttemptPod | undefined;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1319,6 +1324,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     resultRef: wire.resultRef ? readValueRef(wire.resultRef) : undefined,
     outputs: wire.outputs.map(readOutput),
     progressValue: wire.progressValue,
+    pod: wire.pod ? readAttemptPod(wire.pod) : undefined,
   };
 }
 
@@ -1335,6 +1341,20 @@ export function readOutput(wire: WireOutput): ReadOutput {
     value: wire.value ? readValueRef(wire.value) : undefined,
     isDirectory: wire.isDirectory,
     executable: wire.executable,
+  };
+}
+
+export interface ReadAttemptPod {
+  readonly name: string;
+  readonly startByMs: number;
+  readonly status: string;
+}
+
+export function readAttemptPod(wire: WireAttemptPod): ReadAttemptPod {
+  return {
+    name: wire.name,
+    startByMs: Number(wire.startByMs),
+    status: wire.status,
   };
 }
 
@@ -3328,6 +3348,7 @@ export interface GivenExecTask {
   readonly mounts?: readonly (GivenMount)[] | undefined;
   readonly network?: Word<'ContainerNetwork'> | undefined;
   readonly outputs?: readonly (string)[] | undefined;
+  readonly podTemplate?: string | undefined;
 }
 
 export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
@@ -3350,6 +3371,7 @@ export function writeExecTask(given: GivenExecTask): WireExecTaskInput {
     mounts: given.mounts?.map(writeMount),
     network: given.network && ENUM_NAMES.ContainerNetwork[given.network],
     outputs: given.outputs,
+    podTemplate: given.podTemplate,
   };
 }
 
@@ -4207,6 +4229,7 @@ export interface GivenAttempt {
   readonly resultRef?: GivenValueRef | null | undefined;
   readonly outputs?: readonly (GivenOutput)[] | undefined;
   readonly progressValue?: string | undefined;
+  readonly pod?: GivenAttemptPod | null | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -4231,6 +4254,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     resultRef: given.resultRef && writeValueRef(given.resultRef),
     outputs: given.outputs?.map(writeOutput),
     progressValue: given.progressValue,
+    pod: given.pod && writeAttemptPod(given.pod),
   };
 }
 
@@ -4248,6 +4272,21 @@ export function writeOutput(given: GivenOutput): WireOutputInput {
     value: given.value && writeValueRef(given.value),
     isDirectory: given.isDirectory,
     executable: given.executable,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenAttemptPod {
+  readonly name?: string | undefined;
+  readonly startByMs?: number | string | undefined;
+  readonly status?: string | undefined;
+}
+
+export function writeAttemptPod(given: GivenAttemptPod): WireAttemptPodInput {
+  return {
+    name: given.name,
+    startByMs: given.startByMs,
+    status: given.status,
   };
 }
 

@@ -1490,6 +1490,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 180
+                },
+                "podTemplate": {
+                  "type": "string",
+                  "id": 340
                 }
               }
             },
@@ -2561,6 +2565,26 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "pod": {
+                  "type": "AttemptPod",
+                  "id": 340
+                }
+              }
+            },
+            "AttemptPod": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "startByMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "status": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },
@@ -5480,6 +5504,10 @@ const schema: unknown = {
                 "ReportGuardEnded": {
                   "requestType": "ReportGuardEndedRequest",
                   "responseType": "ReportGuardEndedResponse"
+                },
+                "SyncPods": {
+                  "requestType": "SyncPodsRequest",
+                  "responseType": "SyncPodsResponse"
                 }
               }
             },
@@ -5670,6 +5698,36 @@ const schema: unknown = {
                 "draining": {
                   "type": "Draining",
                   "id": 330
+                },
+                "launcher": {
+                  "type": "PodLauncher",
+                  "id": 340
+                }
+              }
+            },
+            "PodLauncher": {
+              "fields": {
+                "startTimeoutMs": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "templates": {
+                  "rule": "repeated",
+                  "type": "PodTemplateGrant",
+                  "id": 2
+                }
+              }
+            },
+            "PodTemplateGrant": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -6763,6 +6821,110 @@ const schema: unknown = {
             },
             "ReportGuardEndedResponse": {
               "fields": {}
+            },
+            "SyncPodsRequest": {
+              "fields": {
+                "workerId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "incarnation": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "pods": {
+                  "rule": "repeated",
+                  "type": "ObservedPod",
+                  "id": 3
+                }
+              }
+            },
+            "ObservedPod": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "outcome": {
+                  "type": "PodOutcome",
+                  "id": 2
+                },
+                "status": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "PodOutcome": {
+              "values": {
+                "POD_OUTCOME_UNSPECIFIED": 0,
+                "POD_OUTCOME_FAILED": 1,
+                "POD_OUTCOME_STOPPED": 2,
+                "POD_OUTCOME_ABANDONED": 3
+              }
+            },
+            "SyncPodsResponse": {
+              "fields": {
+                "orders": {
+                  "rule": "repeated",
+                  "type": "PodOrder",
+                  "id": 1
+                },
+                "finished": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "PodOrder": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "credential": {
+                  "type": "string",
+                  "id": 2
+                },
+                "attempt": {
+                  "type": "AttemptRef",
+                  "id": 3
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 4
+                },
+                "podTemplate": {
+                  "type": "string",
+                  "id": 5
+                },
+                "image": {
+                  "type": "string",
+                  "id": 6
+                },
+                "pull": {
+                  "type": "PullPolicy",
+                  "id": 7
+                },
+                "resources": {
+                  "keyType": "string",
+                  "type": "double",
+                  "id": 8
+                },
+                "memoryMaxBytes": {
+                  "type": "uint64",
+                  "id": 9
+                },
+                "cpuMaxPercent": {
+                  "type": "uint32",
+                  "id": 10
+                },
+                "killGraceMs": {
+                  "type": "uint64",
+                  "id": 11
+                }
+              }
             },
             "JobService": {
               "methods": {

@@ -13,6 +13,7 @@ import type { Assignment as _synod_v1_Assignment, Assignment__Output as _synod_v
 import type { Assignments as _synod_v1_Assignments, Assignments__Output as _synod_v1_Assignments__Output } from './synod/v1/Assignments.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
 import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v1_AttemptEnd__Output } from './synod/v1/AttemptEnd.js';
+import type { AttemptPod as _synod_v1_AttemptPod, AttemptPod__Output as _synod_v1_AttemptPod__Output } from './synod/v1/AttemptPod.js';
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
 import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
 import type { AttemptTimes as _synod_v1_AttemptTimes, AttemptTimes__Output as _synod_v1_AttemptTimes__Output } from './synod/v1/AttemptTimes.js';
@@ -167,6 +168,7 @@ import type { Members as _synod_v1_Members, Members__Output as _synod_v1_Members
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Nacked as _synod_v1_Nacked, Nacked__Output as _synod_v1_Nacked__Output } from './synod/v1/Nacked.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
+import type { ObservedPod as _synod_v1_ObservedPod, ObservedPod__Output as _synod_v1_ObservedPod__Output } from './synod/v1/ObservedPod.js';
 import type { Outdated as _synod_v1_Outdated, Outdated__Output as _synod_v1_Outdated__Output } from './synod/v1/Outdated.js';
 import type { OutdatedStep as _synod_v1_OutdatedStep, OutdatedStep__Output as _synod_v1_OutdatedStep__Output } from './synod/v1/OutdatedStep.js';
 import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from './synod/v1/Output.js';
@@ -185,6 +187,9 @@ import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Out
 import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from './synod/v1/PlanJobsResponse.js';
 import type { PlannedJob as _synod_v1_PlannedJob, PlannedJob__Output as _synod_v1_PlannedJob__Output } from './synod/v1/PlannedJob.js';
 import type { PlannedRun as _synod_v1_PlannedRun, PlannedRun__Output as _synod_v1_PlannedRun__Output } from './synod/v1/PlannedRun.js';
+import type { PodLauncher as _synod_v1_PodLauncher, PodLauncher__Output as _synod_v1_PodLauncher__Output } from './synod/v1/PodLauncher.js';
+import type { PodOrder as _synod_v1_PodOrder, PodOrder__Output as _synod_v1_PodOrder__Output } from './synod/v1/PodOrder.js';
+import type { PodTemplateGrant as _synod_v1_PodTemplateGrant, PodTemplateGrant__Output as _synod_v1_PodTemplateGrant__Output } from './synod/v1/PodTemplateGrant.js';
 import type { Poll as _synod_v1_Poll, Poll__Output as _synod_v1_Poll__Output } from './synod/v1/Poll.js';
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PollReply as _synod_v1_PollReply, PollReply__Output as _synod_v1_PollReply__Output } from './synod/v1/PollReply.js';
@@ -268,6 +273,8 @@ import type { SubmitJobsRequest as _synod_v1_SubmitJobsRequest, SubmitJobsReques
 import type { SubmitJobsResponse as _synod_v1_SubmitJobsResponse, SubmitJobsResponse__Output as _synod_v1_SubmitJobsResponse__Output } from './synod/v1/SubmitJobsResponse.js';
 import type { SubmitStreamRequest as _synod_v1_SubmitStreamRequest, SubmitStreamRequest__Output as _synod_v1_SubmitStreamRequest__Output } from './synod/v1/SubmitStreamRequest.js';
 import type { SubmitStreamResponse as _synod_v1_SubmitStreamResponse, SubmitStreamResponse__Output as _synod_v1_SubmitStreamResponse__Output } from './synod/v1/SubmitStreamResponse.js';
+import type { SyncPodsRequest as _synod_v1_SyncPodsRequest, SyncPodsRequest__Output as _synod_v1_SyncPodsRequest__Output } from './synod/v1/SyncPodsRequest.js';
+import type { SyncPodsResponse as _synod_v1_SyncPodsResponse, SyncPodsResponse__Output as _synod_v1_SyncPodsResponse__Output } from './synod/v1/SyncPodsResponse.js';
 import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from './synod/v1/TailLogs.js';
 import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
 import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Output } from './synod/v1/Timing.js';
@@ -324,6 +331,7 @@ export interface ProtoGrpcType {
       Assignments: MessageTypeDefinition<_synod_v1_Assignments, _synod_v1_Assignments__Output>
       Attempt: MessageTypeDefinition<_synod_v1_Attempt, _synod_v1_Attempt__Output>
       AttemptEnd: MessageTypeDefinition<_synod_v1_AttemptEnd, _synod_v1_AttemptEnd__Output>
+      AttemptPod: MessageTypeDefinition<_synod_v1_AttemptPod, _synod_v1_AttemptPod__Output>
       AttemptRef: MessageTypeDefinition<_synod_v1_AttemptRef, _synod_v1_AttemptRef__Output>
       AttemptReport: MessageTypeDefinition<_synod_v1_AttemptReport, _synod_v1_AttemptReport__Output>
       AttemptState: EnumTypeDefinition
@@ -498,6 +506,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Nacked: MessageTypeDefinition<_synod_v1_Nacked, _synod_v1_Nacked__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
+      ObservedPod: MessageTypeDefinition<_synod_v1_ObservedPod, _synod_v1_ObservedPod__Output>
       Outdated: MessageTypeDefinition<_synod_v1_Outdated, _synod_v1_Outdated__Output>
       OutdatedStep: MessageTypeDefinition<_synod_v1_OutdatedStep, _synod_v1_OutdatedStep__Output>
       Output: MessageTypeDefinition<_synod_v1_Output, _synod_v1_Output__Output>
@@ -520,6 +529,10 @@ export interface ProtoGrpcType {
       PlanJobsResponse: MessageTypeDefinition<_synod_v1_PlanJobsResponse, _synod_v1_PlanJobsResponse__Output>
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
       PlannedRun: MessageTypeDefinition<_synod_v1_PlannedRun, _synod_v1_PlannedRun__Output>
+      PodLauncher: MessageTypeDefinition<_synod_v1_PodLauncher, _synod_v1_PodLauncher__Output>
+      PodOrder: MessageTypeDefinition<_synod_v1_PodOrder, _synod_v1_PodOrder__Output>
+      PodOutcome: EnumTypeDefinition
+      PodTemplateGrant: MessageTypeDefinition<_synod_v1_PodTemplateGrant, _synod_v1_PodTemplateGrant__Output>
       Poll: MessageTypeDefinition<_synod_v1_Poll, _synod_v1_Poll__Output>
       PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PollReply: MessageTypeDefinition<_synod_v1_PollReply, _synod_v1_PollReply__Output>
@@ -605,6 +618,8 @@ export interface ProtoGrpcType {
       SubmitJobsResponse: MessageTypeDefinition<_synod_v1_SubmitJobsResponse, _synod_v1_SubmitJobsResponse__Output>
       SubmitStreamRequest: MessageTypeDefinition<_synod_v1_SubmitStreamRequest, _synod_v1_SubmitStreamRequest__Output>
       SubmitStreamResponse: MessageTypeDefinition<_synod_v1_SubmitStreamResponse, _synod_v1_SubmitStreamResponse__Output>
+      SyncPodsRequest: MessageTypeDefinition<_synod_v1_SyncPodsRequest, _synod_v1_SyncPodsRequest__Output>
+      SyncPodsResponse: MessageTypeDefinition<_synod_v1_SyncPodsResponse, _synod_v1_SyncPodsResponse__Output>
       TailLogs: MessageTypeDefinition<_synod_v1_TailLogs, _synod_v1_TailLogs__Output>
       TaskRange: MessageTypeDefinition<_synod_v1_TaskRange, _synod_v1_TaskRange__Output>
       Timing: MessageTypeDefinition<_synod_v1_Timing, _synod_v1_Timing__Output>

@@ -81,6 +81,7 @@ export type { WaitReason as WireWaitReasonInput, WaitReason__Output as WireWaitR
 export type { JobState as WireJobStateInput, JobState__Output as WireJobState } from './synod/v1/JobState.js';
 export type { AttemptState as WireAttemptStateInput, AttemptState__Output as WireAttemptState } from './synod/v1/AttemptState.js';
 export type { Attempt as WireAttemptInput, Attempt__Output as WireAttempt } from './synod/v1/Attempt.js';
+export type { AttemptPod as WireAttemptPodInput, AttemptPod__Output as WireAttemptPod } from './synod/v1/AttemptPod.js';
 export type { Job as WireJobInput, Job__Output as WireJob } from './synod/v1/Job.js';
 export type { Journal as WireJournalInput, Journal__Output as WireJournal } from './synod/v1/Journal.js';
 export type { MailboxMessage as WireMailboxMessageInput, MailboxMessage__Output as WireMailboxMessage } from './synod/v1/MailboxMessage.js';
@@ -173,6 +174,8 @@ export type { Ballot as WireBallotInput, Ballot__Output as WireBallot } from './
 export type { AttemptRef as WireAttemptRefInput, AttemptRef__Output as WireAttemptRef } from './synod/v1/AttemptRef.js';
 export type { SessionRequest as WireSessionRequestInput, SessionRequest__Output as WireSessionRequest } from './synod/v1/SessionRequest.js';
 export type { Hello as WireHelloInput, Hello__Output as WireHello } from './synod/v1/Hello.js';
+export type { PodLauncher as WirePodLauncherInput, PodLauncher__Output as WirePodLauncher } from './synod/v1/PodLauncher.js';
+export type { PodTemplateGrant as WirePodTemplateGrantInput, PodTemplateGrant__Output as WirePodTemplateGrant } from './synod/v1/PodTemplateGrant.js';
 export type { Reports as WireReportsInput, Reports__Output as WireReports } from './synod/v1/Reports.js';
 export type { AttemptReport as WireAttemptReportInput, AttemptReport__Output as WireAttemptReport } from './synod/v1/AttemptReport.js';
 export type { AttemptEnd as WireAttemptEndInput, AttemptEnd__Output as WireAttemptEnd } from './synod/v1/AttemptEnd.js';
@@ -214,6 +217,11 @@ export type { HeartbeatRequest as WireHeartbeatRequestInput, HeartbeatRequest__O
 export type { HeartbeatResponse as WireHeartbeatResponseInput, HeartbeatResponse__Output as WireHeartbeatResponse } from './synod/v1/HeartbeatResponse.js';
 export type { ReportGuardEndedRequest as WireReportGuardEndedRequestInput, ReportGuardEndedRequest__Output as WireReportGuardEndedRequest } from './synod/v1/ReportGuardEndedRequest.js';
 export type { ReportGuardEndedResponse as WireReportGuardEndedResponseInput, ReportGuardEndedResponse__Output as WireReportGuardEndedResponse } from './synod/v1/ReportGuardEndedResponse.js';
+export type { SyncPodsRequest as WireSyncPodsRequestInput, SyncPodsRequest__Output as WireSyncPodsRequest } from './synod/v1/SyncPodsRequest.js';
+export type { ObservedPod as WireObservedPodInput, ObservedPod__Output as WireObservedPod } from './synod/v1/ObservedPod.js';
+export type { PodOutcome as WirePodOutcomeInput, PodOutcome__Output as WirePodOutcome } from './synod/v1/PodOutcome.js';
+export type { SyncPodsResponse as WireSyncPodsResponseInput, SyncPodsResponse__Output as WireSyncPodsResponse } from './synod/v1/SyncPodsResponse.js';
+export type { PodOrder as WirePodOrderInput, PodOrder__Output as WirePodOrder } from './synod/v1/PodOrder.js';
 export type { JobServiceClient, JobServiceDefinition } from './synod/v1/JobService.js';
 export type { SubmitJobRequest as WireSubmitJobRequestInput, SubmitJobRequest__Output as WireSubmitJobRequest } from './synod/v1/SubmitJobRequest.js';
 export type { SubmitJobResponse as WireSubmitJobResponseInput, SubmitJobResponse__Output as WireSubmitJobResponse } from './synod/v1/SubmitJobResponse.js';

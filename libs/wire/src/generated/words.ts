@@ -197,6 +197,11 @@ export const ENUM_NAMES = {
     refused: 'JOURNAL_OUTCOME_REFUSED',
     noRoom: 'JOURNAL_OUTCOME_NO_ROOM',
   },
+  PodOutcome: {
+    failed: 'POD_OUTCOME_FAILED',
+    stopped: 'POD_OUTCOME_STOPPED',
+    abandoned: 'POD_OUTCOME_ABANDONED',
+  },
   LeaderHint: {
     find: 'LEADER_HINT_FIND',
     leave: 'LEADER_HINT_LEAVE',

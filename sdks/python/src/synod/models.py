@@ -478,6 +478,9 @@ class ExecTask(TypedDict, total=False):
     and 5 GiB together. They are stored when the command succeeds, and a missing one fails the attempt.
     The steps that need this step find them in `$SYNOD_INPUTS/STEP`. Needs a value store and feature
     level 14."""
+    pod_template: str
+    """The name of the operator's template for the command's Kubernetes pod. It needs `image`, and must be
+    granted to the job's queue. Such a job runs only in a pod. Needs feature level 16."""
 
 
 class ExecLimits(TypedDict, total=False):
@@ -1840,6 +1843,9 @@ class Attempt:
     progress_value: str | None = None
     """The last value that the handler has reported with its progress, as JSON text. Unset until the attempt
     has finished."""
+    pod: AttemptPod | None = None
+    """Set if the attempt is for a Kubernetes pod. `worker_id` is the launcher until the pod has started,
+    and then the pod."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1853,6 +1859,19 @@ class Output:
     is_directory: bool = False
     executable: bool = False
     """True if the file is executable."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AttemptPod:
+    """The Kubernetes pod of an attempt."""
+
+    name: str = ""
+    """Empty until the launcher creates the pod."""
+    start_by: dt.datetime = EPOCH
+    """When the attempt fails unless its pod has started."""
+    status: str = ""
+    """What Kubernetes last said about a problem of the pod, such as an image that it can't pull. Empty if
+    there is none."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2413,8 +2432,8 @@ class Hindrance:
     code: str = ""
     """A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`,
     `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`,
-    `sleep`, `call`, `message`, `stepBackOff`, `valueStore`, `valueStoreUnavailable` or `ahead`. The
-    field `message` explains the code. New codes may be added."""
+    `sleep`, `call`, `message`, `stepBackOff`, `valueStore`, `valueStoreUnavailable`, `pod` or `ahead`.
+    The field `message` explains the code. New codes may be added."""
     message: str = ""
     """A human-readable description of the reason."""
     remedy: str = ""

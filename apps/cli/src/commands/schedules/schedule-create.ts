@@ -85,9 +85,9 @@ async function jobOf(session: CliSession, words: readonly string[], flags: Defin
   if (handler === undefined) refusePayload(flags);
   if (request !== undefined) return request;
   if (handler === undefined) return execSpec(words, flags, undefined);
-  const { script, image, keepEntrypoint, pull, mount, network } = flags;
-  if ((script ?? flags.with ?? flags.outputs ?? image ?? keepEntrypoint ?? pull ?? mount ?? network) !== undefined)
-    refuseExecFlags(flags, '--handler');
+  const { script, image, keepEntrypoint, pull, mount, network, podTemplate } = flags;
+  const containerFlag = image ?? keepEntrypoint ?? pull ?? mount ?? network ?? podTemplate;
+  if ((script ?? flags.with ?? flags.outputs ?? containerFlag) !== undefined) refuseExecFlags(flags, '--handler');
   const payload = (await payloadOf(session.io, flags)) ?? Buffer.alloc(0);
   return { ...jobOptions(flags), handler: { handler, payload, ...handlerSecrets(flags) } };
 }

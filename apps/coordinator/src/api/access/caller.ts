@@ -1,7 +1,7 @@
 import { CommandRefusedError } from '@synod/contracts';
 import { coversQueue, queuesOfSpec } from '@synod/jobs';
 import type { CommandCaller, JobSpec, JobsView, ScheduleRecord, TokenRecord, TokenRole } from '@synod/jobs';
-import { rpcError } from '@synod/rpc';
+import { checkCallerName, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
@@ -12,6 +12,8 @@ export interface Caller extends CommandCaller {
   readonly principal: string;
   /** The access token that the caller presented for this call, if any. */
   readonly token: TokenRecord | undefined;
+  /** The name of the pod whose credential the caller presented, if any. */
+  readonly pod?: string | undefined;
   /** The queues that the caller may see. Empty means all queues. */
   readonly queues: readonly string[];
   /**
@@ -35,6 +37,17 @@ export function setCaller(call: CallContext, caller: Caller): void {
 /** Returns who made the call, or undefined if the call didn't go through the authorization check. */
 export function callerOf(call: CallContext): Caller | undefined {
   return callers.get(call);
+}
+
+/**
+ * Throws `OTHER_NAME` if the caller's certificate or pod credential is for another worker. An access token names no
+ * worker, so the caller must compare it with the token of the worker's session.
+ */
+export function checkWorkerName(workerId: string, call: CallContext): void {
+  const { token, pod } = callers.get(call) ?? {};
+  if (pod === undefined && token === undefined) checkCallerName(workerId, call);
+  if (pod === undefined || pod === workerId) return;
+  throw rpcError('PERMISSION_DENIED', 'OTHER_NAME', `This credential is only for the pod ${pod}.`);
 }
 
 /** Throws `WRONG_ROLE` if the caller's token has none of the roles that one option of a method needs. */

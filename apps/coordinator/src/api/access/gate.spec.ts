@@ -41,7 +41,7 @@ function aGate() {
     timers: clock,
     firstMode: 'tokens',
     security: { insecure: false },
-    access: { mode: () => state.mode, token: () => state.token },
+    access: { mode: () => state.mode, token: () => state.token, pod: () => undefined },
     reads: { pass: () => Promise.resolve().then(() => state.catchUp()) },
     refusals: { count: () => undefined, record: () => undefined },
   });

@@ -3,6 +3,7 @@ import { RequestRefusedError } from '@synod/contracts';
 import type { AccessMode, AccessView } from '@synod/jobs';
 import { clusterKeyIn, onlyFor, rpcError, tokenIn, unmappedHost } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
+import { POD_LINGER_MS } from '@synod/wire';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { leaderWaitMs } from '../rpc-context.js';
@@ -13,11 +14,11 @@ import { isProcessFor, judge, tokenName } from './judge.js';
 import type { Credentials, Denial } from './judge.js';
 import type { Permission } from './permissions.js';
 import type { Refusals } from './refusals.js';
-import { digestOf } from './token-secrets.js';
+import { digestOf, podNameIn } from './token-secrets.js';
 import type { TokenDigest } from './token-secrets.js';
 
 export interface GateModules {
-  readonly access: Pick<AccessView, 'mode' | 'token'>;
+  readonly access: Pick<AccessView, 'mode' | 'token' | 'pod'>;
   /** The access mode (tokens required or not) to use until a mode has been set in the replicated state. */
   readonly firstMode: AccessMode;
   readonly security: RpcSecurity;
@@ -44,6 +45,8 @@ interface GatedCall extends Pick<Credentials, 'identity' | 'hasClusterKey'> {
   readonly permission: Permission;
   readonly address: string;
   readonly digest: TokenDigest | undefined;
+  /** The pod whose credential the caller claims to have. */
+  readonly podName: string | undefined;
   /** True if the caller was let in without a certificate. It then needs a valid token even in an open cluster. */
   readonly needsToken: boolean;
 }
@@ -118,6 +121,7 @@ export class Gate {
         hasClusterKey: !needsToken && key?.matches(call.metadata) === true,
         needsToken,
         digest: secret === undefined ? undefined : digestOf(secret),
+        podName: secret === undefined ? undefined : podNameIn(secret),
       };
       if (!this.needsConfirmation(gated)) return this.admit(gated, whileOpen);
       return this.confirm(Math.min(CONFIRM_EVERY_MS, leaderWaitMs(call.remainingMs))).then(() =>
@@ -188,9 +192,10 @@ export class Gate {
   private needsConfirmation(gated: GatedCall): boolean {
     const { digest, permission } = gated;
     if (digest === undefined || permission.public) return false;
-    const credentials = this.credentialsOf(gated);
-    if (!this.requiresToken(gated)) return permission.inner === true && credentials.token === undefined;
-    return credentials.token === undefined || this.isUnconfirmed;
+    const { token, pod } = this.credentialsOf(gated);
+    const isUnknown = token === undefined && pod === undefined;
+    if (!this.requiresToken(gated)) return permission.inner === true && isUnknown;
+    return isUnknown || this.isUnconfirmed;
   }
 
   private async confirm(waitMs: number): Promise<void> {
@@ -221,17 +226,13 @@ export class Gate {
     const denial = judge(permission, credentials, this.modules.clock.wallMs());
     const trusted = isProcessFor(permission, credentials);
     const token = denial !== undefined || trusted || permission.public ? undefined : credentials.token;
-    const principal = credentials.token
-      ? tokenName(credentials.token)
-      : identity
-        ? `${identity.role} ${identity.name}`
-        : '';
     const caller = {
       method,
       address,
-      principal,
+      principal: principalOf(credentials),
       trusted,
       token,
+      pod: credentials.pod,
       mayRelay: identity
         ? identity.role === 'coordinator'
         : gated.hasClusterKey || (this.allowsUnidentified && !this.requiresToken(gated)),
@@ -243,15 +244,28 @@ export class Gate {
     return { caller, denial };
   }
 
-  private credentialsOf({ identity, hasClusterKey, digest }: GatedCall): Credentials {
+  private credentialsOf({ identity, hasClusterKey, digest, podName }: GatedCall): Credentials {
     const known = digest && this.modules.access.token(digest.tokenId);
     return {
       identity,
       hasClusterKey,
       presentsToken: digest !== undefined,
       token: known?.hash === digest?.hash ? known : undefined,
+      pod: podName !== undefined && this.isPodCredential(podName, digest) ? podName : undefined,
     };
   }
+
+  private isPodCredential(name: string, digest: TokenDigest | undefined): boolean {
+    const pod = this.modules.access.pod(name);
+    if (pod === undefined || pod.credentialHash !== digest?.hash) return false;
+    return pod.endedAtMs === undefined || this.modules.clock.wallMs() < pod.endedAtMs + POD_LINGER_MS;
+  }
+}
+
+function principalOf({ token, pod, identity }: Credentials): string {
+  if (token !== undefined) return tokenName(token);
+  if (pod !== undefined) return `pod ${pod}`;
+  return identity ? `${identity.role} ${identity.name}` : '';
 }
 
 function errorOf({ status, reason, message }: Denial): Error {

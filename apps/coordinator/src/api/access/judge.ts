@@ -13,6 +13,8 @@ export interface Credentials {
    * doesn't know.
    */
   readonly token: TokenRecord | undefined;
+  /** The name of the pod whose valid credential the caller presented in place of a token. */
+  readonly pod?: string | undefined;
 }
 
 /**
@@ -53,7 +55,8 @@ export function isProcessFor(
 /** Returns why a cluster that requires tokens denies this call, or undefined if the call is allowed. */
 export function judge(permission: Permission, credentials: Credentials, nowMs: number): Denial | undefined {
   if (permission.public || isProcessFor(permission, credentials)) return undefined;
-  const { token, presentsToken, identity } = credentials;
+  const { token, presentsToken, identity, pod } = credentials;
+  if (pod !== undefined) return permission.forPods ? undefined : wrongRole(permission, 'pod');
   if (!presentsToken && permission.inner)
     return identity === undefined ? UNIDENTIFIED : wrongRole(permission, identity.role);
   if (token === undefined) return presentsToken ? TOKEN_INVALID : TOKEN_MISSING;

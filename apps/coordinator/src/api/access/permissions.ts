@@ -15,6 +15,8 @@ export interface Permission {
    * this method to unauthenticated callers, even while clients need no access token.
    */
   readonly inner?: true;
+  /** If true, a pod may call the method with its credential. The handler must then keep the pod to its own attempt. */
+  readonly forPods?: true;
   /** If true, anyone may call the method, without an access token. */
   readonly public?: true;
   /** If true, a public method is part of signing in. It is also served to callers that have no certificate. */
@@ -48,6 +50,7 @@ export const OPERATE = { roles: ['operator', 'admin'], isChange: true } as const
 export const OPERATE_QUEUE = { ...OPERATE, byQueue: true } as const;
 export const ADMIN = { roles: ['admin'], isChange: true } as const;
 export const WORK = { roles: ['worker', 'admin'], byQueue: true, processes: ['agent'], inner: true } as const;
+export const RUN_ATTEMPT = { ...WORK, forPods: true } as const;
 /** Lets coordinators call a method. A coordinator does so to forward a client's call that it has already authorized. */
 export const RELAYED = { processes: ['coordinator'] } as const;
 export const MEMBERS = { ...RELAYED, roles: [], inner: true } as const;

@@ -14,6 +14,8 @@ export function proposeForCallers(propose: Propose, view: Pick<JobsView, 'access
     // Don't add the caller's identity to the command while the cluster's feature level is below `ACCESS_LEVEL`. Some
     // members may still run an older version that can't decode it.
     if (caller === undefined || view.featureLevel < ACCESS_LEVEL) return propose(command, options);
+    // A pod's handlers have kept it to its own attempt, and the state machine checks that the attempt is still active.
+    if (caller.pod !== undefined) return propose(command, options);
     const refusal = view.access.refusalOf(command, caller);
     if (refusal !== undefined) return Promise.resolve({ type: 'refused', refusal });
     const { address, tokenId, trusted } = caller;

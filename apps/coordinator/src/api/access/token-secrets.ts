@@ -16,3 +16,13 @@ export function digestOf(secret: string): TokenDigest {
   const hash = createHash('sha256').update(secret).digest('hex');
   return { tokenId: hash.slice(0, ID_DIGITS), hash };
 }
+
+/** Returns a credential for a pod. It has the pod's name, and no token has a dot. */
+export function newPodSecret(name: string): string {
+  return `${newSecret()}.${name}`;
+}
+
+/** Returns the name of the pod whose credential this claims to be, or undefined for an access token. */
+export function podNameIn(secret: string): string | undefined {
+  return secret.split('.')[1];
+}

@@ -39,7 +39,8 @@ export function createGrpcApi(kernel: Kernel, options: GrpcApiOptions): RpcServe
     reflection: !isTokenListener,
     guard: (path) => {
       const permission = permissions.get(methodAt(path));
-      if (isTokenListener && !permission?.roles.length && !permission?.isSignIn) return refuseWithoutCertificate;
+      const takesTokens = permission && (permission.roles.length > 0 || permission.isSignIn || permission.forPods);
+      if (isTokenListener && !takesTokens) return refuseWithoutCertificate;
       const guard = gate.guard(methodAt(path), permission);
       return (call) => guard(call, isTokenListener);
     },

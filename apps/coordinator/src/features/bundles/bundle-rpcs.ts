@@ -1,9 +1,10 @@
 import { attemptRefFromWire, bundleIdFromWire } from '@synod/contracts';
 import { bundlesOf } from '@synod/jobs';
 import type { AttemptRef, JobsView } from '@synod/jobs';
-import { checkCallerName, invalidArgument, rpcError, unary } from '@synod/rpc';
+import { invalidArgument, rpcError, unary } from '@synod/rpc';
 import { noteRequest } from '../../api/access/note-request.js';
-import { ADMIN, SUBMIT_MANY, WORK } from '../../api/access/permissions.js';
+import { checkWorkerName } from '../../api/access/caller.js';
+import { ADMIN, RUN_ATTEMPT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -40,10 +41,10 @@ export function bundleRpcs(modules: BundleRpcModules) {
     },
 
     downloadAttemptBundle: {
-      // Only agents run commands, and an agent never has a token.
-      permission: { ...WORK, roles: [] },
+      // Only agents and pods run commands, and neither has a token.
+      permission: { ...RUN_ATTEMPT, roles: [] },
       handler: unary(async ({ workerId, attempt, sha256: given }, call) => {
-        checkCallerName(workerId, call);
+        checkWorkerName(workerId, call);
         const sha256 = bundleIdFromWire(given);
         if (attempt === null) throw invalidArgument([{ field: 'attempt', description: 'is missing' }]);
         const ref = attemptRefFromWire(attempt, 'attempt');

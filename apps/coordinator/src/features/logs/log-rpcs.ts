@@ -12,7 +12,7 @@ import {
 import type { CallContext } from '@synod/rpc';
 import type { WireGetJobLogsResponse, WirePushLogsRequest } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
-import { READ, RELAYED, WORK } from '../../api/access/permissions.js';
+import { READ, RELAYED, RUN_ATTEMPT } from '../../api/access/permissions.js';
 import { isRelayed } from '../../api/relayed.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -73,7 +73,7 @@ export function logRpcs(modules: LogRpcModules) {
     },
 
     pushLogs: {
-      permission: WORK,
+      permission: RUN_ATTEMPT,
       handler: pushLogsHandler(modules.tails),
     },
   });

@@ -1,10 +1,10 @@
 import { attemptRefFromWire, jobIdFromWire, RequestRefusedError, scheduleIdFromWire } from '@synod/contracts';
 import { jobWithoutSecrets, valuesOf, valuesOfJob, valuesOfJournal } from '@synod/jobs';
 import type { ActiveAttempt, ValueRef } from '@synod/jobs';
-import { checkCallerName, invalidArgument, rpcError } from '@synod/rpc';
+import { invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireAttemptRef, WireDownloadValueRequest, WirePartInputInput } from '@synod/wire';
-import { callerOf, findJobFor, scheduleFor } from '../../api/access/caller.js';
+import { callerOf, checkWorkerName, findJobFor, scheduleFor } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { valueUnknown } from './value-errors.js';
@@ -54,7 +54,7 @@ export class ValuePermissions {
   async heldAttempt({ workerId, attempt }: AttemptClaim, call: CallContext): Promise<ActiveAttempt> {
     const { view, reads } = this.modules;
     const tokenId = callerOf(call)?.token?.tokenId;
-    if (tokenId === undefined) checkCallerName(workerId, call);
+    checkWorkerName(workerId, call);
     if (attempt === null) throw invalidArgument([{ field: 'attempt', description: 'is missing' }]);
     const ref = attemptRefFromWire(attempt, 'attempt');
     await reads.pass(leaderWaitMs(call.remainingMs));

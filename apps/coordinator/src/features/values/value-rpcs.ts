@@ -3,7 +3,7 @@ import type { ServerReadableStream } from '@grpc/grpc-js';
 import { clientStream, invalidArgument, messagesOf, serverStream, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { OUTPUTS_MAX_BYTES, VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
-import { ADMIN, READ, SUBMIT_MANY, WORK } from '../../api/access/permissions.js';
+import { ADMIN, READ, SUBMIT_MANY, RUN_ATTEMPT } from '../../api/access/permissions.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Adopted } from './adopt-store.js';
 import { Pace } from './transfers.js';
@@ -49,7 +49,7 @@ export function valueRpcs(modules: ValueRpcModules) {
     },
 
     uploadAttemptValue: {
-      permission: WORK,
+      permission: RUN_ATTEMPT,
       handler: clientStream(async (stream, call) => {
         const { first, chunks } = await openUpload(stream, new Pace(call, modules));
         const sizeBytes = Number(first.sizeBytes);
@@ -60,7 +60,7 @@ export function valueRpcs(modules: ValueRpcModules) {
     },
 
     downloadAttemptValue: {
-      permission: WORK,
+      permission: RUN_ATTEMPT,
       handler: serverStream(async (request, stream, call) => {
         await permissions.checkAttemptReader(request, request.sha256, call);
         await downloads.send(request.sha256, call, sinkOf(stream));

@@ -2,7 +2,7 @@ import { attemptRefFromWire, ballotToWire, heartbeatFromWire, RequestRefusedErro
 import type { Command, CommandReply } from '@synod/jobs';
 import { bidi, checkCallerName, messagesOf, resourceExhausted, tryWrite, unary, writeAfterOthers } from '@synod/rpc';
 import type { WireHeartbeatRequest } from '@synod/wire';
-import { WORK } from '../../api/access/permissions.js';
+import { RUN_ATTEMPT, WORK } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -35,12 +35,12 @@ const RETRY_AFTER_MS = 1_000;
 export function agentRpcs(modules: AgentRpcModules) {
   return defineRpcs({
     session: {
-      permission: WORK,
+      permission: RUN_ATTEMPT,
       handler: sessionHandler(modules),
     },
 
     heartbeat: {
-      permission: WORK,
+      permission: RUN_ATTEMPT,
       handler: bidi((stream, call) => {
         // Answers a worker's heartbeat. If the worker has stopped reading the stream, the answer is dropped instead of
         // buffered. Without answers, the worker's leases on its jobs expire.
@@ -118,7 +118,7 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
     stream.on('drain', () => session.drained());
     try {
       for await (const request of messagesOf(stream)) {
-        if (request.hello) checkHello(request.hello.workerId, call);
+        if (request.hello) checkHello(request.hello.workerId, call, shared);
         await session.receive(request);
       }
     } catch (error) {

@@ -75,8 +75,8 @@ export interface SessionStream {
 export interface OutputCopier {
   /** Called when a worker names running attempts whose output should be copied from now on. */
   outputWritten(workerId: string, attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void;
-  /** Resolves when the output of the worker's finished attempts is copied, or after a few seconds. */
-  untilCopied(workerId: string): Promise<void>;
+  /** Resolves when the output of the worker's finished attempts is copied, or after `waitMs`, by default a few seconds. */
+  untilCopied(workerId: string, waitMs?: number): Promise<void>;
 }
 
 /** The dependencies that all sessions of a coordinator share. */
@@ -240,6 +240,8 @@ export class AgentSession {
   /** Sends assignments. One that can't be put into a message is taken back, and its job is assigned again later. */
   assign(attempts: readonly ActiveAttempt[]): void {
     if (attempts.length === 0) return;
+    // A launcher must not see a job's secrets. It asks for what it needs with SyncPods.
+    if (this.description?.launcher !== undefined) return this.send([{ assignments: { assignments: [] } }]);
     const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
     const readsStoredMessages = supportsFeature(this.description?.labels ?? {}, 'storedMessages');

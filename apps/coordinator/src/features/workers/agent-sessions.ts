@@ -159,11 +159,11 @@ export class AgentSessions {
   private workerChanged(workerId: string, incarnation: number): void {
     const session = this.sessions.get(workerId);
     const record = this.modules.view.worker(workerId);
-    if (session === undefined || record === undefined) return;
+    if (session === undefined) return;
     if (session.worker !== undefined && session.worker.incarnation < incarnation) {
       this.sessions.delete(workerId);
       session.end(outdated(incarnation));
-    } else if (record.state !== 'online') {
+    } else if (record?.state !== 'online') {
       session.workerClosed();
     } else if (record.coordinatorId !== this.modules.coordinatorId) {
       this.sessions.delete(workerId);

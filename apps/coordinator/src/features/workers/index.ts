@@ -24,6 +24,7 @@ export { AgentSession } from './agent-session.js';
 export type { OutputCopier } from './agent-session.js';
 export { LivenessReader } from './liveness-reader.js';
 export { LostDeclarer } from './lost-declarer.js';
+export { podNamePrefix } from './pod-names.js';
 export { WorkerEvictor } from './worker-evictor.js';
 export { WorkerLiveness } from './worker-liveness.js';
 

@@ -1,13 +1,14 @@
 import type { Command, JobsView, TokenRecord } from '@synod/jobs';
-import { checkCallerName, invalidArgument, rpcError } from '@synod/rpc';
+import { invalidArgument, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import { callerOf, maySee } from '../../api/access/caller.js';
+import { callerOf, checkWorkerName, maySee } from '../../api/access/caller.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { AgentSessionModules } from './agent-session.js';
+import { podNamePrefix } from './pod-names.js';
 
 // The checks in this file keep a caller from posing as another worker. A caller with a certificate may use only the
 // worker id in that certificate. An access token names no worker, so a worker id is tied to the token that first opens
-// a session with it.
+// a session with it. A pod's credential is only for the worker id that is the pod's name.
 
 /**
  * How far in the future a worker's start time (its `incarnation`) may be. When two processes use the same worker id,
@@ -27,26 +28,38 @@ export function sessionModulesFor(
 ): AgentSessionModules {
   return {
     ...shared,
-    maySee: (queue) => maySee(call, queue),
+    maySee: (queue) => callerOf(call)?.pod === undefined && maySee(call, queue),
     propose: async (command, timeoutMs) => {
-      const { token, endedBy } = callerOf(call) ?? {};
+      const { token, pod, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;
+      if (pod !== undefined) return shared.propose(commandOfPod(command), timeoutMs);
       if (token === undefined) return shared.propose(command, timeoutMs);
       const mayWait = shared.mayWait?.(command) ?? false;
       return propose(boundTo(token, command), { sheddable: false, timeoutMs, mayWait }, call);
     },
     // A worker's first message can reveal that this cluster has lost recent state. The holder of an access token could
-    // forge such a message, so ignore this evidence from callers that authenticated with a token.
+    // forge such a message, and so could a job in a pod. So ignore this evidence from both.
     foundOutdated: (...found) => {
-      if (callerOf(call)?.token === undefined) shared.foundOutdated(...found);
+      const { token, pod } = callerOf(call) ?? {};
+      if (token === undefined && pod === undefined) shared.foundOutdated(...found);
     },
   };
+}
+
+/** The job can read its pod's credential. So a pod can only claim its attempt, report on it, and leave. */
+function commandOfPod(command: Command): Command {
+  if (command.type === 'reportAttempts' || command.type === 'closeWorker') return command;
+  if (command.type !== 'openAgentSession') {
+    throw rpcError('PERMISSION_DENIED', 'WRONG_ROLE', 'A pod can only run its attempt, and report on it.');
+  }
+  const { workerId, incarnation, host } = command.worker;
+  return { type: 'claimPod', workerId, incarnation, host };
 }
 
 function boundTo(token: TokenRecord, command: Command): Command {
   if (command.type !== 'openAgentSession') return command;
   const { worker } = command;
-  if (worker.runsExec || worker.runsHttp) {
+  if (worker.runsExec || worker.runsHttp || worker.launcher) {
     throw rpcError(
       'PERMISSION_DENIED',
       'WRONG_ROLE',
@@ -67,10 +80,17 @@ function boundTo(token: TokenRecord, command: Command): Command {
 
 /**
  * Checks the first message (Hello) of a worker's session. Throws if its worker id doesn't match the caller's
- * certificate.
+ * certificate or credential.
  */
-export function checkHello(workerId: string, call: CallContext): void {
-  if (callerOf(call)?.token === undefined) checkCallerName(workerId, call);
+export function checkHello(workerId: string, call: CallContext, cluster: AgentSessionModules): void {
+  checkWorkerName(workerId, call);
+  const prefix = podNamePrefix(cluster.firstClusterId ?? cluster.clusterId);
+  if (callerOf(call)?.pod !== undefined || !workerId.startsWith(prefix)) return;
+  throw rpcError(
+    'PERMISSION_DENIED',
+    'OTHER_NAME',
+    `Worker ids that begin with ${prefix} are for pods: choose another.`,
+  );
 }
 
 /**
@@ -82,6 +102,6 @@ export function isOwnHeartbeat(workerId: string, call: CallContext, view: Pick<J
   const { token, endedBy } = callerOf(call) ?? {};
   if (endedBy !== undefined) return false;
   if (token !== undefined) return view.worker(workerId)?.token?.tokenId === token.tokenId;
-  checkCallerName(workerId, call);
+  checkWorkerName(workerId, call);
   return true;
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@synod/base';
 import { LOST_AFTER_DEFAULT_MS, LOST_AFTER_MIN_MS, type WorkerLoad } from '@synod/contracts';
-import type { AttemptRef, JobsView } from '@synod/jobs';
+import type { AttemptRef, JobsView, WorkerRecord } from '@synod/jobs';
 
 /**
  * A worker gets no new jobs after this long without a heartbeat. The value is the smallest allowed `lostAfterMs`, the
@@ -135,7 +135,7 @@ export class WorkerLiveness {
   findLost(view: JobsView): LostFindings {
     const attempts: AttemptRef[] = [];
     const workers: { workerId: string; incarnation: number }[] = [];
-    for (const { workerId, incarnation, state, activeAttempts } of view.workers()) {
+    for (const { workerId, incarnation, state, activeAttempts } of watchedWorkers(view)) {
       if (state !== 'online') continue;
       const silentMs = this.silentForMs(workerId);
       if (silentMs < LOST_AFTER_MIN_MS) continue;
@@ -157,11 +157,18 @@ export class WorkerLiveness {
 
   /** Drops the records of workers that are no longer online, and of ids that never registered. */
   private forgetOffline(view: JobsView): void {
-    const online = new Set(view.workers().flatMap(({ workerId, state }) => (state === 'online' ? [workerId] : [])));
+    const online = new Set(
+      watchedWorkers(view).flatMap(({ workerId, state }) => (state === 'online' ? [workerId] : [])),
+    );
     // Run this cleanup again only when the number of records exceeds `forgetAbove`. That limit is well above the number
     // of online workers, because cleaning up on every tick would be expensive with thousands of workers.
     this.forgetAbove = online.size + MAX_REMEMBERED_BEYOND_ONLINE;
     if (this.records.size <= this.forgetAbove) return;
     for (const workerId of this.records.keys()) if (!online.has(workerId)) this.records.delete(workerId);
   }
+}
+
+/** A pod sends heartbeats only after its claim. */
+function watchedWorkers(view: JobsView): readonly WorkerRecord[] {
+  return [...view.workers(), ...view.claimedPods()];
 }

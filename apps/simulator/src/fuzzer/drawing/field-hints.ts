@@ -129,6 +129,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'ExecTask.pull': RARELY,
   'ExecTask.network': RARELY,
   'ExecTask.mounts': RARELY,
+  'ExecTask.podTemplate': { ...RARELY, values: ['default', 'gpu'] },
   'ExecTask.limits': RARELY,
   env: { chance: 0.2, values: [{ A: 'a' }, { A: 'b', B: 'größe' }] },
   secretEnv: { ...RARELY, values: [['A']] },

@@ -4,8 +4,8 @@ import { VirtualClock } from '@synod/testkit';
 import type { ContainerHost } from '../containers/container-host.js';
 import type { AgentMessage, AttemptEnding, AttemptProcess } from '../../shared/protocol/guard-protocol.js';
 import type { PreparationFailure } from '../preparation/directory-preparer.js';
+import type { SpoolRecord } from '../storage/spool-records.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
-import type { AttemptSpool, SpoolRecord } from '../storage/spool-records.js';
 import { NO_TAILS, type ReportedEnding } from '../../shared/reports/attempt-report.js';
 import { tokenText } from './start-order.js';
 import { WorkerAgent } from './worker-agent.js';
@@ -97,7 +97,7 @@ export class Bench {
         timers: this.timers,
         log,
         files: files as unknown as AttemptFiles,
-        spool: spool as unknown as AttemptSpool,
+        spool,
         guard: { isConnected: () => this.connected, send: (message) => void this.sent.push(message) },
         preparer: {
           prepare: ({ jobId }, _task, signal) => new Promise((finish) => this.preparing.set(jobId, { signal, finish })),

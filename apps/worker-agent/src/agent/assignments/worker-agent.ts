@@ -48,7 +48,7 @@ export interface WorkerAgentModules {
   readonly timers: Timers;
   readonly log: Logger;
   readonly files: AttemptFiles;
-  readonly spool: AttemptSpool;
+  readonly spool: Pick<AttemptSpool, 'recover' | 'put' | 'delete'>;
   /**
    * The connection to the guard, the helper process that runs the jobs. Messages sent while the guard is disconnected
    * are dropped. When a guard connects, the agent sends it whatever it still needs to know.
@@ -298,6 +298,14 @@ export class WorkerAgent {
       if (held === undefined || held.phase === 'ended') continue;
       if (held.phase === 'waiting') this.#endWithoutGuard(held, 'lost', DRAINED.message);
       else this.#stop(held, DRAINED);
+    }
+  }
+
+  /** Stops all attempts, because the host is stopping. They are lost, and those that haven't started say so. */
+  interrupt(message: string): void {
+    for (const held of this.#held.all()) {
+      if (held.phase === 'waiting') this.#endWithoutGuard(held, 'lost', message, HOST_CANNOT_START);
+      else if (held.phase !== 'ended') this.#stop(held, { outcome: 'lost', message, immediate: false });
     }
   }
 

@@ -41,6 +41,8 @@ export interface SessionOwnerModules {
   readonly host?: HostResources;
   /** Returns true if the worker must offer no GPUs for now. Called at the start of each session with a coordinator. */
   readonly withholdsGpus?: () => boolean;
+  /** Changes or drops assignments before the agent gets them. */
+  readonly adapt?: (assignments: readonly Assignment[]) => readonly Assignment[];
   /** Called when a session is open and heartbeats have started. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
@@ -98,7 +100,8 @@ export class AgentSessionOwner implements SessionOwner {
   received({ assignments, cancellations, evictions, tailLogs }: WireSessionResponse, address: string): void {
     const { agent, heartbeats, logs } = this.modules;
     if (assignments) {
-      agent.assigned(assignments.assignments.map((it) => this.#assignment(it)));
+      const received = assignments.assignments.map((it) => this.#assignment(it));
+      agent.assigned(this.modules.adapt?.(received) ?? received);
       heartbeats.assigned();
     }
     if (evictions) agent.evicted(refsOf(evictions.attempts));

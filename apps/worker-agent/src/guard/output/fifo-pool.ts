@@ -27,6 +27,7 @@ export class FifoPool {
   constructor(
     readonly directory: string,
     readonly modules: { readonly log: Logger },
+    readonly program = 'mkfifo',
   ) {}
 
   /**
@@ -58,7 +59,7 @@ export class FifoPool {
     const names = Array.from({ length: BATCH }, () => join(this.directory, `fifo.${process.pid}.${this.#created++}`));
     for (const name of names) rmSync(name, { force: true });
     return new Promise((resolve, reject) => {
-      execFile('mkfifo', ['-m', '600', ...names], (error) => {
+      execFile(this.program, ['-m', '600', ...names], (error) => {
         if (error === null) {
           this.#names.push(...names);
           return resolve();

@@ -234,3 +234,14 @@ export function keepOutput(
   );
   return [stdout, stderr];
 }
+
+/**
+ * The stdout and stderr of an attempt are each stored in this many files. At the size limit the oldest file is deleted,
+ * which drops only an eighth of the output.
+ */
+const SEGMENTS = 8;
+
+/** Returns the limits for keeping `streamBytes` of each stream. */
+export function outputLimits(streamBytes: number): OutputLimits {
+  return { streamBytes, segmentBytes: Math.max(1, Math.floor(streamBytes / SEGMENTS)) };
+}

@@ -3,6 +3,7 @@ import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { AuditRecord } from '../../model/records/cluster/audit.js';
 import type { SsoProviderRecord } from '../../model/records/cluster/sso.js';
+import type { PodWorker } from '../../model/records/workers/pod.js';
 import { byAge } from '../../model/tables/access-table.js';
 import { checkCaller } from './check-caller.js';
 import type { AccessMode, CommandCaller, TokenRecord } from '../../model/records/cluster/tokens.js';
@@ -12,6 +13,8 @@ export interface AccessView {
   /** Returns the cluster's setting for whether callers need an access token, or undefined if it was never set. */
   mode(): AccessMode | undefined;
   token(tokenId: string): TokenRecord | undefined;
+  /** The pod with this name, which has a credential of its own. */
+  pod(name: string): PodWorker | undefined;
   /** The tokens that are not sessions, oldest first. */
   tokens(): readonly TokenRecord[];
   /** The sessions of single sign-on, oldest first, including expired and revoked ones. */
@@ -29,6 +32,7 @@ export function accessView(state: () => JobsState): AccessView {
   return {
     mode: () => state().access.mode,
     token: (tokenId) => state().access.token(tokenId),
+    pod: (name) => state().workers.get(name)?.pod,
     tokens: () => state().access.tokens(),
     sessions: () => state().access.sessions().sort(byAge),
     ssoProviders: () => state().access.sso.providers,

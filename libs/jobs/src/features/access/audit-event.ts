@@ -129,6 +129,9 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'commitValue':
     case 'reviseAdoption':
     case 'renewSession':
+    case 'addPods':
+    case 'claimPod':
+    case 'notePods':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

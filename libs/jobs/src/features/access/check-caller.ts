@@ -57,6 +57,7 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
   const mayTake =
     command.type === 'openAgentSession' &&
     !known.description.runsExec &&
+    known.description.launcher === undefined &&
     (isFree || isSameSignIn(state, owner, tokenId));
   return mayTake ? undefined : { code: 'workerIdTaken', workerId };
 }

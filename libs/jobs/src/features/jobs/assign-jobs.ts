@@ -8,6 +8,7 @@ import { specToPlace } from '../../model/records/journals/journal-needs.js';
 import { hasResources } from '../../model/records/workers/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { assignJob, failJob } from '../../life-cycle/transitions.js';
+import { reserveForHosts } from '../pods/reserve-for-hosts.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { refusalOfTask, unavailableSecretText } from '../secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
@@ -43,12 +44,13 @@ export function assign(
     return 'workerGone';
   }
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
+  if (worker.description.launcher !== undefined && reserveForHosts(state, job)) return 'jobChanged';
   if (!workerFits(worker.description, specToPlace(job))) return 'workerUnfit';
   const inTheWay = state.workers.stoppedHandlers.size > 0 ? handlersInTheWay(state, job.jobId) : undefined;
   if (inTheWay?.awaited || inTheWay?.own.some(({ workerId }) => workerId === worker.workerId)) return 'jobChanged';
   const { capacity } = worker.description;
-  const isFull = worker.activeJobs.size >= capacity;
-  if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';
+  const isFull = worker.activeJobs.size + worker.attemptsInPods >= capacity;
+  if (isFull && !(proposed.prefetch && mayPrefetch(state, job) && !worker.description.launcher)) return 'workerFull';
   if (isFull && worker.activeJobs.size >= capacity + prefetchLimit(worker.description)) return 'workerFull';
   if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
   const withoutSecret = refusalOfTask(state, job.spec.task, job.spec.queue);

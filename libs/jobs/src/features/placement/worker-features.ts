@@ -17,7 +17,8 @@ type Labels = Readonly<Record<string, string>>;
  * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`). It needs `values` if
  * its task, its journal or the steps before it give it a stored value, or if it has outputs. No job needs
  * `resultCopies`, which says that the worker uploads a copy of a result that exceeds its share of a workflow.
- * A job needs `storedMessages` once it has received a message whose data is stored.
+ * A job needs `storedMessages` once it has received a message whose data is stored. A launcher has one feature for
+ * each of its pod templates.
  */
 export type WorkerFeature =
   | 'scripts'
@@ -34,7 +35,10 @@ export type WorkerFeature =
   | 'values'
   | 'resultCopies'
   | 'storedMessages'
-  | 'moreHandlers';
+  | 'moreHandlers'
+  | `${typeof POD_TEMPLATE_FEATURE_PREFIX}${string}`;
+
+export const POD_TEMPLATE_FEATURE_PREFIX = 'podTemplate.';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
@@ -54,6 +58,7 @@ export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeatur
   if (task.fetch !== undefined) features.push('fetch');
   if (task.image !== undefined) features.push('containers');
   if (task.outputs !== undefined) features.push('values');
+  if (task.podTemplate !== undefined) features.push(`${POD_TEMPLATE_FEATURE_PREFIX}${task.podTemplate}`);
   return features;
 }
 

@@ -4,6 +4,7 @@ import { meetsConstraint } from '../../model/records/workers/constraints.js';
 import { hasResources } from '../../model/records/workers/resources.js';
 import type { ReadyClass } from '../../model/tables/queues/ready-view.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
+import { HOST_LABEL, launcherRefusal } from './pod-fit.js';
 
 /** A job's requirements for a worker. Both `ReadyClass` and `JobSpec` satisfy this interface. */
 export interface WorkerNeeds extends Pick<ReadyClass, 'resources' | 'constraints'> {
@@ -19,15 +20,20 @@ export interface WorkerNeeds extends Pick<ReadyClass, 'resources' | 'constraints
  * state machine both use this function.
  */
 export function workerFits(
-  worker: Pick<WorkerDescription, 'runsExec' | 'runsHttp' | 'handlers' | 'labels' | 'token'> & {
+  worker: Pick<WorkerDescription, 'runsExec' | 'runsHttp' | 'handlers' | 'labels' | 'token' | 'launcher'> & {
     readonly workerId?: string;
   },
   needs: WorkerNeeds,
 ): boolean {
   const { task, workerLabels } = needs;
-  if (!runsTask(worker, task)) return false;
+  if (worker.launcher === undefined) {
+    if (!runsTask(worker, task)) return false;
+  } else if (task.kind !== 'exec' || launcherRefusal(worker.launcher, { ...needs, task }) !== undefined) {
+    return false;
+  }
   if (worker.token !== undefined && needs.queue !== undefined && !coversQueue(worker.token, needs.queue)) return false;
   for (const label in workerLabels) {
+    if (label === HOST_LABEL) continue;
     if (!Object.hasOwn(worker.labels, label) || worker.labels[label] !== workerLabels[label]) return false;
   }
   if (needs.constraints?.some((text) => !meetsConstraint(worker, text))) return false;

@@ -4,6 +4,7 @@ import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { noteWorkerLost } from '../notifications/alerts.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
+import { closePod } from '../pods/handlers.js';
 import { loseAbandonedAttempts } from './abandoned-attempts.js';
 
 /** Takes a worker offline and marks its active attempts as lost. Does nothing if the worker has since restarted. */
@@ -12,6 +13,7 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   const worker = state.workers.get(workerId);
   if (worker === undefined) return { type: 'refused', refusal: { code: 'workerUnknown', workerId } };
   if (worker.incarnation > incarnation || worker.state !== 'online') return { type: 'workerClosed' };
+  if (worker.pod !== undefined) return closePod(state, entry, worker);
 
   // True if the worker was being drained and has now shut down cleanly. In that case, the jobs that were assigned to it
   // but never started go back to their queues.

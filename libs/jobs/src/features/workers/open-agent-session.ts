@@ -22,6 +22,9 @@ export function openAgentSession(
   { origin }: CommandEnvelope,
 ): StoredReply {
   const described = command.worker;
+  if (state.workers.get(described.workerId)?.pod !== undefined) {
+    return { type: 'refused', refusal: { code: 'workerIdTaken', workerId: described.workerId } };
+  }
   const newest = state.workers.get(described.workerId)?.incarnation;
   if (newest !== undefined && described.incarnation < newest) {
     return { type: 'refused', refusal: { code: 'incarnationOutdated', newest } };

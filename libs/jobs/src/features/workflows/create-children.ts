@@ -207,7 +207,8 @@ function gone(workerId: string): string {
 
 function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: ParentEntry): void {
   const needs = specToPlace({ spec: arrayTaskSpec(spec) });
-  const workers = state.workers.records().filter((worker) => isSchedulable(worker) && workerFits(worker, needs));
+  const hosts = state.workers.records().filter(({ launcher }) => launcher === undefined);
+  const workers = hosts.filter((worker) => isSchedulable(worker) && workerFits(worker, needs));
   if (workers.length > 0) parts.setItems(workers.map(({ workerId }) => workerId));
   else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
   else parts.failure = 'no worker that takes work matches it';

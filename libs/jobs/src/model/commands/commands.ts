@@ -8,6 +8,7 @@ import { attemptEnd, base64, fencingToken, jobRecord, jobSource, jobSpec, retryA
 import { writeJournalCommand } from './journal-commands.js';
 import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/secrets/named-secret.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
+import { POD_COMMANDS } from './pod-commands.js';
 import { SSO_COMMANDS } from './sso-commands.js';
 import { workerChoice } from '../records/workers/placement.js';
 import { queueSettings } from '../records/queues/queue.js';
@@ -684,6 +685,7 @@ export const COMMANDS = {
   commitValue: since(14, commitValueCommand),
   reviseAdoption: since(15, reviseAdoptionCommand),
   ...SSO_COMMANDS,
+  ...POD_COMMANDS,
 };
 
 export const command = choice('type', COMMANDS);

@@ -83,6 +83,8 @@ type Change =
       readonly workerId: string;
       readonly incarnation: number;
       readonly state: WorkerState;
+      /** Set if the worker is a pod, which users don't see as a worker. */
+      readonly isPod?: true;
     }
   | {
       readonly type: 'workerSchedulingChanged';

@@ -94,6 +94,8 @@ const commandRefusal = choice('code', {
   workerUnknown: record({ code: only('workerUnknown'), workerId: text }),
   /** The worker went offline, and its attempts are still being lost. Available since feature level 14. */
   workerClosing: record({ code: only('workerClosing'), workerId: text }),
+  /** The pod's attempt was claimed before, was cancelled, or has passed its deadline. */
+  claimRefused: record({ code: only('claimRefused') }),
   /** The job's workflow or array `parentId` is still changing its child jobs. Available since feature level 14. */
   keyNotReleasable: record({ code: only('keyNotReleasable'), jobId: text }),
   parentChanging: record({ code: only('parentChanging'), jobId: text, parentId: text }),
@@ -317,6 +319,7 @@ export const storedReply = choice('type', {
   }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),
+  podsRecorded: record({ type: only('podsRecorded') }),
   attemptsLost: record({ type: only('attemptsLost'), lost: count }),
   /**
    * The reply to a command that assigns jobs to workers. `refusals` has one element per assignment, in the command's

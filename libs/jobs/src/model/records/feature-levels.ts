@@ -393,5 +393,8 @@ export const DRAINING_HELLO_LEVEL = 16;
 /** The feature level from which people and programs can sign in, and a command can say that its caller needs a token. */
 export const SSO_LEVEL = 16;
 
+/** The feature level from which launchers run jobs in Kubernetes pods. */
+export const PODS_LEVEL = 16;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 16;

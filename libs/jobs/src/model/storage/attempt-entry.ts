@@ -1,6 +1,7 @@
 import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken, Firing, JobSpec } from '../records/jobs/job.js';
 import type { CalledBy, Journal } from '../records/journals/journal.js';
 import type { WorkerChoice } from '../records/workers/placement.js';
+import type { AttemptPod } from '../records/workers/pod.js';
 import type { JobEntry } from './job-entry.js';
 import type { AttemptRef } from '../commands/commands.js';
 import type { ChildPlace } from '../records/workflows/workflow.js';
@@ -30,6 +31,7 @@ export interface ActiveAttempt extends AttemptRef {
   readonly failedAttempts?: number;
   readonly journal?: Journal;
   readonly calledBy?: CalledBy;
+  readonly pod?: AttemptPod;
 }
 
 /** The mutable form of an attempt, used inside the state machine. Queries get an {@link AttemptRecord} instead. */
@@ -45,11 +47,13 @@ export class AttemptEntry {
   /** True if the worker was full when it got the attempt. */
   prefetched = false;
   imageDigest: string | undefined = undefined;
+  pod: AttemptPod | undefined = undefined;
 
   constructor(
     readonly attempt: number,
     readonly fencingToken: FencingToken,
-    readonly workerId: string,
+    /** Change it with `JobTable.moveAttempt`. */
+    public workerId: string,
     public workerIncarnation: number,
     readonly assignedAtMs: number,
   ) {}
@@ -66,6 +70,7 @@ export class AttemptEntry {
     entry.choice = record.choice;
     entry.prefetched = record.prefetched === true;
     entry.imageDigest = record.imageDigest;
+    entry.pod = record.pod;
     return entry;
   }
 
@@ -96,6 +101,7 @@ export class AttemptEntry {
     if (this.choice !== undefined) record.choice = this.choice;
     if (this.prefetched) record.prefetched = true;
     if (this.imageDigest !== undefined) record.imageDigest = this.imageDigest;
+    if (this.pod !== undefined) record.pod = this.pod;
     return record;
   }
 
@@ -116,6 +122,7 @@ export class AttemptEntry {
     if (job.part !== undefined) active.part = job.part;
     if (this.gpus !== undefined) active.gpus = this.gpus;
     if (this.prefetched) active.prefetched = true;
+    if (this.pod !== undefined) active.pod = this.pod;
     if (job.failedAttempts > 0) active.failedAttempts = job.failedAttempts;
     if (job.calledBy !== undefined) active.calledBy = job.calledBy;
     if (job.journal === undefined) return active;

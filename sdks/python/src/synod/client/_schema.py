@@ -102,6 +102,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "mounts": Field("mounts", "Mount", is_list=True),
         "network": Field("network", "ContainerNetwork"),
         "outputs": Field("outputs", "string", is_list=True),
+        "pod_template": Field("podTemplate", "string"),
     },
     "ExecLimits": {
         "umask": Field("umask", "int32", has_presence=True),
@@ -632,12 +633,18 @@ FIELDS: dict[str, dict[str, Field]] = {
         "result_ref": Field("resultRef", "ValueRef", has_presence=True),
         "outputs": Field("outputs", "Output", is_list=True),
         "progress_value": Field("progressValue", "string", has_presence=True),
+        "pod": Field("pod", "AttemptPod", has_presence=True),
     },
     "Output": {
         "path": Field("path", "string"),
         "value": Field("value", "ValueRef", has_presence=True),
         "is_directory": Field("isDirectory", "bool"),
         "executable": Field("executable", "bool"),
+    },
+    "AttemptPod": {
+        "name": Field("name", "string"),
+        "start_by": Field("startByMs", "time"),
+        "status": Field("status", "string"),
     },
     "Parts": {
         "size": Field("size", "int32"),

@@ -58,6 +58,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "fetch": {"message": "RemoteFile", "maxItems": 32},
         "mounts": {"message": "Mount", "maxItems": 32},
         "outputs": {"maxItems": 32},
+        "podTemplate": {"maxCharacters": 64, "pattern": "^[A-Za-z0-9][A-Za-z0-9._-]*\\Z", "form": "a letter or digit, then letters, digits, \".\", \"_\" or \"-\""},
     },
     "ExecLimits": {
         "umask": {"min": 0, "max": 511},

@@ -17,9 +17,13 @@ export function exceedsRecord({ stdoutTail, stderrTail }: AttemptEnd): boolean {
   return stdoutTail.length >= FULL_TAIL_CHARACTERS || stderrTail.length >= FULL_TAIL_CHARACTERS;
 }
 
-/** Whether a finished attempt belongs to a schedule's run, has failed, or was long. Checks that said "not yet" don't count. */
-export function isCopiedByDefault(job: JobRecord, { state, startedAtMs, finishedAtMs }: AttemptRecord): boolean {
+/**
+ * Whether a finished attempt belongs to a schedule's run, has failed, was long, or ran in a pod, which keeps nothing.
+ * Checks that said "not yet" don't count.
+ */
+export function isCopiedByDefault(job: JobRecord, { state, startedAtMs, finishedAtMs, pod }: AttemptRecord): boolean {
   if (state === 'snoozed' && job.spec.poll !== undefined) return false;
+  if (pod !== undefined) return true;
   if (runRefOf(job) !== undefined || (state !== 'succeeded' && state !== 'snoozed')) return true;
   return startedAtMs !== undefined && finishedAtMs !== undefined && finishedAtMs - startedAtMs >= LONG_ATTEMPT_MS;
 }

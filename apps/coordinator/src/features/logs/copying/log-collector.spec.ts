@@ -66,6 +66,7 @@ class Bench {
           this.lookups += 1;
           return machine.job(jobId);
         },
+        worker: (workerId) => machine.worker(workerId),
         activeAttempts: (workerId) => machine.activeAttempts(workerId),
       },
       sessions: this.sessions,

@@ -20,7 +20,7 @@ type AttemptFinished = Extract<JobEvent, { type: 'attemptFinished' }>;
 export interface LogCollectorModules {
   readonly archive: Pick<LogArchive, 'settings' | 'index' | 'isDiskShort' | 'copy' | 'onWritten'>;
   readonly tails: Pick<LogTails, 'read'>;
-  readonly view: Pick<JobsView, 'job' | 'activeAttempts'>;
+  readonly view: Pick<JobsView, 'job' | 'worker' | 'activeAttempts'>;
   /** The sessions of the workers that are connected to this coordinator, by worker id. */
   readonly sessions: ReadonlyMap<string, Session>;
   readonly timers: Timers;
@@ -103,7 +103,9 @@ export class LogCollector implements OutputCopier {
         if (event.end.outcome === 'lost') this.attemptLost(event);
         if (!hasOutput(event.end)) continue;
         const isScheduledStep = event.part?.scheduleId !== undefined && event.part.step !== undefined;
-        if (archive.settings.copiesAll || isScheduledStep || exceedsRecord(event.end) || this.hasBegun(event)) {
+        const isWanted =
+          archive.settings.copiesAll || isScheduledStep || view.worker(event.workerId)?.pod !== undefined;
+        if (isWanted || exceedsRecord(event.end) || this.hasBegun(event)) {
           this.consider(event, findJob(event.jobId));
         } else {
           short = event;
@@ -121,9 +123,9 @@ export class LogCollector implements OutputCopier {
     }
   }
 
-  async untilCopied(workerId: string): Promise<void> {
+  async untilCopied(workerId: string, waitMs = OUTPUT_COPY_WAIT_MS): Promise<void> {
     const timeout = new AbortController();
-    const cancel = this.modules.timers.after(OUTPUT_COPY_WAIT_MS, () => timeout.abort());
+    const cancel = this.modules.timers.after(waitMs, () => timeout.abort());
     await this.finished.untilDone(workerId, timeout.signal);
     cancel();
   }

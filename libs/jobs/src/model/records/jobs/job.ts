@@ -28,6 +28,7 @@ import { duplicatePolicy } from './unique-job.js';
 import { output, valueRef } from '../values/value-ref.js';
 import { waitReason } from './wait-reasons.js';
 import { keepPolicy } from './keep.js';
+import { attemptPod } from '../workers/pod.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
@@ -161,6 +162,8 @@ const execTask = record({
   network: added(since(10, containerNetwork)),
   /** The paths of the files and directories that the command creates. If present, the list is not empty. */
   outputs: added(since(14, texts), 'outputs'),
+  /** The operator's template for the task's pod. Present only with an image. Such a task runs on no host. */
+  podTemplate: added(since(16, text), 'podTemplate'),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
@@ -536,6 +539,8 @@ const attemptRecord = record({
   prefetched: added(only(true)),
   /** The digest of the container image that the attempt ran in. Available since feature level 10. */
   imageDigest: added(text),
+  /** Set if the attempt was given to a launcher of pods. Available since feature level 16. */
+  pod: added(attemptPod, 'pod'),
 });
 export type AttemptRecord = ValueOf<typeof attemptRecord>;
 

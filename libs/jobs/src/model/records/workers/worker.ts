@@ -3,6 +3,8 @@ import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import type { Resources } from './resources.js';
 import { keepPolicy } from '../jobs/keep.js';
+import { podLauncher } from './pod.js';
+import type { PodWorker } from './pod.js';
 import { since } from '../../../record-declarations/since.js';
 
 export const workerDescription = record({
@@ -30,6 +32,8 @@ export const workerDescription = record({
   token: added(record({ tokenId: text, queues: texts })),
   /** Supplies the rules that the keep policies of the worker's jobs leave out. */
   keep: added(since(16, keepPolicy), 'keep'),
+  /** Set if the worker runs nothing itself, but creates pods. */
+  launcher: added(since(16, podLauncher), 'launcher'),
 });
 /** What a worker tells the coordinator about itself when it connects, such as its labels and capacity. */
 export type WorkerDescription = ValueOf<typeof workerDescription>;
@@ -78,7 +82,8 @@ export interface WorkerRecord extends WorkerDescription {
    * jobs. Only the worker can withdraw that request; an operator can't.
    */
   readonly closedByItself: boolean;
-  /** The number of unfinished attempts assigned to the worker, without `surplusAttempts`. */
+  readonly pod?: PodWorker;
+  /** The number of unfinished attempts on the worker or its pods, without `surplusAttempts`. */
   readonly activeAttempts: number;
   /** The number of prefetched attempts beyond the worker's capacity. Absent if there are none. */
   readonly surplusAttempts?: number;

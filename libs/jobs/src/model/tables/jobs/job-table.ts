@@ -192,6 +192,16 @@ export class JobTable {
       this.index.workers.remove(forgotten, job);
   }
 
+  /** Moves the job's active attempt to another worker. */
+  moveAttempt(job: JobEntry, attempt: AttemptEntry, workerId: string): void {
+    const former = attempt.workerId;
+    attempt.workerId = workerId;
+    this.touch(job);
+    if (!isIndexed(job)) return;
+    this.index.workers.add(workerId, job);
+    if (job.attempts.every((other) => other.workerId !== former)) this.index.workers.remove(former, job);
+  }
+
   /** Changes the state of an unfinished job, and updates the counts and indexes. */
   move(job: JobEntry, state: JobState): void {
     assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => `${job.jobId} to ${state}`);

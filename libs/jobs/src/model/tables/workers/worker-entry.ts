@@ -3,6 +3,8 @@ import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { withResources } from '../../records/workers/resources.js';
 import type { Resources } from '../../records/workers/resources.js';
+import { podWorker } from '../../records/workers/pod.js';
+import type { PodWorker } from '../../records/workers/pod.js';
 import { workerHold } from '../../records/workers/worker-hold.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import { workerDescription, workerLoss, workerScheduling, workerState } from '../../records/workers/worker.js';
@@ -38,6 +40,7 @@ const workerRow = record({
   loss: added(workerLoss),
   hold: added(workerHold),
   stoppedHandlers: added(list(listedHandler), 'stoppedHandlers'),
+  pod: added(podWorker, 'pod'),
 });
 /** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
 export type WorkerRow = ValueOf<typeof workerRow>;
@@ -71,6 +74,10 @@ export class WorkerEntry extends Row {
   hold: WorkerHold | undefined = undefined;
   /** Change this with `WorkerTable.setStoppedHandlers`. */
   stoppedHandlers: readonly ListedHandler[] = [];
+  /** Set if the worker is a pod. Change it with `WorkerTable.setPod`. */
+  pod: PodWorker | undefined = undefined;
+  /** How many attempts of this launcher are active in their pods. They count towards its capacity. */
+  attemptsInPods = 0;
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
   readonly activeJobs = new Set<JobEntry>();
   /**
@@ -160,7 +167,7 @@ export class WorkerEntry extends Row {
   toRecord(): WorkerRecord {
     if (this.record !== undefined) return this.record;
     const described = this.description;
-    const load = this.activeJobs.size + this.loadChange;
+    const load = this.activeJobs.size + this.attemptsInPods + this.loadChange;
     const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, load - described.capacity));
     const record: { -readonly [Field in keyof WorkerRecord]: WorkerRecord[Field] } = {
       workerId: described.workerId,
@@ -184,6 +191,8 @@ export class WorkerEntry extends Row {
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
     };
     if (described.token !== undefined) record.token = described.token;
+    if (described.launcher !== undefined) record.launcher = described.launcher;
+    if (this.pod !== undefined) record.pod = this.pod;
     if (this.held !== undefined) record.heldResources = this.held;
     if (surplusAttempts > 0) record.surplusAttempts = surplusAttempts;
     this.record = record;
@@ -211,6 +220,7 @@ export class WorkerEntry extends Row {
       ...(loss && { loss }),
       ...(hold && { hold }),
       ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
+      ...(this.pod && { pod: this.pod }),
     };
   }
 
@@ -223,6 +233,7 @@ export class WorkerEntry extends Row {
     worker.offlineOrder = row.offlineOrder;
     worker.loss = row.loss;
     worker.hold = row.hold;
+    worker.pod = row.pod;
     worker.stoppedHandlers = row.stoppedHandlers ?? [];
     worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
     return worker;

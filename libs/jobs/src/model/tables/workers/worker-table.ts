@@ -5,11 +5,15 @@ import type { AttemptEntry } from '../../storage/attempt-entry.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
+import type { PodWorker } from '../../records/workers/pod.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
 import type { ListedHandler } from '../../records/workers/stopped-handler.js';
 
-/** All known workers. Only a limited number of offline workers is kept. */
+/**
+ * All known workers. Only a limited number of offline workers is kept. Pods are workers too, but they are never offline,
+ * and neither `records` nor `revision` covers them.
+ */
 export class WorkerTable {
   /** An index of the online workers' stopped handlers, by the ids of their jobs and of those jobs' callers. */
   readonly stoppedHandlers = new Map<string, Set<ListedHandler>>();
@@ -21,6 +25,9 @@ export class WorkerTable {
   private readonly offlineByGroup = new FairPool<WorkerEntry>({ userOf: groupOf, orderOf: (it) => it.offlineOrder });
   /** An index of the workers' holds, by worker id. */
   private readonly holdsById = new Map<string, WorkerHold>();
+  private readonly pods = new Set<WorkerEntry>();
+  /** How many attempts are active in pods, by the id of their launcher, which may have been forgotten. */
+  private readonly attemptsInPods = new Map<string, number>();
   private changes = 0;
 
   constructor(
@@ -48,11 +55,44 @@ export class WorkerTable {
   add(description: WorkerDescription): WorkerEntry {
     assert(!this.byId.has(description.workerId), 'worker is added once');
     const worker = new WorkerEntry(description);
+    worker.attemptsInPods = this.attemptsInPods.get(worker.workerId) ?? 0;
     this.byId.set(description.workerId, worker);
     this.sorted = undefined;
     this.changes += 1;
     this.rows.add(worker);
     return worker;
+  }
+
+  addPod(description: WorkerDescription, pod: PodWorker): void {
+    assert(!this.byId.has(description.workerId), 'pod is added once');
+    const worker = new WorkerEntry(description);
+    worker.pod = pod;
+    this.byId.set(worker.workerId, worker);
+    this.pods.add(worker);
+    this.rows.add(worker);
+  }
+
+  setPod(worker: WorkerEntry, pod: PodWorker): void {
+    this.countPod(worker.pod, -1);
+    worker.pod = pod;
+    this.countPod(pod, 1);
+    worker.forgetRecord();
+    this.rows.change(worker);
+  }
+
+  /** Forgets a pod that has no active attempt. Does nothing if there is no such pod. */
+  removePod(name: string): void {
+    const worker = this.byId.get(name);
+    if (worker?.pod === undefined) return;
+    assert(worker.activeJobs.size === 0, 'a pod is removed after its attempt');
+    this.byId.delete(name);
+    this.pods.delete(worker);
+    this.rows.remove(worker);
+  }
+
+  /** The pods that have claimed their attempts, in no particular order. */
+  claimedPods(): readonly WorkerRecord[] {
+    return [...this.pods].filter(({ pod }) => pod?.claimedBy !== undefined).map((worker) => worker.toRecord());
   }
 
   /** Marks the worker as online and updates its description. */
@@ -79,7 +119,10 @@ export class WorkerTable {
       worker.describe({ ...worker.description, incarnation });
       this.changed(worker);
       for (const job of worker.activeJobs) {
-        (job.activeAttempt as AttemptEntry).workerIncarnation = incarnation;
+        const attempt = job.activeAttempt as AttemptEntry;
+        attempt.workerIncarnation = incarnation;
+        if (attempt.pod !== undefined && worker.pod === undefined)
+          attempt.pod = { ...attempt.pod, mayHaveStarted: true };
         yield job;
       }
     }
@@ -172,6 +215,9 @@ export class WorkerTable {
     const worker = WorkerEntry.of(row);
     if (this.byId.has(worker.workerId)) return undefined;
     this.byId.set(worker.workerId, worker);
+    worker.attemptsInPods = this.attemptsInPods.get(worker.workerId) ?? 0;
+    if (worker.pod !== undefined) this.pods.add(worker);
+    this.countPod(worker.pod, 1);
     if (worker.hold !== undefined) this.holdsById.set(worker.workerId, worker.hold);
     this.indexStoppedHandlers(worker);
     this.sorted = undefined;
@@ -197,8 +243,21 @@ export class WorkerTable {
   }
 
   records(): readonly WorkerRecord[] {
-    this.sorted ??= [...this.byId.values()].sort((left, right) => compareText(left.workerId, right.workerId));
+    this.sorted ??= [...this.byId.values()]
+      .filter(({ pod }) => pod === undefined)
+      .sort((left, right) => compareText(left.workerId, right.workerId));
     return this.sorted.map((worker) => worker.toRecord());
+  }
+
+  private countPod(pod: PodWorker | undefined, change: 1 | -1): void {
+    if (pod?.claimedBy === undefined || pod.endedAtMs !== undefined) return;
+    const count = (this.attemptsInPods.get(pod.launcherId) ?? 0) + change;
+    if (count === 0) this.attemptsInPods.delete(pod.launcherId);
+    else this.attemptsInPods.set(pod.launcherId, count);
+    const launcher = this.byId.get(pod.launcherId);
+    if (launcher === undefined) return;
+    launcher.attemptsInPods = count;
+    launcher.forgetRecord();
   }
 
   private indexStoppedHandlers(worker: WorkerEntry): void {
@@ -220,7 +279,7 @@ export class WorkerTable {
   }
 
   private changed(worker: WorkerEntry): void {
-    this.changes += 1;
+    if (worker.pod === undefined) this.changes += 1;
     this.rows.change(worker);
   }
 }

@@ -10,6 +10,8 @@ import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, Repo
 import type { ReportGuardEndedResponse as _synod_v1_ReportGuardEndedResponse, ReportGuardEndedResponse__Output as _synod_v1_ReportGuardEndedResponse__Output } from '../../synod/v1/ReportGuardEndedResponse.js';
 import type { SessionRequest as _synod_v1_SessionRequest, SessionRequest__Output as _synod_v1_SessionRequest__Output } from '../../synod/v1/SessionRequest.js';
 import type { SessionResponse as _synod_v1_SessionResponse, SessionResponse__Output as _synod_v1_SessionResponse__Output } from '../../synod/v1/SessionResponse.js';
+import type { SyncPodsRequest as _synod_v1_SyncPodsRequest, SyncPodsRequest__Output as _synod_v1_SyncPodsRequest__Output } from '../../synod/v1/SyncPodsRequest.js';
+import type { SyncPodsResponse as _synod_v1_SyncPodsResponse, SyncPodsResponse__Output as _synod_v1_SyncPodsResponse__Output } from '../../synod/v1/SyncPodsResponse.js';
 
 export interface AgentServiceClient extends grpc.Client {
   Heartbeat(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_HeartbeatRequest, _synod_v1_HeartbeatResponse__Output>;
@@ -40,6 +42,15 @@ export interface AgentServiceClient extends grpc.Client {
   session(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_SessionRequest, _synod_v1_SessionResponse__Output>;
   session(options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_SessionRequest, _synod_v1_SessionResponse__Output>;
   
+  SyncPods(argument: _synod_v1_SyncPodsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  SyncPods(argument: _synod_v1_SyncPodsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  SyncPods(argument: _synod_v1_SyncPodsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  SyncPods(argument: _synod_v1_SyncPodsRequest, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  syncPods(argument: _synod_v1_SyncPodsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  syncPods(argument: _synod_v1_SyncPodsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  syncPods(argument: _synod_v1_SyncPodsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  syncPods(argument: _synod_v1_SyncPodsRequest, callback: grpc.requestCallback<_synod_v1_SyncPodsResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface AgentServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -51,6 +62,8 @@ export interface AgentServiceHandlers extends grpc.UntypedServiceImplementation 
   
   Session: grpc.handleBidiStreamingCall<_synod_v1_SessionRequest__Output, _synod_v1_SessionResponse>;
   
+  SyncPods: grpc.handleUnaryCall<_synod_v1_SyncPodsRequest__Output, _synod_v1_SyncPodsResponse>;
+  
 }
 
 export interface AgentServiceDefinition extends grpc.ServiceDefinition {
@@ -58,4 +71,5 @@ export interface AgentServiceDefinition extends grpc.ServiceDefinition {
   PushLogs: MethodDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsResponse, _synod_v1_PushLogsRequest__Output, _synod_v1_PushLogsResponse__Output>
   ReportGuardEnded: MethodDefinition<_synod_v1_ReportGuardEndedRequest, _synod_v1_ReportGuardEndedResponse, _synod_v1_ReportGuardEndedRequest__Output, _synod_v1_ReportGuardEndedResponse__Output>
   Session: MethodDefinition<_synod_v1_SessionRequest, _synod_v1_SessionResponse, _synod_v1_SessionRequest__Output, _synod_v1_SessionResponse__Output>
+  SyncPods: MethodDefinition<_synod_v1_SyncPodsRequest, _synod_v1_SyncPodsResponse, _synod_v1_SyncPodsRequest__Output, _synod_v1_SyncPodsResponse__Output>
 }

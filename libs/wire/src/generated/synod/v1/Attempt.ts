@@ -3,6 +3,7 @@
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
 import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
 import type { Output as _synod_v1_Output, Output__Output as _synod_v1_Output__Output } from '../../synod/v1/Output.js';
+import type { AttemptPod as _synod_v1_AttemptPod, AttemptPod__Output as _synod_v1_AttemptPod__Output } from '../../synod/v1/AttemptPod.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Attempt {
@@ -26,6 +27,7 @@ export interface Attempt {
   'resultRef'?: (_synod_v1_ValueRef | null) | undefined;
   'outputs'?: readonly (_synod_v1_Output)[] | undefined;
   'progressValue'?: (string) | undefined;
+  'pod'?: (_synod_v1_AttemptPod | null) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
@@ -54,6 +56,7 @@ export interface Attempt__Output {
   'resultRef': (_synod_v1_ValueRef__Output | null);
   'outputs': (_synod_v1_Output__Output)[];
   'progressValue'?: (string);
+  'pod': (_synod_v1_AttemptPod__Output | null);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";

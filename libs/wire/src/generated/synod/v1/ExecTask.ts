@@ -26,6 +26,7 @@ export interface ExecTask {
   'mounts'?: readonly (_synod_v1_Mount)[] | undefined;
   'network'?: (_synod_v1_ContainerNetwork) | undefined;
   'outputs'?: readonly (string)[] | undefined;
+  'podTemplate'?: (string) | undefined;
 }
 
 export interface ExecTask__Output {
@@ -47,4 +48,5 @@ export interface ExecTask__Output {
   'mounts': (_synod_v1_Mount__Output)[];
   'network': (_synod_v1_ContainerNetwork__Output);
   'outputs': (string)[];
+  'podTemplate': (string);
 }

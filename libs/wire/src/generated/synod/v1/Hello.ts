@@ -4,6 +4,7 @@ import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v
 import type { StoppedHandler as _synod_v1_StoppedHandler, StoppedHandler__Output as _synod_v1_StoppedHandler__Output } from '../../synod/v1/StoppedHandler.js';
 import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from '../../synod/v1/KeepPolicy.js';
 import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from '../../synod/v1/Draining.js';
+import type { PodLauncher as _synod_v1_PodLauncher, PodLauncher__Output as _synod_v1_PodLauncher__Output } from '../../synod/v1/PodLauncher.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Hello {
@@ -29,6 +30,7 @@ export interface Hello {
   'watchedQueue'?: (string) | undefined;
   'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
   'draining'?: (_synod_v1_Draining | null) | undefined;
+  'launcher'?: (_synod_v1_PodLauncher | null) | undefined;
   '_watchedQueue'?: "watchedQueue" | undefined;
 }
 
@@ -55,5 +57,6 @@ export interface Hello__Output {
   'watchedQueue'?: (string);
   'keep': (_synod_v1_KeepPolicy__Output | null);
   'draining': (_synod_v1_Draining__Output | null);
+  'launcher': (_synod_v1_PodLauncher__Output | null);
   '_watchedQueue'?: "watchedQueue";
 }

@@ -177,7 +177,8 @@ class ExecTask(Message):
     mounts: Sequence[Mount]
     network: int
     outputs: Sequence[str]
-    def __init__(self, *, command: str | None = ..., args: Sequence[str] | None = ..., env: Mapping[str, str] | None = ..., cwd: str | None = ..., stdin: bytes | None = ..., user: str | None = ..., limits: ExecLimits | None = ..., secrets: Mapping[str, str] | None = ..., secret_env: Sequence[str] | None = ..., secret_stdin: bool | None = ..., script: str | None = ..., files: Sequence[Bundle] | None = ..., fetch: Sequence[RemoteFile] | None = ..., image: str | None = ..., pull: int | None = ..., mounts: Sequence[Mount] | None = ..., network: int | None = ..., outputs: Sequence[str] | None = ...) -> None: ...
+    pod_template: str
+    def __init__(self, *, command: str | None = ..., args: Sequence[str] | None = ..., env: Mapping[str, str] | None = ..., cwd: str | None = ..., stdin: bytes | None = ..., user: str | None = ..., limits: ExecLimits | None = ..., secrets: Mapping[str, str] | None = ..., secret_env: Sequence[str] | None = ..., secret_stdin: bool | None = ..., script: str | None = ..., files: Sequence[Bundle] | None = ..., fetch: Sequence[RemoteFile] | None = ..., image: str | None = ..., pull: int | None = ..., mounts: Sequence[Mount] | None = ..., network: int | None = ..., outputs: Sequence[str] | None = ..., pod_template: str | None = ...) -> None: ...
 
 class GetJobLogsResponse(Message):
     attempt: int
@@ -237,7 +238,8 @@ class Hello(Message):
     watched_queue: str
     keep: KeepPolicy
     draining: Draining
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ..., keep: KeepPolicy | None = ..., draining: Draining | None = ...) -> None: ...
+    launcher: PodLauncher
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ..., welcome_timeout_ms: int | None = ..., stopped_handlers: Sequence[StoppedHandler] | None = ..., watched_queue: str | None = ..., keep: KeepPolicy | None = ..., draining: Draining | None = ..., launcher: PodLauncher | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
@@ -395,6 +397,12 @@ class NewSession(Message):
     ttl_ms: int
     def __init__(self, *, token: str | None = ..., id: str | None = ..., ttl_ms: int | None = ...) -> None: ...
 
+class ObservedPod(Message):
+    name: str
+    outcome: int
+    status: str
+    def __init__(self, *, name: str | None = ..., outcome: int | None = ..., status: str | None = ...) -> None: ...
+
 class Output(Message):
     path: str
     value: ValueRef
@@ -437,6 +445,30 @@ class PlacementOptions(Message):
     load_factor_percent: int
     spread_label: str
     def __init__(self, *, choices: int | None = ..., load_factor_percent: int | None = ..., spread_label: str | None = ...) -> None: ...
+
+class PodLauncher(Message):
+    start_timeout_ms: int
+    templates: Sequence[PodTemplateGrant]
+    def __init__(self, *, start_timeout_ms: int | None = ..., templates: Sequence[PodTemplateGrant] | None = ...) -> None: ...
+
+class PodOrder(Message):
+    name: str
+    credential: str
+    attempt: AttemptRef
+    queue: str
+    pod_template: str
+    image: str
+    pull: int
+    resources: Mapping[str, float]
+    memory_max_bytes: int
+    cpu_max_percent: int
+    kill_grace_ms: int
+    def __init__(self, *, name: str | None = ..., credential: str | None = ..., attempt: AttemptRef | None = ..., queue: str | None = ..., pod_template: str | None = ..., image: str | None = ..., pull: int | None = ..., resources: Mapping[str, float] | None = ..., memory_max_bytes: int | None = ..., cpu_max_percent: int | None = ..., kill_grace_ms: int | None = ...) -> None: ...
+
+class PodTemplateGrant(Message):
+    name: str
+    queues: Sequence[str]
+    def __init__(self, *, name: str | None = ..., queues: Sequence[str] | None = ...) -> None: ...
 
 class PollPolicy(Message):
     every_ms: int
@@ -613,6 +645,17 @@ class StoredResult(Message):
     value: ValueRef
     def __init__(self, *, step: str | None = ..., index: int | None = ..., value: ValueRef | None = ...) -> None: ...
 
+class SyncPodsRequest(Message):
+    worker_id: str
+    incarnation: int
+    pods: Sequence[ObservedPod]
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., pods: Sequence[ObservedPod] | None = ...) -> None: ...
+
+class SyncPodsResponse(Message):
+    orders: Sequence[PodOrder]
+    finished: Sequence[str]
+    def __init__(self, *, orders: Sequence[PodOrder] | None = ..., finished: Sequence[str] | None = ...) -> None: ...
+
 class TailLogs(Message):
     tail_id: str
     job_id: str
@@ -770,6 +813,10 @@ PLACEMENT_POLICY_POWER_OF_CHOICES: int
 PLACEMENT_POLICY_BOUNDED_HASH: int
 PLACEMENT_POLICY_BIN_PACK: int
 PLACEMENT_POLICY_SPREAD: int
+POD_OUTCOME_UNSPECIFIED: int
+POD_OUTCOME_FAILED: int
+POD_OUTCOME_STOPPED: int
+POD_OUTCOME_ABANDONED: int
 PULL_POLICY_UNSPECIFIED: int
 PULL_POLICY_MISSING: int
 PULL_POLICY_ALWAYS: int

@@ -1,0 +1,93 @@
+import type { ObservedPod, PodSync } from '@synod/contracts';
+import { splitBySize } from '@synod/base';
+import type { ActiveAttempt, AttemptReport, Command, JobsView } from '@synod/jobs';
+
+type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts'>;
+
+/** What follows from a launcher's list of pods. */
+export interface PodChanges {
+  /** These must be applied in this order, because a pod's status can be noted only until its job ends. */
+  readonly commands: readonly Command[];
+  /** The launcher's attempts that need a pod. */
+  readonly unlaunched: readonly ActiveAttempt[];
+}
+
+/** The most items in one log command. */
+export const MAX_PODS_PER_COMMAND = 100;
+
+const NO_REASON = 'Kubernetes names no problem: check its volumes, and that pods can reach the coordinators';
+
+/** Compares what a launcher sees with the state. Any launcher may report on a pod that has claimed its attempt. */
+export function podChanges(view: PodsView, { workerId, incarnation, pods }: PodSync, nowMs: number): PodChanges {
+  const byName = new Map(pods.map((pod) => [pod.name, pod]));
+  const reports: AttemptReport[] = [];
+  const unlaunched: ActiveAttempt[] = [];
+  for (const attempt of view.activeAttempts(workerId)) {
+    const report = endOfUnclaimed(attempt, byName.get(attempt.pod?.name ?? ''), nowMs);
+    if (report !== undefined) reports.push(report);
+    else if (attempt.pod?.name === '') unlaunched.push(attempt);
+  }
+  const notes = pods.filter((pod) => hasNewStatus(view, pod)).map(({ name, status }) => ({ name, status }));
+  const commands: Command[] = [
+    ...inChunks(notes).map((chunk) => ({ type: 'notePods', pods: chunk }) as const),
+    ...inChunks(reports).map((chunk) => ({ type: 'reportAttempts', workerId, incarnation, reports: chunk }) as const),
+    ...pods.flatMap((pod) => endOfClaimed(view, pod)),
+  ];
+  return { commands, unlaunched };
+}
+
+/** The state machine ignores this report if the pod claims the attempt first. A lost attempt is taken back at no cost. */
+function endOfUnclaimed(
+  attempt: ActiveAttempt,
+  pod: ObservedPod | undefined,
+  nowMs: number,
+): AttemptReport | undefined {
+  const { name = '', startByMs = 0, status = '' } = attempt.pod ?? {};
+  if (attempt.cancelRequested) return reportOf(attempt, 'cancelled', 'cancelled before it started');
+  if (pod?.outcome === 'failed') return reportOf(attempt, 'failed', `its pod can't start: ${pod.status}`);
+  if (nowMs > startByMs) {
+    return reportOf(attempt, 'failed', `its pod did not start in time: ${pod?.status || status || NO_REASON}`);
+  }
+  if (attempt.evicting) return reportOf(attempt, 'lost', 'drained');
+  if (pod?.outcome !== undefined)
+    return reportOf(attempt, 'lost', `its pod ended before the job started: ${pod.status}`);
+  const hasVanished = name !== '' && pod === undefined;
+  return hasVanished ? reportOf(attempt, 'lost', 'its pod was deleted before the job started') : undefined;
+}
+
+/** Only a container that has certainly ended frees its job. A pod that has merely vanished keeps it for its lease. */
+function endOfClaimed(view: PodsView, { name, outcome, status }: ObservedPod): Command[] {
+  const worker = outcome === 'failed' || outcome === 'stopped' ? view.worker(name) : undefined;
+  if (worker?.pod?.claimedBy === undefined) return [];
+  const { workerId, incarnation } = worker;
+  const close: Command = { type: 'closeWorker', workerId, incarnation, cause: 'left' };
+  const reports = view
+    .activeAttempts(name)
+    .map((attempt) =>
+      outcome === 'failed'
+        ? reportOf(attempt, 'failed', status)
+        : reportOf(attempt, 'lost', `its pod ended without a report: ${status}`),
+    );
+  return reports.length === 0 ? [close] : [{ type: 'reportAttempts', workerId, incarnation, reports }, close];
+}
+
+/** An empty status is not noted, because the last problem is the best explanation of a missed deadline. */
+function hasNewStatus(view: PodsView, { name, status }: ObservedPod): boolean {
+  const jobId = status === '' ? undefined : view.worker(name)?.pod?.jobId;
+  const job = jobId === undefined ? undefined : view.job(jobId);
+  if (job === undefined || job.finishedAtMs !== undefined) return false;
+  return job.attempts.some(({ pod }) => pod?.name === name && pod.status !== status);
+}
+
+function reportOf(
+  { jobId, attempt, fencingToken }: ActiveAttempt,
+  outcome: 'failed' | 'cancelled' | 'lost',
+  message: string,
+): AttemptReport {
+  const end = { outcome, message, exitCode: undefined, signal: '', result: '', stdoutTail: '', stderrTail: '' };
+  return { jobId, attempt, fencingToken, startedAtMs: undefined, finishedAtMs: undefined, end };
+}
+
+function inChunks<Item>(items: readonly Item[]): (readonly Item[])[] {
+  return [...splitBySize(items, MAX_PODS_PER_COMMAND, () => 1)];
+}

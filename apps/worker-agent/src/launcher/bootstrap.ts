@@ -1,0 +1,159 @@
+import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { assert, formatAddress, VERSION } from '@synod/base';
+import type { Logger } from '@synod/base';
+import { rpcSecurity, UsageError } from '@synod/config';
+import { AMOUNT_MAX, CPUS_MAX } from '@synod/contracts';
+import type { WorkerFeature } from '@synod/jobs';
+import {
+  createLogger,
+  systemClock as clock,
+  systemRandom as random,
+  systemTimers as timers,
+} from '@synod/observability';
+import type { RunningApp } from '@synod/observability';
+import { checkOwnIdentity, connect, CoordinatorAddresses, followCertificate, FollowedCluster } from '@synod/rpc';
+import { Heartbeats, ReportOutbox, WorkerSession, type RpcSecurity } from '@synod/rpc';
+import { GPUS_MAX, services } from '@synod/wire';
+import type { WirePodOrder } from '@synod/wire';
+import { messageOf } from '../shared/platform/platform.js';
+import { KubernetesApi } from './kubernetes/api.js';
+import type { Pod } from './kubernetes/objects.js';
+import { PodWatch } from './kubernetes/pod-watch.js';
+import { LauncherSession } from './launcher-session.js';
+import { podManifest, secretManifest } from './manifests.js';
+import { launcherOptions, type LauncherOptions } from './options.js';
+import { PodWriter } from './pod-writer.js';
+import { readTemplates, type PodTemplate } from './templates.js';
+import { Wakeup } from './wakeup.js';
+
+/** What the runtime in a pod can do. It comes from the same image as the launcher. */
+const FEATURES: readonly WorkerFeature[] = [
+  'containers',
+  'scripts',
+  'params',
+  'webhooks',
+  'files',
+  'fetch',
+  'longTimeouts',
+  'values',
+  'resultCopies',
+];
+
+/** Kubernetes decides whether a pod fits, so the launcher offers the most that a worker can. */
+const RESOURCES = { cpu: CPUS_MAX, memory: AMOUNT_MAX, gpu: GPUS_MAX };
+
+/** Starts a launcher. It takes jobs once it has listed the pods of its namespace. */
+export async function bootstrap(
+  argv: readonly string[],
+  env: NodeJS.ProcessEnv,
+  fail: (error: unknown) => void,
+): Promise<RunningApp> {
+  const options = launcherOptions.parse(argv, env);
+  const log = createLogger({ name: 'launcher', level: options.logLevel, fields: { workerId: options.id } });
+  const security = rpcSecurity(options);
+  checkOwnIdentity(security, 'agent', options.id);
+  followCertificate(security, log);
+  const templates = readTemplates(options.templates);
+  const { namespace, serviceAccountDir: accountDirectory } = options;
+  const api = new KubernetesApi({ server: apiServerIn(env), namespace, accountDirectory });
+  log.info({ options: launcherOptions.describe(options) }, 'starting');
+
+  const changes = new Wakeup();
+  const onChange = (): void => changes.wake();
+  const watch = new PodWatch(api, { log, onChange });
+  const writer = new PodWriter({ api, pods: watch.pods, ...manifestsOf(options, templates, security), log, onChange });
+  const { owner, session, heartbeats } = sessionOf(options, templates, {
+    writer,
+    changes,
+    security,
+    log,
+    onOutdated: fail,
+  });
+
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  for (const loop of [watch, writer, owner]) loop.run(signal).catch(fail);
+  void watch.untilListed.then(() => session.start());
+  return {
+    id: options.id,
+    stop: async () => {
+      stopping.abort();
+      // The cluster takes back the attempts whose pods have not started. Running pods need no launcher.
+      await session.goodbye();
+      heartbeats.stop();
+    },
+  };
+}
+
+function manifestsOf(options: LauncherOptions, templates: ReadonlyMap<string, PodTemplate>, security: RpcSecurity) {
+  const { insecure, tlsCaFile } = security;
+  return {
+    podOf(order: WirePodOrder): Pod {
+      const template = templates.get(order.podTemplate);
+      assert(template !== undefined, 'a launcher gets only jobs for its templates');
+      return podManifest(order, template, options.runtimeImage);
+    },
+    secretOf({ name, credential }: WirePodOrder, pod: Pod): object {
+      const ca = tlsCaFile === undefined ? undefined : readFileSync(tlsCaFile, 'utf8');
+      return secretManifest(pod, { name, credential, coordinators: options.podCoordinators, insecure }, ca);
+    },
+  };
+}
+
+function sessionOf(
+  options: LauncherOptions,
+  templates: ReadonlyMap<string, PodTemplate>,
+  modules: {
+    writer: PodWriter;
+    changes: Wakeup;
+    security: RpcSecurity;
+    log: Logger;
+    onOutdated: (error: Error) => void;
+  },
+) {
+  const { security, log } = modules;
+  const { id: workerId, capacity, labels, startTimeout: startTimeoutMs } = options;
+  const worker = { workerId, incarnation: clock.wallMs() };
+  const coordinators = new CoordinatorAddresses();
+  coordinators.set('options', options.coordinators);
+  const heartbeats = new Heartbeats(worker, {
+    clock,
+    timers,
+    coordinators,
+    onAcknowledged: () => undefined,
+    shortestLeaseMs: () => 0,
+    connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
+    onStranded: (silent, answering) => session.leave(silent, answering),
+    onInterrupted: (error, address) => log.warn({ address, error: messageOf(error) }, 'heartbeats interrupted'),
+    onResumed: (address) => log.info({ address }, 'heartbeats resumed'),
+  });
+  const launcher = { startTimeoutMs, templates: [...templates].map(([name, { queues }]) => ({ name, queues })) };
+  const abilities = { launcher, runsParts: true, features: FEATURES, resources: RESOURCES };
+  const hello = { ...worker, ...abilities, labels, capacity, version: VERSION, host: hostname() };
+  const owner = new LauncherSession(hello, { ...modules, heartbeats });
+  const session: WorkerSession = new WorkerSession(
+    workerId,
+    {
+      timers,
+      random,
+      coordinators,
+      outbox: new ReportOutbox(() => undefined),
+      connect: (address) => connect(services.AgentService, address, security),
+      followed: new FollowedCluster(),
+    },
+    owner,
+  );
+  return { owner, session, heartbeats };
+}
+
+function apiServerIn({
+  KUBERNETES_SERVICE_HOST: host,
+  KUBERNETES_SERVICE_PORT: port = '443',
+}: NodeJS.ProcessEnv): string {
+  if (host !== undefined) return formatAddress({ host, port: Number(port) });
+  throw new UsageError(
+    { code: 'invalidValue', option: 'KUBERNETES_SERVICE_HOST' },
+    'KUBERNETES_SERVICE_HOST is not set: a launcher runs in a Kubernetes pod, as pods.enabled in the Helm chart starts it',
+  );
+}

@@ -1,0 +1,71 @@
+import { readFile } from 'node:fs/promises';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
+import { TypedError } from '@synod/base';
+import type { Cause } from './objects.js';
+
+export interface ApiSettings {
+  /** The API server's `host:port`. */
+  readonly server: string;
+  readonly namespace: string;
+  /** The directory with the service account's `token` and `ca.crt`. */
+  readonly accountDirectory: string;
+}
+
+/** The API server's refusal of a request. `reason` is a word such as `Forbidden` or `AlreadyExists`. */
+export class KubernetesError extends TypedError<{ readonly code: 'kubernetesRefused'; readonly reason: string }> {}
+
+const TIMEOUT_MS = 15_000;
+
+/** Calls the core API of one Kubernetes namespace. Each request has a deadline, so none can hang in silence. */
+export class KubernetesApi {
+  constructor(private readonly settings: ApiSettings) {}
+
+  /** `path` is relative to the namespace, such as `pods/NAME`. Rejects with {@link KubernetesError} or a socket's error. */
+  async call<Answer>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<Answer> {
+    const response = await this.send(method, path, body, AbortSignal.timeout(TIMEOUT_MS));
+    return JSON.parse(await text(response)) as Answer;
+  }
+
+  /** Yields the events of a watch, until the server ends it or `signal` aborts. */
+  async *watch<Event>(path: string, signal: AbortSignal): AsyncGenerator<Event> {
+    const response = await this.send('GET', path, undefined, signal);
+    try {
+      for await (const line of createInterface({ input: response, signal })) yield JSON.parse(line) as Event;
+      signal.throwIfAborted();
+    } finally {
+      response.destroy();
+    }
+  }
+
+  private async send(method: string, path: string, body: object | undefined, signal: AbortSignal) {
+    const { server, namespace, accountDirectory } = this.settings;
+    // The kubelet replaces both files before they expire.
+    const token = await readFile(join(accountDirectory, 'token'), 'utf8');
+    const ca = await readFile(join(accountDirectory, 'ca.crt'), 'utf8');
+    const headers = { authorization: `Bearer ${token.trim()}`, 'content-type': 'application/json' };
+    const url = `https://${server}/api/v1/namespaces/${namespace}/${path}`;
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(url, { method, headers, ca, signal }, resolve)
+        .on('error', reject)
+        .end(body && JSON.stringify(body));
+    });
+    const { statusCode = 0 } = response;
+    if (statusCode >= 300) throw refusalOf(statusCode, await text(response));
+    return response;
+  }
+}
+
+/** Whether the error is the API server's refusal for one of these reasons. */
+export function isRefusal(error: unknown, ...reasons: readonly string[]): boolean {
+  return error instanceof KubernetesError && reasons.includes(error.facts.reason);
+}
+
+function refusalOf(statusCode: number, body: string): KubernetesError {
+  const isJson = body.startsWith('{');
+  const { reason = `HTTP ${statusCode}`, message = body } = isJson ? (JSON.parse(body) as Cause) : {};
+  return new KubernetesError({ code: 'kubernetesRefused', reason }, `${reason}: ${message}`);
+}

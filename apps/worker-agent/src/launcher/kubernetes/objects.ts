@@ -1,0 +1,57 @@
+// The fields of Kubernetes' objects that the launcher reads or sets. An operator's template may have any others.
+
+export interface Metadata {
+  readonly name?: string;
+  readonly uid?: string;
+  readonly resourceVersion?: string;
+  readonly deletionTimestamp?: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+export interface Container {
+  readonly name: string;
+  readonly env?: readonly object[];
+  readonly volumeMounts?: readonly object[];
+  readonly resources?: {
+    readonly requests?: Readonly<Record<string, string>>;
+    readonly limits?: Readonly<Record<string, string>>;
+  };
+  readonly [field: string]: unknown;
+}
+
+export interface PodSpec {
+  readonly containers?: readonly Container[];
+  readonly initContainers?: readonly Container[];
+  readonly volumes?: readonly object[];
+  readonly [field: string]: unknown;
+}
+
+export interface Cause {
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+export interface ContainerStatus {
+  readonly name: string;
+  readonly state?: { readonly waiting?: Cause; readonly terminated?: Cause & { readonly exitCode: number } };
+}
+
+export interface PodStatus extends Cause {
+  readonly phase?: string;
+  readonly conditions?: readonly (Cause & { readonly type: string; readonly status: string })[];
+  readonly initContainerStatuses?: readonly ContainerStatus[];
+  readonly containerStatuses?: readonly ContainerStatus[];
+}
+
+export interface Pod {
+  readonly metadata: Metadata & { readonly name: string };
+  readonly spec: PodSpec;
+  readonly status?: PodStatus;
+}
+
+/** The label of all pods and Secrets that launchers create. */
+export const MANAGED_BY = { key: 'app.kubernetes.io/managed-by', value: 'synod' } as const;
+
+/** The name of the container that runs the job. */
+export const JOB_CONTAINER = 'job';

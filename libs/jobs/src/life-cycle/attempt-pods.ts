@@ -1,0 +1,29 @@
+import type { JobsState } from '../model/jobs-state.js';
+import { awaitsPod } from '../model/records/workers/pod.js';
+import type { AttemptPod, PodLauncher } from '../model/records/workers/pod.js';
+import type { AttemptEntry } from '../model/storage/attempt-entry.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
+
+/**
+ * Returns the pod of a job's next attempt. If the last attempt was taken back from a launcher, its deadline and its
+ * reason stay. Otherwise a pod that is deleted again and again would keep its job waiting forever.
+ */
+export function nextPod(job: JobEntry, { startTimeoutMs }: PodLauncher, nowMs: number): AttemptPod {
+  const last = job.attempts.at(-1);
+  const wasTakenBack = last?.end?.errorType === 'undelivered' && last.assignedAtMs >= (job.retriedAtMs ?? 0);
+  if (wasTakenBack && last.pod !== undefined)
+    return { name: '', startByMs: last.pod.startByMs, status: last.pod.status };
+  return { name: '', startByMs: nowMs + startTimeoutMs, status: '' };
+}
+
+/** Whether the attempt certainly hasn't started, because no pod has claimed it. */
+export function isUnclaimed(attempt: AttemptEntry | undefined): boolean {
+  return attempt !== undefined && awaitsPod(attempt) && attempt.pod?.mayHaveStarted !== true;
+}
+
+/** Updates the pod of an attempt that has ended on `worker`. A pod that has claimed nothing is removed. */
+export function releasePod(state: JobsState, worker: WorkerEntry, { name }: AttemptPod, nowMs: number): void {
+  if (worker.pod === undefined) state.workers.removePod(name);
+  else state.workers.setPod(worker, { ...worker.pod, endedAtMs: nowMs });
+}

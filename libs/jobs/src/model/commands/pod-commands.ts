@@ -1,0 +1,36 @@
+import { count, only, text } from '../../record-declarations/cells.js';
+import { list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
+import { PODS_LEVEL } from '../records/feature-levels.js';
+import { fencingToken } from '../records/jobs/job.js';
+
+const addPods = record({
+  type: only('addPods'),
+  /** The launcher. */
+  workerId: text,
+  pods: list(record({ jobId: text, attempt: count, fencingToken, name: text, credentialHash: text })),
+});
+/** Gives a launcher's attempts their pods and credentials. An attempt that has a pod keeps it. */
+export type AddPods = ValueOf<typeof addPods>;
+
+const claimPod = record({
+  type: only('claimPod'),
+  /** The pod's name. */
+  workerId: text,
+  incarnation: count,
+  /** The Kubernetes node. */
+  host: text,
+});
+/** Opens a pod's session. The first session moves the attempt from the launcher to the pod. */
+export type ClaimPod = ValueOf<typeof claimPod>;
+
+const notePods = record({ type: only('notePods'), pods: list(record({ name: text, status: text })) });
+/** Records what Kubernetes says about pods, so that users can see it. */
+export type NotePods = ValueOf<typeof notePods>;
+
+export const POD_COMMANDS = {
+  addPods: since(PODS_LEVEL, addPods),
+  claimPod: since(PODS_LEVEL, claimPod),
+  notePods: since(PODS_LEVEL, notePods),
+};

@@ -1,0 +1,32 @@
+import { awaitsPod, launcherRefusal } from '@synod/jobs';
+import type { JobRecord, JobSpec, WorkerRecord } from '@synod/jobs';
+import type { PendingReason } from './pending-reason.js';
+
+/** Says why an assigned job has no running pod yet. Returns undefined if the job doesn't wait for a pod. */
+export function podReason({ attempts }: JobRecord): PendingReason | undefined {
+  const attempt = attempts.at(-1);
+  if (attempt?.pod === undefined || attempt.end !== undefined || !awaitsPod(attempt)) return undefined;
+  const { name, status, startByMs } = attempt.pod;
+  const waiting = name === '' ? `${attempt.workerId} is about to create its pod` : `its pod ${name} has not started`;
+  return {
+    code: 'pod',
+    message: `${waiting}${status === '' ? '' : `: ${status}`}; the attempt fails at ${new Date(startByMs).toISOString()}`,
+    remedy: `wait for Kubernetes, or look at the pod with kubectl describe pod ${name}`.trimEnd(),
+    untilMs: undefined,
+  };
+}
+
+/** Says what Kubernetes did to the job's last pod, if that pod has ended with a problem. */
+export function endedPodNote({ attempts }: JobRecord): string {
+  const attempt = attempts.findLast(({ end }) => end !== undefined);
+  if (attempt?.pod === undefined || attempt.pod.status === '' || attempt.state === 'succeeded') return '';
+  return `; the pod ${attempt.pod.name} of attempt ${attempt.attempt}: ${attempt.pod.status}`;
+}
+
+/** Says why none of the launchers among these workers takes the job. Returns undefined if one may, or there is none. */
+export function refusalOfLaunchers(workers: readonly WorkerRecord[], spec: JobSpec): string | undefined {
+  const { task } = spec;
+  if (task.kind !== 'exec') return undefined;
+  const refusals = workers.flatMap(({ launcher }) => (launcher ? [launcherRefusal(launcher, { ...spec, task })] : []));
+  return refusals.includes(undefined) ? undefined : refusals[0];
+}
