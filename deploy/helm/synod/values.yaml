@@ -89,6 +89,39 @@ agents:
   # Jobs get this account's token. Without an account, no token is mounted.
   serviceAccountName: ''
 
+# Runs each job that has an image in a pod of its own; see docs/operating/pods.md.
+pods:
+  # Starts the launchers, which create those pods, and opens port 7701, at which the pods call the coordinators.
+  enabled: false
+  # The namespace of the jobs' pods. By default, the release's namespace with the suffix `-pods`. It needs its own copy
+  # of each Secret in `image.pullSecrets`.
+  namespace: ''
+  # Creates the namespace with the Pod Security level `restricted`. Turn this off for a namespace that you manage.
+  createNamespace: true
+  # Settings for the jobs' pods, by name. The template `default` always exists, and all queues may use it unless it has
+  # `queues`. For example: { gpu: { queues: [training], spec: { nodeSelector: { pool: gpu } } } }
+  templates: {}
+  # How many launchers run.
+  replicas: 2
+  # How many pods may wait or run at once, for each launcher.
+  capacity: 100
+  # How long a job may wait for its pod to start.
+  startTimeout: 15m
+  # Labels that jobs can ask for, as they do for an agent's. The pods' Kubernetes labels belong in a template.
+  labels: {}
+  # Settings for the launchers' own pods, which don't apply to the jobs' pods.
+  launcher:
+    # Each job's pod also copies Synod's runtime from this image.
+    image: synod-worker-agent
+    resources:
+      requests: { cpu: 50m, memory: 128Mi }
+    extraArgs: []
+    podAnnotations: {}
+    podLabels: {}
+    nodeSelector: {}
+    tolerations: []
+    priorityClassName: ''
+
 service:
   type: ClusterIP
   # `PreferDualStack` gives the Service both an IPv4 and an IPv6 address. By default, it has the cluster's primary family.

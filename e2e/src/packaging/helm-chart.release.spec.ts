@@ -30,13 +30,28 @@ const CUSTOMIZED = [
     ].map((setting) => `${component}.${setting}`),
   ),
 ].join(',');
+const PODS = 'pods.enabled=true,pods.namespace=jobs,pods.createNamespace=false';
+const CUSTOMIZED_PODS = [
+  'pods.replicas=3,pods.capacity=7,pods.startTimeout=1h,pods.labels.zone=a,pods.labels.disk=ssd',
+  'pods.launcher.extraArgs[0]=--log-level=debug,pods.launcher.podAnnotations.a=b,pods.launcher.podLabels.a=b',
+  'pods.launcher.nodeSelector.a=b,pods.launcher.tolerations[0].operator=Exists,pods.launcher.priorityClassName=high',
+].join(',');
 
 interface Rendered {
   readonly kind: string;
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly data?: Readonly<Record<string, string>>;
   readonly spec: Readonly<Record<string, unknown>> & {
     readonly template?: { readonly spec: Omit<PodSpec, 'volumes'> & Partial<Pick<PodSpec, 'volumes'>> };
   };
+}
+
+function launchersIn(objects: readonly Rendered[]): Rendered[] {
+  return objects.filter(({ metadata }) => metadata.name === 'synod-agent-launcher');
+}
+
+function podTemplatesIn(objects: readonly Rendered[]): unknown {
+  return JSON.parse(objects.map(({ data }) => data?.['templates.json']).find(Boolean) ?? '');
 }
 
 const found = findProgram('kubernetes.mjs');
@@ -107,6 +122,8 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
     await plane.call('POST', '/api/v1/namespaces', { metadata: { name: 'restricted', labels } });
     await plane.call('POST', '/api/v1/namespaces/restricted/serviceaccounts', { metadata: { name: 'default' } });
+    // A dry run doesn't create the chart's namespace for pods, which the objects in that namespace need.
+    await plane.call('POST', '/api/v1/namespaces', { metadata: { name: 'jobs' } });
     await defineKind('cert-manager.io', 'v1', 'Issuer');
     await defineKind('cert-manager.io', 'v1', 'Certificate');
     await defineKind('monitoring.coreos.com', 'v1', 'ServiceMonitor');
@@ -118,12 +135,17 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const { version } = JSON.parse(readFileSync(join(ROOT, 'e2e/package.json'), 'utf8')) as { version: string };
     expect(readFileSync(join(ROOT, CHART, 'Chart.yaml'), 'utf8')).toContain(`\nappVersion: ${version}\n`);
     expect(await plane.run('helm', ['lint', '--strict', CHART])).toMatchObject({ status: 0 });
+    expect(await plane.run('helm', ['lint', '--strict', CHART, '--set=pods.enabled=true'])).toMatchObject({
+      status: 0,
+    });
   });
 
   it.each([
     ['default values', '', 'synod'],
     ['the longest name', '', 'a'.repeat(29)],
     ['every setting of the pods', CUSTOMIZED, 'synod'],
+    ['launchers and the longest name', PODS, 'a'.repeat(29)],
+    ['every setting of the launchers', `${PODS},${CUSTOMIZED},${CUSTOMIZED_PODS}`, 'synod'],
   ])('is accepted in a strict dry run with %s', async (_, settings, release) => {
     const kinds = (await accepted(settings, release)).map(({ kind }) => kind);
     expect(kinds).toEqual(expect.arrayContaining(['StatefulSet', 'PodDisruptionBudget', 'Deployment', 'CronJob']));
@@ -242,11 +264,69 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     await expect(admitPod(objects, 'StatefulSet')).resolves.toMatchObject({ kind: 'Pod' });
   });
 
-  it.each(['', 'sso=null'])('with "%s", coordinators have no token listener and no account token', async (settings) => {
-    const objects = await accepted(settings);
-    expect(JSON.stringify(objects)).not.toMatch(/token-listen|grpc-token/);
-    const coordinators = objects.find(({ kind }) => kind === 'StatefulSet');
-    expect(coordinators?.spec.template?.spec).toMatchObject({ automountServiceAccountToken: false });
+  it.each(['', 'sso=null', 'pods=null'])(
+    'with "%s", coordinators have no token listener and no account token',
+    async (settings) => {
+      const objects = await accepted(settings);
+      expect(JSON.stringify(objects)).not.toMatch(/token-listen|grpc-token/);
+      const coordinators = objects.find(({ kind }) => kind === 'StatefulSet');
+      expect(coordinators?.spec.template?.spec).toMatchObject({ automountServiceAccountToken: false });
+    },
+  );
+
+  it('pods.enabled creates a namespace with the level `restricted`, which an uninstall keeps', async () => {
+    const flags = ['--set=pods.enabled=true', '--show-only=templates/pod-namespace.yaml'];
+    const namespace = (await templateWith('{}', CHART, ...flags)).stdout.split('\n---\n')[0] ?? '';
+    expect(JSON.parse((await dryRun(namespace)).stdout)).toMatchObject({
+      kind: 'Namespace',
+      metadata: {
+        name: 'restricted-pods',
+        labels: { 'pod-security.kubernetes.io/enforce': 'restricted' },
+        annotations: { 'helm.sh/resource-policy': 'keep' },
+      },
+    });
+  });
+
+  it('launchers meet the level `restricted`, and have rights only in the namespace of the pods', async () => {
+    const objects = await accepted(PODS);
+    await expect(admitPod(launchersIn(objects), 'StatefulSet')).resolves.toMatchObject({ kind: 'Pod' });
+    const bindings = objects.filter((it) => it.kind.endsWith('Binding') && JSON.stringify(it).includes('launcher'));
+    expect(bindings).toMatchObject([{ kind: 'RoleBinding', metadata: { namespace: 'jobs' } }]);
+  });
+
+  it('pods are sent to the token listener of each coordinator, which gets no account token for that', async () => {
+    const objects = await accepted(PODS);
+    const members = objects.find(({ metadata }) => metadata.name === 'synod-members');
+    expect(members?.data?.['tokenAddresses']?.split(',')).toEqual(
+      [0, 1, 2].map((index) => `synod-coordinator-${index}.synod-coordinator.restricted.svc.cluster.local:7701`),
+    );
+    const coordinator = objects.find(({ kind }) => kind === 'StatefulSet')?.spec.template?.spec;
+    expect(coordinator?.containers[0].args).toContain('--token-listen=[::]:7701');
+    expect(coordinator).toMatchObject({ automountServiceAccountToken: false });
+  });
+
+  it('a change to a pod template restarts the launchers', async () => {
+    const podOf = async (settings: string) => launchersIn(await accepted(`${PODS},${settings}`))[0]?.spec.template;
+    expect(await podOf('pods.replicas=1')).toEqual(await podOf(''));
+    expect(await podOf('pods.templates.default.spec.priorityClassName=low')).not.toEqual(await podOf(''));
+  });
+
+  it('pod templates follow platformUser and image.pullSecrets, unless they have their own settings', async () => {
+    const own = 'pods.templates.own.queues={a},pods.templates.own.spec.securityContext.runAsUser=7';
+    const objects = await accepted(`${PODS},${own},platformUser=true,image.pullSecrets[0].name=login`);
+    const imagePullSecrets = [{ name: 'login' }];
+    const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
+    expect(podTemplatesIn(objects)).toEqual({
+      default: { spec: { imagePullSecrets, securityContext } },
+      own: { queues: ['a'], spec: { imagePullSecrets, securityContext: { runAsUser: 7 } } },
+    });
+  });
+
+  it('pods.enabled is enough with the reused values of a chart that had no `pods`', async () => {
+    const absent = ['templates', 'replicas', 'capacity', 'startTimeout', 'labels', 'launcher'];
+    const objects = await accepted([PODS, ...absent.map((key) => `pods.${key}=null`)].join(','));
+    expect(launchersIn(objects)).toMatchObject([{ spec: { replicas: 2 } }]);
+    expect(podTemplatesIn(objects)).toEqual({ default: {} });
   });
 
   it('KEDA, and not the chart, sets the number of agents when autoscaling is on', async () => {
@@ -368,6 +448,9 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     ['coordinators.replicas=2', 'replicas'],
     ['agents.replica=2', 'replica'],
     ['agents.drainSeconds=7200', 'drainSeconds'],
+    ['pods.enabled=true,pods.namespace=restricted', 'controls Synod'],
+    ['pods.templates.gpu.spec.priorityClassName=high', 'queues'],
+    ['pods.templates.default.nodeSelector.a=b', 'nodeSelector'],
     ['serviceMonitor.enabled=true', 'tokenSecret'],
     [SCALED, 'serviceMonitor'],
     [`${MONITORED},agents.autoscaling.enabled=true`, 'prometheusUrl'],

@@ -159,7 +159,7 @@ capabilities:
 
 {{/* The port for callers without a client certificate, or nothing if no value needs that listener. */}}
 {{- define "synod.tokenPort" -}}
-{{- if (.Values.sso).enabled -}}
+{{- if or (.Values.sso).enabled (.Values.pods).enabled -}}
 7701
 {{- end -}}
 {{- end }}

@@ -17,3 +17,6 @@ metadata:
 data:
   members: {{ join "," $members | quote }}
   addresses: {{ join "," $addresses | quote }}
+  {{- if (.Values.pods).enabled }}
+  tokenAddresses: {{ join "," $addresses | replace ":7401" (printf ":%s" (include "synod.tokenPort" .)) | quote }}
+  {{- end }}
