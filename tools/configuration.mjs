@@ -17,6 +17,7 @@ import { limitsPage } from './limits/page.mjs';
 const ENTRY = `
 export { COORDINATOR_OPTIONS as coordinator } from './apps/coordinator/src/options.ts';
 export { agentOptions as workerAgent } from './apps/worker-agent/src/agent/config/options.ts';
+export { launcherOptions as launcher } from './apps/worker-agent/src/launcher/options.ts';
 export { REGISTRY_OPTIONS as registry } from './apps/registry/src/options.ts';
 export { GLOBAL_OPTIONS } from './apps/cli/src/session/session.ts';
 export { buildCommands } from './apps/cli/src/bootstrap.ts';
@@ -25,14 +26,14 @@ export { InformationRequested } from './libs/config/src/index.ts';
 export { listOptions } from './libs/config/src/list-options.ts';
 `;
 
-const { coordinator, workerAgent, registry, GLOBAL_OPTIONS, JOB_FILE_SCHEMA, listOptions, ...commands } =
+const { coordinator, workerAgent, launcher, registry, GLOBAL_OPTIONS, JOB_FILE_SCHEMA, listOptions, ...commands } =
   await loadSource(ENTRY);
 const cli = {
   name: 'synod',
   summary: 'The command line: options of every command. Those of each command are in [commands](cli.md).',
   list: () => listOptions(GLOBAL_OPTIONS),
 };
-await put('docs/reference/configuration.md', page([coordinator, workerAgent, registry, cli]));
+await put('docs/reference/configuration.md', page([coordinator, workerAgent, launcher, registry, cli]));
 await put('docs/reference/cli.md', await cliPage(commands));
 await put('docs/reference/limits.md', await limitsPage());
 await put('docs/reference/job-file.schema.json', JSON.stringify(JOB_FILE_SCHEMA, null, 2));
