@@ -64,7 +64,7 @@ agents:
   runAsRoot: true
   # Without `limits.memory`, the limit is 2Gi, or `requests.memory` if that is more. Without `requests.memory`,
   # Kubernetes requests the whole limit. Without a request or limit for `ephemeral-storage`, the chart requests what the
-  # agent's --cache-bytes, --keep-bytes and --output-bytes let it fill: about 12Gi by default.
+  # agent's --cache-bytes, --keep-bytes and --output-bytes let it fill: about 7Gi by default, with a cache of 5Gi.
   resources:
     requests: { cpu: 250m }
   # Above this share of the memory limit, the agent kills its largest job, before Kubernetes kills all of them.

@@ -412,10 +412,10 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
   });
 
   it.each([
-    ['', '11840Mi'],
-    ['agents.resources=null,agents.extraArgs=null', '11840Mi'],
-    ['agents.capacity=1', '11408Mi'],
-    ['agents.capacity=10000', '13568Mi'],
+    ['', '6720Mi'],
+    ['agents.resources=null,agents.extraArgs=null', '6720Mi'],
+    ['agents.capacity=1', '6288Mi'],
+    ['agents.capacity=10000', '8448Mi'],
     ['agents.extraArgs={--cache-bytes=0,--keep-bytes,1.5 GB,--output-bytes=8m}', '1608Mi'],
     ['agents.extraEnv[0].name=SYNOD_CACHE_BYTES,agents.extraEnv[0].value=1Gi', '2624Mi'],
     ['agents.resources.requests.ephemeral-storage=0', '0'],
@@ -427,11 +427,19 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     });
   });
 
+  it.each([
+    ['', '5Gi'],
+    ['agents.extraEnv[0].name=SYNOD_CACHE_BYTES,agents.extraEnv[0].value=1Gi', '1Gi'],
+  ])('with "%s", an agent is told once that its cache has %s', async (settings, size) => {
+    const { stdout } = await template(settings);
+    expect([...stdout.matchAll(/name: SYNOD_CACHE_BYTES\s+value: (.*)/g)].map(([, value]) => value)).toEqual([size]);
+  });
+
   it('computes the request for ephemeral storage from the agent’s real defaults', async () => {
     const reference = readFileSync(join(ROOT, 'docs/reference/configuration.md'), 'utf8');
-    const rows = reference.matchAll(/^\| `(--(?:cache|keep|output)-bytes) [^|]+\|[^|]+\| `(\w+)`/gm);
+    const rows = reference.matchAll(/^\| `(--(?:keep|output)-bytes) [^|]+\|[^|]+\| `(\w+)`/gm);
     const flags = [...rows].map(([, flag, size]) => `${flag}=${size}`);
-    expect(flags).toHaveLength(3);
+    expect(flags).toHaveLength(2);
     const request = /ephemeral-storage: .*/.exec((await template('')).stdout)?.[0];
     expect((await template(`agents.extraArgs={${flags.join(',')}}`)).stdout).toContain(request);
   });

@@ -26,13 +26,18 @@ Takes a dict of values (the agents'), option and default.
 {{- include "synod.bytes" (regexReplaceAll "[KMGT]$" $size "${0}i") -}}
 {{- end }}
 
+{{/* The agent's own default of 10Gi would need more ephemeral storage than GKE Autopilot allows a pod. */}}
+{{- define "synod.agentCache" -}}
+5Gi
+{{- end }}
+
 {{/*
 The disk space that an agent may fill: its cache, its finished attempts, and the output of its running attempts. Each of
 those has two streams, whose timestamps add an eighth. At most 16 running attempts count, because few attempts fill their
 streams, and an agent with a large capacity would fit on no node. Takes the agents' values.
 */}}
 {{- define "synod.agentStorage" -}}
-{{- $cache := include "synod.agentSize" (dict "values" . "option" "cache-bytes" "default" "10Gi") -}}
+{{- $cache := include "synod.agentSize" (dict "values" . "option" "cache-bytes" "default" (include "synod.agentCache" .)) -}}
 {{- $finished := include "synod.agentSize" (dict "values" . "option" "keep-bytes" "default" "1Gi") -}}
 {{- $stream := include "synod.agentSize" (dict "values" . "option" "output-bytes" "default" "64Mi") -}}
 {{- $running := mulf (min .capacity 16) 2 $stream 1.125 -}}

@@ -1,6 +1,10 @@
 {{- $name := include "synod.name" . }}
 {{- $values := .Values.agents }}
 {{- $isRoot := and $values.runAsRoot (not .Values.platformUser) }}
+{{- $ownVariables := list }}
+{{- range $values.extraEnv }}
+{{- $ownVariables = append $ownVariables .name }}
+{{- end }}
 {{- $selector := include "synod.selector" (list . "agent") -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -60,6 +64,10 @@ spec:
             # An image that extends an older agent ignores this variable, but would refuse the flag.
             - name: SYNOD_MAX_MEMORY_PERCENT
               value: {{ $values.maxMemoryPercent | default 90 | quote }}
+            {{- if not (has "SYNOD_CACHE_BYTES" $ownVariables) }}
+            - name: SYNOD_CACHE_BYTES
+              value: {{ include "synod.agentCache" . }}
+            {{- end }}
             {{- with $values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
