@@ -95,6 +95,13 @@ describe('the pool of sessions', () => {
     expect(driver.machine.access.token('ann-7')).toBeUndefined();
   });
 
+  it('takes sessions again when some have expired while a restored cluster is held', () => {
+    startMany('ann', MAX_SESSIONS_PER_SUBJECT);
+    driver.machine.beginNewGroup(1_000, driver.nowMs);
+    driver.nowMs += HOUR_MS;
+    expect(start('s1')).toEqual(STARTED);
+  });
+
   it('leaves room for other tokens when it is full, and takes sessions again when some have expired', () => {
     for (let subject = 0; subject < MAX_SESSIONS / MAX_SESSIONS_PER_SUBJECT; subject += 1) {
       startMany(`program${subject}`, MAX_SESSIONS_PER_SUBJECT);

@@ -17,31 +17,32 @@ export function startSession(
   if (!access.sso.providers.some(({ ruleIds }) => ruleIds.includes(signIn.ruleId))) {
     return { type: 'refused', refusal: { code: 'ssoRuleChanged' } };
   }
-  const refusal = makeRoom(state, signIn);
+  // The state's time stands still while a restored cluster is held, but sessions go on expiring.
+  const refusal = makeRoom(state, signIn, Math.max(state.timeMs, stampMs));
   if (refusal !== undefined) return { type: 'refused', refusal };
   access.setToken({ ...token, createdAtMs: stampMs, createdBy: principal, revoked: false, signIn });
   return { type: 'accessChanged', changed: true };
 }
 
 /** Only expired and revoked sessions make room, because the cluster can't know which valid ones are in use. */
-function makeRoom(state: JobsState, signIn: SignIn): CommandRefusal | undefined {
-  const { access, timeMs } = state;
+function makeRoom(state: JobsState, signIn: SignIn, nowMs: number): CommandRefusal | undefined {
+  const { access } = state;
   for (const { tokenId, expiresAtMs = Infinity } of access.sessionsOf(signIn)) {
-    if (expiresAtMs + KEEP_EXPIRED_SESSION_MS <= timeMs) access.dropToken(tokenId);
+    if (expiresAtMs + KEEP_EXPIRED_SESSION_MS <= nowMs) access.dropToken(tokenId);
   }
   const own = access.sessionsOf(signIn);
-  if (own.length >= MAX_SESSIONS_PER_SUBJECT && !dropOldestEnded(state, own)) {
+  if (own.length >= MAX_SESSIONS_PER_SUBJECT && !dropOldestEnded(state, own, nowMs)) {
     return { code: 'tooManySessions', limit: MAX_SESSIONS_PER_SUBJECT, perSubject: true };
   }
-  if (access.sessionCount >= MAX_SESSIONS && !dropOldestEnded(state, access.sessions())) {
+  if (access.sessionCount >= MAX_SESSIONS && !dropOldestEnded(state, access.sessions(), nowMs)) {
     return { code: 'tooManySessions', limit: MAX_SESSIONS, perSubject: false };
   }
   return undefined;
 }
 
 /** Returns false if all of the sessions are valid. */
-function dropOldestEnded({ access, timeMs }: JobsState, sessions: readonly TokenRecord[]): boolean {
-  const ended = sessions.filter((session) => tokenState(session, timeMs) !== 'valid');
+function dropOldestEnded({ access }: JobsState, sessions: readonly TokenRecord[], nowMs: number): boolean {
+  const ended = sessions.filter((session) => tokenState(session, nowMs) !== 'valid');
   if (ended.length === 0) return false;
   access.dropToken(ended.reduce((oldest, session) => (byAge(session, oldest) < 0 ? session : oldest)).tokenId);
   return true;
