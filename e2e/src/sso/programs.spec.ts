@@ -219,6 +219,21 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
     expect(missing.stderr).toContain("script-token.gone can't be read (ENOENT)");
   });
 
+  test('while the provider is down, the command line uses its saved session, and a new program learns the cause', async () => {
+    const SYNOD_IDENTITY_TOKEN_FILE = await issuer.writeToken(join(cluster.directory, 'outage-token'), ANN);
+    await cli(['whoami'], { SYNOD_IDENTITY_TOKEN_FILE });
+    // A new token makes the command line renew, and a restart makes the coordinator forget the keys.
+    await issuer.writeToken(SYNOD_IDENTITY_TOKEN_FILE, ANN);
+    issuer.isDown = true;
+    await cluster.process('c1').end('SIGKILL');
+    await cluster.startCoordinator('c1');
+    const { stdout, stderr } = await cli(['whoami'], { SYNOD_IDENTITY_TOKEN_FILE });
+    expect(stdout).toContain('role submitter');
+    expect(stderr).toContain("can't use the provider company");
+    const newcomer = clientWith({ identityTokenFile: SYNOD_IDENTITY_TOKEN_FILE });
+    await expect(newcomer.access.caller({ deadlineMs: 3_000 })).rejects.toThrow("can't use the provider company");
+  });
+
   test('in GitHub Actions, the command line asks for a token only if the cluster has providers', async () => {
     const sub = 'repo:acme/shop:ref:refs/heads/main';
     const env = {

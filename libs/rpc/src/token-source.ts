@@ -8,6 +8,8 @@ import { toGrpcStatus, toRpcError } from './status-details.js';
 export interface TokenSource {
   /** The latest token, without any check. */
   readonly latest: string | undefined;
+  /** The last error that a coordinator has answered to a sign-in. A successful sign-in clears it. */
+  readonly problem: string | undefined;
   /** Resolves with a token that should be valid, or with undefined if calls go without one. Rejects with an RpcError. */
   get(): Promise<string | undefined>;
   /** Reports that the cluster has refused this token, so that `get` doesn't return it again unchecked. */
@@ -18,16 +20,20 @@ const ENDED_TOKEN_REASONS = new Set(['TOKEN_EXPIRED', 'TOKEN_REVOKED', 'TOKEN_IN
 
 /**
  * Sends the source's token with each call. A call whose token has ended fails with UNAVAILABLE, so that its caller tries
- * again, and then gets a new one.
+ * again, and then gets a new one. So does a call that times out while it waits for its token, because the coordinator
+ * is not at fault then.
  */
 export function withTokenFrom(source: TokenSource): Interceptor {
   return (options, nextCall) => {
     let sent: string | undefined;
     let failure: RpcError | undefined;
+    let isWaiting = false;
     // With call credentials, grpc-js keeps watching the deadline and cancellation while the call waits for its token.
     const callCredentials = credentials.createFromMetadataGenerator((_method, done) => {
+      isWaiting = true;
       source.get().then(
         (token) => {
+          isWaiting = false;
           sent = token;
           const metadata = new Metadata();
           if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
@@ -42,6 +48,9 @@ export function withTokenFrom(source: TokenSource): Interceptor {
 
     function explained(received: StatusObject): StatusObject {
       if (failure !== undefined) return toGrpcStatus(failure.facts);
+      if (isWaiting && received.code === status.DEADLINE_EXCEEDED) {
+        return toGrpcStatus(unavailable('SIGNING_IN', source.problem ?? 'Signing in has not finished yet.').facts);
+      }
       if (received.code !== status.UNAUTHENTICATED || sent === undefined) return received;
       const { reason, message } = toRpcError(Object.assign(new Error(received.details), received));
       if (!ENDED_TOKEN_REASONS.has(reason)) return received;

@@ -98,13 +98,20 @@ export function isTimeout({ code, facts }: SynodClientError): boolean {
 /** Matches the grpc-js error messages for a call that never got a connection. */
 const NEVER_SENT = /No connection established|Name resolution failed|Waiting for/;
 
+/** The reasons of an unavailable call that has certainly had no effect. */
+const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
+  'NO_LEADER',
+  'SHUTTING_DOWN',
+  'DISK_FULL',
+  'CHECKPOINT_FAILING',
+  'CATCHING_UP',
+  'CONNECT_TIMEOUT',
+  'SIGNING_IN',
+]);
+
 /** Whether the request may have taken effect on the cluster, even though the call ended with this error. */
 export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): boolean {
   if (facts.idempotencyKey !== undefined) return true;
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
-  return (
-    !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CHECKPOINT_FAILING', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(
-      facts.reason,
-    ) && !NEVER_SENT.test(message)
-  );
+  return !WITHOUT_EFFECT.has(facts.reason) && !NEVER_SENT.test(message);
 }

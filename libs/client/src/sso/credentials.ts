@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { RpcSecurity } from '@synod/rpc';
-import { Calls } from '../connection/calls.js';
+import { Calls, type UnavailableNotice } from '../connection/calls.js';
 import { Channels, type ClientSecurity } from '../connection/channels.js';
 import { clientError } from '../errors.js';
 import { systemTime } from '../system-time.js';
@@ -50,9 +50,11 @@ function sessionOf(addresses: readonly string[], security: RpcSecurity, identity
   const settings = {
     deadlineMs: SIGN_IN_DEADLINE_MS,
     connectDeadlineMs: SIGN_IN_DEADLINE_MS,
-    onUnavailable: undefined,
+    onUnavailable: ({ said }: UnavailableNotice) => {
+      if (said !== '') session.problem = said;
+    },
   };
-  return new IdentitySession(identity, async (token, action) => {
+  const session = new IdentitySession(identity, async (token, action) => {
     const channels = new Channels(addresses, { ...security, token });
     try {
       return await action(new SsoClient(new Calls(channels, settings, systemTime)));
@@ -60,6 +62,7 @@ function sessionOf(addresses: readonly string[], security: RpcSecurity, identity
       channels.close();
     }
   });
+  return session;
 }
 
 /** The file is read for each renewal, because Kubernetes replaces it long before its token expires. */

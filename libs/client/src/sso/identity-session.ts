@@ -37,6 +37,7 @@ const MAX_RETRY_MS = 30_000;
  * has ended, as after a change of the rules, is replaced.
  */
 export class IdentitySession implements TokenSource {
+  problem: string | undefined;
   private session: KeptSession | undefined;
   private isAnonymous = false;
   private refreshing: Promise<void> | undefined;
@@ -99,6 +100,7 @@ export class IdentitySession implements TokenSource {
     }
     try {
       const { token, ttlMs } = await this.renewOrStart(sso, identityToken, this.latest ?? kept?.token);
+      this.problem = undefined;
       this.session = { token, expiresAtMs: askedAtMs + ttlMs, renewAtMs: askedAtMs + ttlMs * RENEW_AFTER };
       await this.identity.save?.(identityToken, this.session);
     } catch (error) {
