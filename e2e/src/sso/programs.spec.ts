@@ -219,6 +219,13 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
     expect(missing.stderr).toContain("script-token.gone can't be read (ENOENT)");
   });
 
+  test('a token that is given in place of its file stays out of the error', async () => {
+    const token = await issuer.sign(ANN);
+    const { stderr } = await cli(['whoami'], { SYNOD_IDENTITY_TOKEN_FILE: token });
+    expect(stderr).toContain('give the path of a file, not the token');
+    expect(stderr).not.toContain(token);
+  });
+
   test('while the provider is down, the command line uses its saved session, and a new program learns the cause', async () => {
     const SYNOD_IDENTITY_TOKEN_FILE = await issuer.writeToken(join(cluster.directory, 'outage-token'), ANN);
     await cli(['whoami'], { SYNOD_IDENTITY_TOKEN_FILE });

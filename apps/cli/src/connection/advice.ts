@@ -37,7 +37,7 @@ const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => str
   },
   wantsCertificate: {
     what: (where) => `${where} refuses callers without a certificate of its authority`,
-    advice: 'give --tls-cert FILE and --tls-key FILE',
+    advice: 'give --tls-cert FILE and --tls-key FILE, or for single sign-on the port of --token-listen (usually 7701)',
   },
   noHost: {
     what: (where) => `there is no host of the name of ${where}`,

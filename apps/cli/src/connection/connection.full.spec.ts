@@ -169,7 +169,8 @@ const RARER_FAULTS: Readonly<Record<string, Fault>> = {
   'a coordinator that wants a certificate of its callers': {
     at: () => nonCoordinator({ ...certificate('mutual', 'IP:127.0.0.1'), tlsCaFile: pem('mutual'), insecure: false }),
     env: () => ({ SYNOD_TLS_CA: pem('mutual') }),
-    says: (address) => `${address} refuses callers without a certificate of its authority; give --tls-cert FILE and`,
+    says: (address) =>
+      `${address} refuses callers without a certificate of its authority; give --tls-cert FILE and --tls-key FILE, or for single sign-on the port of --token-listen`,
     needsTls: true,
   },
 };

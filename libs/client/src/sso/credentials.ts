@@ -24,6 +24,9 @@ export interface Credentials {
 /** How long one sign-in may take. It is short, so that a call that waits for it learns why it has failed. */
 const SIGN_IN_DEADLINE_MS = 9_000;
 
+/** This message leaves the name out, because that may be the token itself. */
+const NAME_TOO_LONG = 'the name of the identity token file is too long: give the path of a file, not the token';
+
 /** All clients and workers of a process share one session for each cluster and file. */
 const sharedSessions = new Map<string, IdentitySession>();
 
@@ -68,6 +71,7 @@ function sessionOf(addresses: readonly string[], security: RpcSecurity, identity
 /** The file is read for each renewal, because Kubernetes replaces it long before its token expires. */
 export async function readIdentityToken(file: string): Promise<string> {
   const text = await readFile(file, 'utf8').catch(({ code }: NodeJS.ErrnoException) => {
+    if (code === 'ENAMETOOLONG') throw clientError('unauthenticated', NAME_TOO_LONG);
     throw clientError('unauthenticated', `the identity token file ${file} can't be read (${code}): check its path`);
   });
   if (text.trim() === '') throw clientError('unauthenticated', `the identity token file ${file} is empty`);

@@ -2,6 +2,7 @@
 
 import contextvars
 import copy
+import errno
 import hashlib
 import mmap
 import os
@@ -188,9 +189,13 @@ class IdentitySession:
 def _read_identity_token(file: str) -> str:
     """The file is read for each renewal, because Kubernetes replaces it long before its token expires."""
     try:
-        if token := Path(file).read_text(encoding="ascii", errors="replace").strip():
+        if token := Path(file).read_text(encoding="utf-8-sig", errors="replace").strip():
             return token
         problem = "is empty"
     except OSError as error:
+        if error.errno == errno.ENAMETOOLONG:
+            # The message leaves the name out, because that may be the token itself.
+            message = "the name of the identity token file is too long: give the path of a file, not the token"
+            raise UnauthenticatedError(message, reason="IDENTITY_UNAVAILABLE") from None
         problem = f"can't be read ({error.strerror}): check its path"
     raise UnauthenticatedError(f"the identity token file {file} {problem}", reason="IDENTITY_UNAVAILABLE")

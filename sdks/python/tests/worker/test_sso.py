@@ -224,6 +224,29 @@ def test_a_missing_or_empty_file_is_named_in_the_error(cluster: Cluster, file: P
         start_worker()
 
 
+def test_a_file_may_have_a_byte_order_mark_and_windows_line_ends(cluster: Cluster, file: Path) -> None:
+    cluster.set_rule("reader")
+    file.write_text(f"{file.read_text().strip()}\r\n", encoding="utf-8-sig")
+    with cluster.client(identity_token_file=file) as client:
+        client.workers()
+
+
+def test_a_token_that_is_given_in_place_of_its_file_stays_out_of_the_error(cluster: Cluster, file: Path) -> None:
+    token = file.read_text().strip()
+    with cluster.client(identity_token_file=token) as client, pytest.raises(errors.UnauthenticatedError) as raised:
+        client.workers()
+    assert "not the token" in str(raised.value)
+    assert token not in str(raised.value)
+
+
+def test_a_client_that_is_given_the_token_port_is_told_so(cluster: Cluster, file: Path) -> None:
+    client = synod.Client(
+        cluster.token_address, tls_ca=cluster.ca, identity_token_file=file, connect_deadline=SHORT / 6
+    )
+    with client, pytest.raises(errors.UnavailableError, match="not --token-listen"):
+        client.workers()
+
+
 @pytest.mark.parametrize(
     ("token", "file", "variables", "expected"),
     [

@@ -33,7 +33,7 @@ def no_answer_error(urls: str, failure: Exception, *, stall_seconds: float, was_
     return UnavailableError(
         f"no coordinator could be reached at {urls} ({failure}): "
         "start the cluster, or check the address and the TLS settings. An address of the form host:port names "
-        "the gRPC port, with HTTP 100 above it. For any other HTTP port, give a URL.",
+        "the gRPC port of --listen (not --token-listen), with HTTP 100 above it. For any other HTTP port, give a URL.",
         reason="UNREACHABLE",
     )
 
