@@ -27,6 +27,8 @@ export const WORKERS = [
         count('sdks/python/src/synod/worker/safeguards/extra_slots/in_supervisor.py', '_MAX_EXTRA_SLOTS'),
         ' in Python',
       ],
+      ['[Pod templates](pods.md#templates) of a launcher', count(WIRE, 'POD_TEMPLATES_MAX')],
+      ['Queues to which a pod template is granted by name', count(WIRE, 'POD_TEMPLATE_QUEUES_MAX')],
     ],
   },
   {

@@ -36,6 +36,7 @@ export { definitionRpcs } from './features/definitions/definition-rpcs.js';
 export { jobRpcs } from './features/jobs/job-rpcs.js';
 export { Submissions } from './features/jobs/submissions.js';
 export { notificationRpcs } from './features/notifications/notification-rpcs.js';
+export { podChanges } from './features/pods/pod-changes.js';
 export { queueRpcs } from './features/queues/queue-rpcs.js';
 export { dayTimesField, frequencyOf } from './features/schedules/day-times.js';
 export { datesField, datesOf } from './features/schedules/run-dates.js';

@@ -12,6 +12,7 @@ export const PIPELINES: readonly string[] = ['ingest', 'ingest.sum', 'report'];
 export const PIPELINE_QUEUE = 'pipelines';
 export const KEYS = ['key', 'key/2'] as const;
 export const WORKERS = ['w1', 'w1.2'] as const;
+export const LAUNCHER = 'k1';
 export const COORDINATORS = ['c1', 'c1/2'] as const;
 export const TOKENS = ['t1', 't1/2'] as const;
 export const SECRETS = ['db', 'db.2'] as const;

@@ -36,6 +36,7 @@ import {
   stampCommand,
 } from '../index.js';
 import { GOLDEN_VALUE_REF_COMMANDS } from './golden/golden-value-refs.spec-support.js';
+import { GOLDEN_POD_COMMANDS } from './golden/golden-pods.spec-support.js';
 import { GOLDEN_SSO_COMMANDS } from './golden/golden-sso.spec-support.js';
 import { GOLDEN_VALUE_STORE_COMMANDS } from './golden/golden-value-store.spec-support.js';
 
@@ -68,6 +69,7 @@ const GOLDEN = [
   ...GOLDEN_ROUND_COMMANDS,
   ...GOLDEN_REFILL_COMMANDS,
   ...GOLDEN_SSO_COMMANDS,
+  ...GOLDEN_POD_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -7,6 +7,7 @@ import { OPERATOR_ACTIONS } from './operator.js';
 import { SSO_ACTIONS } from './sso.js';
 import { ORDER_ACTIONS } from './orders.js';
 import { PIPELINE_ACTIONS } from './pipelines.js';
+import { POD_ACTIONS } from './pods.js';
 import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
 import { WORKER_ACTIONS } from './workers.js';
@@ -24,6 +25,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...LEADER_ACTIONS,
   ...OPERATOR_ACTIONS,
   ...SSO_ACTIONS,
+  ...POD_ACTIONS,
   ...VALUE_ACTIONS,
   ...REPLICA_ACTIONS,
 };

@@ -22,28 +22,34 @@ export const SSO_ACTIONS: ActionTypes = {
     return { type: 'setSso', providers: rules.length === 0 ? [] : [provider] };
   }),
 
-  startSession: commandAction(0.4, (situation) => {
-    const { dice, nowMs } = situation;
-    const { role, queues, ttlMs } = dice.pick(RULES);
-    const tokenId = dice.pick(SESSION_IDS);
-    const signIn = someSignIn(situation);
-    const token = {
-      tokenId,
-      name: signIn.subject,
-      hash: `hash of ${tokenId}`,
-      role,
-      queues,
-      expiresAtMs: nowMs + ttlMs,
-    };
-    return { type: 'startSession', token, signIn };
-  }),
+  startSession: commandAction(
+    ({ view }) => (view.access.ssoProviders().length > 0 ? 1.5 : 0.1),
+    (situation) => {
+      const { dice, nowMs } = situation;
+      const { role, queues, ttlMs } = dice.pick(RULES);
+      const tokenId = dice.pick(SESSION_IDS);
+      const signIn = someSignIn(situation);
+      const token = {
+        tokenId,
+        name: signIn.subject,
+        hash: `hash of ${tokenId}`,
+        role,
+        queues,
+        expiresAtMs: nowMs + ttlMs,
+      };
+      return { type: 'startSession', token, signIn };
+    },
+  ),
 
-  renewSession: commandAction(0.2, (situation) => {
-    const { dice, view, nowMs } = situation;
-    const tokenId = dice.pick(SESSION_IDS);
-    const own = dice.chance(0.8) ? view.access.token(tokenId)?.signIn : undefined;
-    return { type: 'renewSession', tokenId, signIn: own ?? someSignIn(situation), expiresAtMs: nowMs + 60_000 };
-  }),
+  renewSession: commandAction(
+    ({ view }) => (view.access.sessions().length > 0 ? 2 : 0.1),
+    (situation) => {
+      const { dice, view, nowMs } = situation;
+      const tokenId = dice.pick([dice.pick(SESSION_IDS), ...view.access.sessions().map((session) => session.tokenId)]);
+      const own = dice.chance(0.8) ? view.access.token(tokenId)?.signIn : undefined;
+      return { type: 'renewSession', tokenId, signIn: own ?? someSignIn(situation), expiresAtMs: nowMs + 60_000 };
+    },
+  ),
 
   revokeSessions: commandAction(0.1, ({ dice }) => ({
     type: 'revokeSessions',

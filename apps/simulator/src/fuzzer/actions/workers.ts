@@ -9,7 +9,7 @@ import { drawMessage } from '../drawing/draw-message.js';
 import type { Message } from '../drawing/draw-message.js';
 import { idOf, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { capableWorker, COORDINATORS, TOKENS, WORKERS } from '../world.js';
+import { capableWorker, COORDINATORS, LAUNCHER, TOKENS, WORKERS } from '../world.js';
 import { action, commandAction, ifAnyJob } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 
@@ -24,7 +24,7 @@ interface AttemptName {
 
 export const WORKER_ACTIONS: ActionTypes = {
   openSession: action({
-    weight: ({ view }) => (view.onlineWorkers < WORKERS.length ? 10 : 0.7),
+    weight: ({ view }) => (WORKERS.some((id) => view.worker(id)?.state !== 'online') ? 10 : 0.7),
     draw(situation) {
       const { dice, view, isCrowded } = situation;
       const workerId =
@@ -70,7 +70,7 @@ export const WORKER_ACTIONS: ActionTypes = {
   }),
 
   closeWorker: commandAction(0.7, ({ dice, view }) => {
-    const workerId = dice.pick(WORKERS);
+    const workerId = dice.pick([...WORKERS, ...WORKERS, LAUNCHER, ...view.claimedPods().map((pod) => pod.workerId)]);
     const incarnation = Math.max(0, (view.worker(workerId)?.incarnation ?? 1) - (dice.chance(0.1) ? 1 : 0));
     return { type: 'closeWorker', workerId, incarnation, cause: dice.pick(['left', 'lost', 'guardEnded'] as const) };
   }),
@@ -228,7 +228,9 @@ function withToken(cluster: Cluster, message: AttemptName): object | undefined {
 
 /** Picks the id of a worker, usually one that `suits`. */
 function someWorker({ dice, view }: Situation, suits: (worker: WorkerRecord) => boolean): string {
-  const suitable = dice.chance(0.9) ? dice.pickIfAny(view.workers().filter(suits)) : undefined;
+  const suitable = dice.chance(0.9)
+    ? dice.pickIfAny([...view.workers(), ...view.claimedPods()].filter(suits))
+    : undefined;
   return suitable?.workerId ?? dice.pick(WORKERS);
 }
 

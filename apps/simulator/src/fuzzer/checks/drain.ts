@@ -6,7 +6,7 @@ import type { AwaitedRun, Command, JobRecord } from '@synod/jobs';
 import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { callRpc, received } from '../cluster/rpcs.js';
-import { capableWorker, jobsInState, WORKERS } from '../world.js';
+import { capableWorker, jobsInState, LAUNCHER, WORKERS } from '../world.js';
 
 /** No log leaves so much work. More rounds mean that jobs go round in circles. */
 const MAX_ROUNDS = 3_000;
@@ -57,6 +57,9 @@ function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
   yield { type: 'setBacklogBudget', budgetBytes: PLENTY_BYTES };
   yield { type: 'setMemoryLimits', limits: [{ memberId: 'c1', totalBytes: PLENTY_BYTES, heapBytes: PLENTY_BYTES }] };
   for (const { queue } of machine.queues()) yield { type: 'resetQueue', queue, ifRevision: undefined };
+  for (const workerId of [LAUNCHER, ...machine.claimedPods().map((pod) => pod.workerId)]) {
+    yield { type: 'closeWorker', workerId, incarnation: machine.worker(workerId)?.incarnation ?? 1, cause: 'left' };
+  }
   for (const workerId of WORKERS) {
     const incarnation = (machine.worker(workerId)?.incarnation ?? 0) + 1;
     const worker = workerDescriptionFromHello(received('Hello', { ...capableWorker(workerId), incarnation }));
@@ -125,7 +128,9 @@ async function assignReadyJobs(cluster: Cluster): Promise<boolean> {
   const { machine } = cluster;
   const commands = [...machine.readyClasses()].flatMap((ready): Command[] => {
     const jobs = [...ready.jobs()];
-    const worker = machine.workers().find((candidate) => workerFits(candidate, ready));
+    const worker = machine
+      .workers()
+      .find((candidate) => candidate.workerId !== LAUNCHER && workerFits(candidate, ready));
     if (worker === undefined) return jobs.map(({ jobId }) => ({ type: 'cancelJob', jobId, reason: 'no worker fits' }));
     const assignments = jobs.map(({ jobId, revision }) => ({ jobId, jobRevision: revision, ...proposalFor(worker) }));
     return assignments.length === 0 ? [] : [{ type: 'assignJobs', assignments }];
@@ -137,7 +142,7 @@ async function assignReadyJobs(cluster: Cluster): Promise<boolean> {
 
 /** A broadcast that waits for a worker keeps looking for one, however much time passes. */
 async function cancelBroadcastWithoutWorker(cluster: Cluster): Promise<boolean> {
-  const workers = cluster.machine.workers();
+  const workers = cluster.machine.workers().filter(({ workerId }) => workerId !== LAUNCHER);
   const broadcast = unfinishedJobs(cluster).find(
     ({ spec, parts, cancelRequested }) =>
       spec.broadcast && parts?.size === 0 && !cancelRequested && !workers.some((worker) => workerFits(worker, spec)),

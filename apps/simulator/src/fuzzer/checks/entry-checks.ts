@@ -69,7 +69,7 @@ function queriesOf(view: JobsView): Record<string, unknown> {
     counts: view.counts(),
     'ready jobs': Object.fromEntries(readyJobs),
     'next due time': view.nextDueMs,
-    workers: view.workers().map((worker) => [worker, view.activeAttempts(worker.workerId)]),
+    workers: [...view.workers(), ...podsByName(view)].map((worker) => [worker, view.activeAttempts(worker.workerId)]),
     queues: view.queues(),
     schedules: view.listSchedules('', 100).map((schedule) => [schedule, view.scheduleJobs(schedule.scheduleId)]),
     backlog: view.backlog(),
@@ -96,4 +96,8 @@ function canonicalJson(value: unknown): string {
     if (typeof field !== 'object' || field === null || Array.isArray(field)) return field;
     return Object.fromEntries(Object.entries(field).sort(([left], [right]) => (left < right ? -1 : 1)));
   });
+}
+
+function podsByName(view: JobsView) {
+  return view.claimedPods().toSorted((left, right) => left.workerId.localeCompare(right.workerId));
 }

@@ -22,6 +22,9 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   startSession: 'there is no provider',
   renewSession: 'there is no provider',
   revokeSessions: 'there is no provider',
+  addPods: 'there is no Kubernetes',
+  claimPod: 'there is no Kubernetes',
+  notePods: 'there is no Kubernetes',
 };
 
 /** The uses of a command that are features of their own. */

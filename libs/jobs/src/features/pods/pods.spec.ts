@@ -1,0 +1,144 @@
+import type { ExecTask, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { aSpec, aWorker, anEnd, Driver, refused, reported } from '../../testing/machine.spec-support.js';
+import { featureLabels, neededFeatures } from '../placement/worker-features.js';
+
+const START_TIMEOUT_MS = 60_000;
+const CLAIMED = { type: 'agentSessionOpened' };
+const REFUSED = refused({ code: 'claimRefused' });
+
+let driver: Driver;
+beforeEach(() => {
+  driver = new Driver();
+  driver.raiseLevel();
+  openLauncher();
+});
+
+function openLauncher(incarnation = 1, gpuQueues = ['ml']): void {
+  const templates = [
+    { name: 'default', queues: [] },
+    { name: 'gpu', queues: gpuQueues },
+  ];
+  const labels = featureLabels(['containers', 'podTemplate.gpu']);
+  const launcher = { startTimeoutMs: START_TIMEOUT_MS, templates };
+  driver.open(aWorker('k1', { incarnation, capacity: 2, runsExec: false, labels, launcher }));
+}
+
+function submit(changes: Partial<JobSpec> = {}, ofTask: Partial<ExecTask> = {}): JobId {
+  const task = { ...(aSpec().task as ExecTask), image: 'app', ...ofTask };
+  return driver.submitOne({ task, workerLabels: featureLabels(neededFeatures(task)), ...changes });
+}
+
+function launch(jobId: JobId, name = 'pod-1') {
+  const ref = driver.assign(jobId, 'k1');
+  driver.command({ type: 'addPods', workerId: 'k1', pods: [{ ...ref, name, credentialHash: 'h' }] });
+  return ref;
+}
+
+const claim = (workerId = 'pod-1', incarnation = 5) =>
+  driver.command({ type: 'claimPod', workerId, incarnation, host: 'node' });
+const close = (workerId: string, incarnation: number) =>
+  driver.command({ type: 'closeWorker', workerId, incarnation, cause: 'lost' });
+
+function refusalOf(jobId: JobId, workerId = 'k1') {
+  const reply = driver.command({ type: 'assignJobs', assignments: [driver.proposal(jobId, workerId)] });
+  return reply.type === 'jobsAssigned' ? reply.refusals[0] : reply.type;
+}
+
+function pass(durationMs: number): void {
+  driver.nowMs += durationMs;
+  driver.command({ type: 'advanceTime' });
+}
+
+describe('the claim of a pod', () => {
+  it('moves the attempt to the pod, so that the launcher can neither lose nor end it', () => {
+    const jobId = submit();
+    const ref = launch(jobId);
+    expect(claim()).toEqual(CLAIMED);
+    expect(driver.finish('k1', ref, anEnd('cancelled'))).toEqual(reported('stale'));
+    openLauncher(2);
+    close('k1', 2);
+    expect(driver.finish('pod-1', ref)).toEqual(reported('applied'));
+    expect(driver.job(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ workerId: 'pod-1' }] });
+  });
+
+  it('is repeated only by the process that made it', () => {
+    launch(submit());
+    expect([claim('pod-1', 5), claim('pod-1', 6), claim('pod-1', 5)]).toEqual([CLAIMED, REFUSED, CLAIMED]);
+  });
+
+  it.each<[string, (jobId: JobId) => unknown]>([
+    ['its cancellation', (jobId) => driver.command({ type: 'cancelJob', jobId, reason: '' })],
+    ['its deadline', () => pass(START_TIMEOUT_MS + 1_000)],
+    ['a restart of its launcher', () => openLauncher(2)],
+  ])('is refused after %s', (_event, happen) => {
+    const jobId = submit();
+    launch(jobId);
+    happen(jobId);
+    expect(claim()).toEqual(REFUSED);
+  });
+
+  it('cannot be made by an ordinary session', () => {
+    launch(submit());
+    expect(driver.open(aWorker('pod-1'))).toEqual(refused({ code: 'workerIdTaken', workerId: 'pod-1' }));
+  });
+});
+
+describe('an attempt of a launcher', () => {
+  it('is taken back at no cost until it is claimed, and its deadline stays', () => {
+    const jobId = submit({ mode: 'atMostOnce', maxLostAttempts: 1 });
+    launch(jobId);
+    close('k1', 1);
+    expect(driver.machine.worker('pod-1')).toBeUndefined();
+    pass(30_000);
+    openLauncher();
+    launch(jobId, 'pod-2');
+    const { lostAttempts, attempts } = driver.job(jobId);
+    expect(lostAttempts).toBe(0);
+    expect(attempts[1]?.pod?.startByMs).toBe(attempts[0]?.pod?.startByMs);
+  });
+
+  it('is lost with its pod once it is claimed, and the pod leaves no row', () => {
+    const jobId = submit({ mode: 'atMostOnce' });
+    launch(jobId);
+    claim();
+    expect(driver.machine.workers().map(({ workerId }) => workerId)).toEqual(['k1']);
+    close('pod-1', 5);
+    expect(driver.job(jobId).state).toBe('failed');
+    expect(driver.machine.worker('pod-1')).toBeUndefined();
+  });
+
+  it('counts towards the capacity while its pod runs, also after a restart of the launcher', () => {
+    const ref = launch(submit());
+    claim();
+    openLauncher(2);
+    launch(submit(), 'pod-2');
+    const third = submit();
+    expect(refusalOf(third)).toBe('workerFull');
+    driver.finish('pod-1', ref);
+    expect(refusalOf(third)).toBeUndefined();
+  });
+});
+
+describe('a launcher', () => {
+  it('gets a job with a template only while the queue has the grant', () => {
+    const jobId = submit({ queue: 'ml' }, { podTemplate: 'gpu' });
+    openLauncher(2, ['other']);
+    expect(refusalOf(jobId)).toBe('workerUnfit');
+    openLauncher(3, ['ml']);
+    expect(refusalOf(jobId)).toBeUndefined();
+  });
+
+  it('gets no job without an image', () => {
+    expect(refusalOf(driver.submitOne())).toBe('workerUnfit');
+  });
+
+  it('moves a job with mounts to a class of its own, which a host still takes', () => {
+    const mounting = submit({}, { mounts: [{ source: '/a', target: '/b' }] });
+    submit();
+    expect([...driver.machine.readyClasses()]).toHaveLength(1);
+    expect([refusalOf(mounting), refusalOf(mounting)]).toEqual(['jobChanged', 'workerUnfit']);
+    expect([...driver.machine.readyClasses()]).toHaveLength(2);
+    driver.open(aWorker('w1', { labels: featureLabels(['containers']) }));
+    expect(refusalOf(mounting, 'w1')).toBeUndefined();
+  });
+});
