@@ -11,8 +11,8 @@ const MAX_KEPT = 1_024;
 
 /**
  * A cache of worker pools. A pool lists the workers that meet one set of job requirements. Jobs with the same
- * requirements normally share a pool, even across queues. However, a worker's access token can restrict the worker to
- * certain queues. Each queue listed in such a token gets separate pools.
+ * requirements normally share a pool, even across queues. However, a worker's access token or a launcher's pod template
+ * can be restricted to certain queues. Each queue listed in such a token or template gets separate pools.
  */
 export class WorkerPools {
   private readonly byNeeds = new Map<string, WorkerPool>();
@@ -21,7 +21,10 @@ export class WorkerPools {
 
   workersChanged(workers: readonly WorkerRecord[]): void {
     const named = new Set<string>();
-    for (const { token } of workers) if (token !== undefined) for (const queue of token.queues) named.add(queue);
+    for (const { token, launcher } of workers) {
+      if (token !== undefined) for (const queue of token.queues) named.add(queue);
+      if (launcher !== undefined) for (const queue of launcher.templates.flatMap((it) => it.queues)) named.add(queue);
+    }
     if ([...named].some((queue) => !this.namedQueues.has(queue))) this.byClass.clear();
     this.namedQueues = named;
   }
@@ -58,7 +61,7 @@ export class WorkerPools {
     { task, workerLabels, queue, resources, constraints }: ReadyClass,
     without: readonly string[],
   ): WorkerPool {
-    // A job's queue affects which workers qualify only if some worker's access token is restricted to that queue. For
+    // A job's queue affects which workers qualify only if an access token or a pod template names that queue. For
     // all other queues, use '' as the name, so that their jobs share one pool of workers.
     const needs = { task, workerLabels, resources, constraints, queue: this.namedQueues.has(queue) ? queue : '' };
     const key = needsKey(needs, without);
