@@ -86,7 +86,7 @@ describe('a configuration file', () => {
 
   it.each([
     ['adress: [127.0.0.1:7401]\n', /synod\.yaml:1: unknown key "adress".*address/],
-    ['output: [json\n', /synod\.yaml:\d+: this is no YAML or JSON/],
+    ['output: [json\n', /synod\.yaml:\d+: invalid YAML or JSON/],
     ['output: xml\n', /synod\.yaml:1: output must be one of table, json, yaml/],
   ])('%j is wrong usage, and names the line', async (text, message) => {
     writeFileSync(file, text);

@@ -20,7 +20,7 @@ export interface UsageFacts {
   readonly code: UsageErrorCode;
   /** The flag, variable or key that caused the error, as the user wrote it. */
   readonly option?: string;
-  /** If `option` names a file that is no text or no YAML: the line of the fault, from 1. */
+  /** If `option` names a file that isn't text or valid YAML: the line of the fault, from 1. */
   readonly line?: number;
   /** The closest valid name, if the user seems to have made a typo. */
   readonly suggestion?: string;

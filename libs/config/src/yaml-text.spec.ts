@@ -15,7 +15,7 @@ describe('readYaml', () => {
 
   it('decodes !!binary only when the caller enables it', () => {
     expect(readYaml('a: !!binary /wCA', 'x.yaml', ['binary'])[0]?.value).toEqual({ a: Buffer.from([0xff, 0, 0x80]) });
-    expect(() => valueOf('a: !!binary /wCA')).toThrow('x.yaml:1: this is no YAML or JSON');
+    expect(() => valueOf('a: !!binary /wCA')).toThrow('x.yaml:1: invalid YAML or JSON');
   });
 
   it('says in which line something stands', () => {
@@ -56,30 +56,34 @@ describe('readYaml', () => {
   });
 
   it.each([
-    ['exec: echo time: 12:30', 1, 'put the text in quotes'],
-    ['exec: ls\ncron: * * * * *', 2, 'put the text in quotes'],
-    ['cron: @daily', 1, 'put the text in quotes'],
-    ['exec: !important', 1, 'put the text in quotes'],
-    ['a: 1\nexec: *.sh', 2, 'put the text in quotes'],
-    ['\n// nightly\n[{"a": 1}]', 2, 'JSON has no comments'],
-    ['[{"a": 1}, // first\n{"a": 2}]', 1, 'JSON has no comments'],
+    ['exec: echo time: 12:30', 1, 'put the value in quotes'],
+    ['exec: ls\ncron: * * * * *', 2, 'put the value in quotes'],
+    ['cron: @daily', 1, 'put the value in quotes'],
+    ['exec: !important', 1, 'put the value in quotes'],
+    ['a: 1\nexec: *.sh', 2, 'put the value in quotes'],
+    ['\n// nightly\n[{"a": 1}]', 2, "JSON doesn't allow comments"],
+    ['[{"a": 1}, // first\n{"a": 2}]', 1, "JSON doesn't allow comments"],
     ['{"a": 1}\n{"a": 2}', 2, 'put them all in one list'],
     ['{"a": "http://x", b: [}', 1, 'a bracket is not closed'],
-    ['a:\n\tb: 1', 2, 'indent with blanks'],
-    ['a: 1\na: 2', 2, 'this key is there twice'],
-    ['1: a\n"1": b', 2, 'this key is there twice'],
-    ['Jobs of May\n- exec: ls', 1, 'neither a key nor an item'],
-    ['```yaml\na: 1\n```', 1, 'from Markdown: leave it out'],
-    ['a: 1\nb:\u00a02\nc: 3', 2, 'write a plain blank'],
+    ['a:\n\tb: 1', 2, 'use spaces'],
+    ['a: 1\na: 2', 2, 'this key appears twice'],
+    ['1: a\n"1": b', 2, 'this key appears twice'],
+    ['Jobs of May\n- exec: ls', 1, 'neither a key nor a list item'],
+    ['```yaml\na: 1\n```', 1, 'is a Markdown code fence'],
+    ['# nightly\n```yaml\na: 1\n```', 2, 'is a Markdown code fence'],
+    ['Save this file:\n\n~~~yaml\na: 1\n~~~', 3, 'is a Markdown code fence'],
+    ['a: 1\n```', 2, 'is a Markdown code fence'],
+    ['script: |\n  ```\nexec: a: b', 3, 'a colon followed by a space'],
+    ['a: 1\nb:\u00a02\nc: 3', 2, 'an ordinary space'],
     ['- [', 1, 'a bracket is not closed'],
   ])('%j is refused with line %i: %s', (text, line, advice) => {
     expect(() => readYaml(text, 'x.yaml')).toThrow(
-      new RegExp(`^x\\.yaml:${line}: this is no YAML or JSON: .*${advice}`),
+      new RegExp(`^x\\.yaml:${line}: invalid YAML or JSON: .*${advice}`),
     );
   });
 
   it('refuses aliases that grow without end', () => {
     const levels = Array.from({ length: 12 }, (_, at) => `a${at + 1}: &a${at + 1} [${`*a${at}, `.repeat(9)}]`);
-    expect(() => valueOf(['a0: &a0 x', ...levels].join('\n'))).toThrow('aliases stand for more than');
+    expect(() => valueOf(['a0: &a0 x', ...levels].join('\n'))).toThrow('aliases expand to more than');
   });
 });

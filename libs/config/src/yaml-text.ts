@@ -48,7 +48,7 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
   const refuse: Refuse = ({ offset, advice }) =>
     new UsageError(
       { code: 'configInvalid', option: name, line: lineOf(offset) },
-      `${name}:${lineOf(offset)}: this is no YAML or JSON: ${advice}`,
+      `${name}:${lineOf(offset)}: invalid YAML or JSON: ${advice}`,
     );
   const parsed = parseAllDocuments(text, {
     stringKeys: true,
@@ -105,8 +105,8 @@ class ValueReader {
     if (sized !== undefined && this.aliasedValues <= MAX_ALIASED) return sized;
     const advice =
       sized === undefined
-        ? `*${source} stands for nothing: name a value &${source} above it, or put the text in quotes`
-        : `its aliases stand for more than ${MAX_ALIASED} values`;
+        ? `*${source} refers to an anchor that doesn't exist: define &${source} above it, or put the value in quotes`
+        : `its aliases expand to more than ${MAX_ALIASED} values`;
     throw this.refuse({ offset: offsetOf(alias), advice });
   }
 
@@ -122,7 +122,7 @@ class ValueReader {
     for (const { key, value: node } of items) {
       const name = isScalar(key) ? String(key.value) : '';
       if (own.has(name)) {
-        throw this.refuse({ offset: offsetOf(key), advice: 'this key is there twice: leave one of the two out' });
+        throw this.refuse({ offset: offsetOf(key), advice: 'this key appears twice: remove one of them' });
       }
       const { value, size } = this.read(node);
       total += size;
@@ -137,7 +137,7 @@ class ValueReader {
     const sources: unknown[] = Array.isArray(value) ? value : [value];
     return sources.flatMap((source) => {
       if (isMapping(source)) return Object.entries(source);
-      throw this.refuse({ offset: offsetOf(node), advice: 'only mappings can be merged by <<' });
+      throw this.refuse({ offset: offsetOf(node), advice: '<< can merge only mappings' });
     });
   }
 }

@@ -45,7 +45,7 @@ function readUlimits(value: unknown, violations: Violations, prefix: string, fie
       violations.add(prefix, `${at}.name`, `must be one of ${ULIMIT_NAMES.join(', ')}, not ${shown(wire.name)}`);
       continue;
     }
-    if (byName.has(name)) violations.add(prefix, `${at}.name`, `is there twice: keep one ${name}`);
+    if (byName.has(name)) violations.add(prefix, `${at}.name`, `appears twice: keep one ${name}`);
     const soft = readLimit(wire.soft, prefix, `${at}.soft`, violations);
     const hard = readLimit(wire.hard, prefix, `${at}.hard`, violations);
     if (hard !== UNLIMITED && (soft === UNLIMITED || soft > hard)) {

@@ -81,7 +81,7 @@ function readHeaders(
   const seen = new Set<string>();
   return violations.map(prefix, field, value, HTTP_HEADERS_MAX, (name, text) => {
     const lower = name.toLowerCase();
-    if (seen.has(lower)) return 'is there twice: names of headers differ by more than case';
+    if (seen.has(lower)) return 'appears twice: header names are case-insensitive';
     seen.add(lower);
     const problem = headerNameProblem(name);
     if (problem !== undefined) return problem;

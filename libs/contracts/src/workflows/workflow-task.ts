@@ -199,7 +199,7 @@ function stepsInCondition(when: string, prefix: string, violations: Violations):
 function checkNames(steps: readonly Step[], prefix: string, violations: Violations): void {
   const names = new Set<string>();
   for (const [index, { name }] of steps.entries()) {
-    if (names.has(name)) violations.add(prefix, `steps[${index}].name`, `is there twice: rename one ${name}`);
+    if (names.has(name)) violations.add(prefix, `steps[${index}].name`, `appears twice: rename one ${name}`);
     names.add(name);
   }
   const known = listed([...names], ', ');

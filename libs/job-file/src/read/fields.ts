@@ -45,7 +45,7 @@ function shown(value: unknown): string {
 export function scalar(value: unknown, place: FilePlace): string {
   if (typeof value === 'string') return value;
   if (value instanceof Literal) return value.text;
-  throw malformed(place, value === null ? 'is empty: "" is an empty text' : 'needs a text, not a list or mapping');
+  throw malformed(place, value === null ? 'has no value: write "" for an empty string' : 'needs a string, not a list or mapping');
 }
 
 /** Reads a text or a `!!binary` value as bytes. */
@@ -54,7 +54,7 @@ export function bytesOf(value: unknown, place: FilePlace): Buffer {
 }
 
 export function textMap(value: unknown, place: FilePlace): Record<string, string> {
-  if (!isFields(value)) throw malformed(place, 'needs a mapping of texts');
+  if (!isFields(value)) throw malformed(place, 'needs a mapping of strings');
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, scalar(part, place.at(key))]));
 }
 

@@ -83,8 +83,8 @@ placementKey: 4000000000000000123
       { handler: { payload: bytes } },
     ]);
     expect(refusal('{handler: h, payload: {a: !!binary /wCA}}')).toContain('payload: a has bytes');
-    expect(refusal('exec: { command: a, env: !!binary /wCA }')).toContain('env needs a mapping of texts');
-    expect(refusal('exec: { command: !!binary /wCA }')).toContain('command needs a text');
+    expect(refusal('exec: { command: a, env: !!binary /wCA }')).toContain('env needs a mapping of strings');
+    expect(refusal('exec: { command: !!binary /wCA }')).toContain('command needs a string');
   });
 
   it('may repeat one job as often as a file may have jobs', () => {

@@ -17,7 +17,7 @@ export function bytesOrJson(value: unknown, place: FilePlace): Buffer {
 
 export function jsonText(value: unknown, place: FilePlace): string {
   if (value instanceof Literal) return literalText(value, place);
-  if (value instanceof Uint8Array) throw malformed(place, 'has bytes, which JSON can’t hold: write a text');
+  if (value instanceof Uint8Array) throw malformed(place, 'has bytes, which JSON can’t hold: write a string');
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map((part, index) => jsonText(part, place.at(index, ''))).join()}]`;
   const pairs = Object.entries(value).map(([key, part]) => `${JSON.stringify(key)}:${jsonText(part, place.at(key))}`);
@@ -33,5 +33,5 @@ function literalText({ text, value }: Literal, place: FilePlace): string {
   if (HEX_OR_OCTAL.test(text)) return BigInt(text).toString();
   const isClear = typeof value === 'boolean' || (Number.isFinite(value) && !/^(?:\+|[-]?0\d)/.test(text));
   if (isClear) return JSON.stringify(value);
-  throw malformed(place, `has the number ${text}: put it in quotes if it is a text`);
+  throw malformed(place, `has the number ${text}: put it in quotes if it is meant as a string`);
 }

@@ -32,7 +32,7 @@ function oneOrSeveral(value: unknown, place: FilePlace): readonly string[] {
   return items.map((item, index) => {
     const at = item === value ? place : place.at(index, '');
     if (isFields(item))
-      throw malformed(at, 'needs a text: write no blank behind the colon, as in mailto:ops@example.org');
+      throw malformed(at, 'needs a string: remove the space after the colon, as in mailto:ops@example.org');
     return scalar(item, at);
   });
 }

@@ -102,6 +102,6 @@ function needs(option: string, what: string): UsageError {
 
 /** An empty name, as from an unset variable, would otherwise mean "no set". The cluster checks the characters. */
 function setName(text: string): string {
-  if (!/^\S+$/.test(text)) throw needs('--set', 'a name without blanks, such as production');
+  if (!/^\S+$/.test(text)) throw needs('--set', 'a name without spaces, such as production');
   return text;
 }

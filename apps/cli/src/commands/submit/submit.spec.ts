@@ -143,7 +143,7 @@ describe('submit', () => {
   });
 
   it.each<[string, string]>([
-    ['- [', 'is no YAML or JSON'],
+    ['- [', 'invalid YAML or JSON'],
     ['[]', 'holds no job, no schedule and no queue'],
     ['- {queue: x}', 'job 1 needs one of the keys exec, script, http and handler'],
     ['- {exec: ls}\n- {exec: ls, http: "http://h/"}', ':2: job 2 has exec and http, which exclude each other'],
