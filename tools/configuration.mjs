@@ -1,14 +1,15 @@
 // node tools/configuration.mjs: generates docs/reference/configuration.md from the programs' options,
-// docs/reference/cli.md from the CLI's commands, docs/reference/limits.md from the constants that tools/limits names,
-// and docs/reference/job-file.schema.json, which `synod schema` prints.
+// docs/reference/cli.md from the CLI's commands, docs/reference/limits.md and defaults.md from the constants that
+// tools/limits names, and docs/reference/job-file.schema.json, which `synod schema` prints.
 //   --check   write nothing, and exit with status 1 if a page is out of date
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { cliPage } from './lib/cli-page.mjs';
 import { formatted } from './lib/formatted.mjs';
 import { loadSource } from './lib/load-source.mjs';
+import { fileOfOption } from './lib/option-files.mjs';
 import { ROOT } from './lib/workspace.mjs';
-import { limitsPage } from './limits/page.mjs';
+import { defaultsPage, limitsPage } from './limits/page.mjs';
 
 /**
  * The source of a module that exports each program's option definitions. For the CLI it exports only the global
@@ -36,6 +37,7 @@ const cli = {
 await put('docs/reference/configuration.md', page([coordinator, workerAgent, launcher, registry, cli]));
 await put('docs/reference/cli.md', await cliPage(commands));
 await put('docs/reference/limits.md', await limitsPage());
+await put('docs/reference/defaults.md', await defaultsPage());
 await put('docs/reference/job-file.schema.json', JSON.stringify(JOB_FILE_SCHEMA, null, 2));
 
 async function put(name, content) {
@@ -62,7 +64,7 @@ ${programs.map(section).join('\n')}`;
 
 function section({ name, summary, list }) {
   const groups = groupBy(list());
-  const tables = [...groups].map(([group, options]) => `### ${name}: ${group}\n\n${table(options)}`);
+  const tables = [...groups].map(([group, options]) => `### ${name}: ${group}\n\n${table(name, options)}`);
   return `## ${name}\n\n${summary}\n\n${tables.join('\n')}`;
 }
 
@@ -73,16 +75,18 @@ function groupBy(options) {
   return groups;
 }
 
-function table(options) {
+function table(program, options) {
   const rows = options.map(({ name, valueName, variable, summary, unit, defaultText, range }) => {
     const flag = valueName === '' ? `--${name}` : `--${name} <${valueName}>`;
-    return [`\`${flag}\``, `\`${variable}\``, defaultOf(defaultText, valueName, unit), range, summary]
+    const file = fileOfOption(program, summary);
+    const link = `[${basename(file)}](../../${file})`;
+    return [`\`${flag}\``, `\`${variable}\``, defaultOf(defaultText, valueName, unit), range, summary, link]
       .map((cell) => cell.replaceAll('|', '\\|'))
       .join(' | ');
   });
   return [
-    '| flag | variable | default | range | |',
-    '|---|---|---|---|---|',
+    '| flag | variable | default | range | | defined in |',
+    '|---|---|---|---|---|---|',
     ...rows.map((row) => `| ${row} |`),
     '',
   ].join('\n');

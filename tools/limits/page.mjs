@@ -1,11 +1,12 @@
-// Builds docs/reference/limits.md. A section has a title and rows. A row is a description, followed by the figures and
-// texts that make up its limit.
+// Builds docs/reference/limits.md and defaults.md. A section has a title and rows. A row is a description, followed by the figures and
+// texts that make up its value.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadSource } from '../lib/load-source.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 import { CLUSTER } from './cluster.mjs';
 import { COMMANDS } from './commands.mjs';
+import { DEFAULTS } from './defaults.mjs';
 import { JOBS } from './jobs.mjs';
 import { PYTHON } from './python.mjs';
 import { SCHEDULES } from './schedules.mjs';
@@ -15,25 +16,51 @@ import { WORKFLOWS } from './workflows.mjs';
 
 const SECTIONS = [...JOBS, ...SCHEDULES, ...WORKFLOWS, ...COMMANDS, ...WORKERS, ...PYTHON, ...STORAGE, ...CLUSTER];
 
+const HEADER = '<!-- Written by `node tools/configuration.mjs` from tools/limits and the constants that it names. -->';
+
 export async function limitsPage() {
-  const figures = SECTIONS.flatMap(({ rows }) => rows.flat()).filter((part) => typeof part !== 'string');
-  const values = new Map([
-    ...(await typeScriptValues(figures.filter((figure) => !isPython(figure)))),
-    ...figures.filter(isPython).map((figure) => [figure, pythonValue(figure)]),
-  ]);
-  const textOf = (part) => (typeof part === 'string' ? part : part.format(values.get(part)));
-  const sections = SECTIONS.map(({ title, rows }) => {
-    const lines = rows.map(([what, ...limit]) => `| ${what} | ${limit.map(textOf).join('')} |`);
-    return `## ${title}\n\n| What | Limit |\n|---|---|\n${lines.join('\n')}\n`;
-  });
-  return `<!-- Written by \`node tools/configuration.mjs\` from tools/limits and the constants that it names. -->
+  return `${HEADER}
 
 # Limits
 
 These figures come from the constants in the source. A request beyond a limit is refused with its cause, unless the row says otherwise.
-[Configuration](configuration.md) has the limits that you can change.
+[Configuration](configuration.md) has the limits that you can change, and [Defaults](defaults.md) the values that apply if you give none.
 
-${sections.join('\n')}`;
+${await tables(SECTIONS, 'Limit')}`;
+}
+
+export async function defaultsPage() {
+  return `${HEADER}
+
+# Defaults
+
+These values apply if a job, a schedule or a library's option leaves them out. [Configuration](configuration.md) has the defaults of the programs' flags.
+
+${await tables(DEFAULTS, 'Default')}`;
+}
+
+async function tables(sections, heading) {
+  const figures = sections.flatMap(({ rows }) => rows.flat()).filter(isFigure);
+  const values = new Map([
+    ...(await typeScriptValues(figures.filter((figure) => !isPython(figure)))),
+    ...figures.filter(isPython).map((figure) => [figure, pythonValue(figure)]),
+  ]);
+  const textOf = (part) => (isFigure(part) ? part.format(values.get(part)) : part);
+  const table = ({ title, rows }) => {
+    const lines = rows.map(([what, ...parts]) => `| ${what} | ${parts.map(textOf).join('')} | ${definitionsOf(parts)} |`);
+    return `## ${title}\n\n| What | ${heading} | Defined in |\n|---|---|---|\n${lines.join('\n')}\n`;
+  };
+  return sections.map(table).join('\n');
+}
+
+/** Links each constant of a row to its file. */
+function definitionsOf(parts) {
+  const links = parts.filter(isFigure).map(({ file, name }) => `[\`${name}\`](../../${file})`);
+  return [...new Set(links)].join(', ');
+}
+
+function isFigure(part) {
+  return typeof part !== 'string';
 }
 
 function isPython({ file }) {
