@@ -16,9 +16,9 @@ const RULES: readonly SsoRule[] = [
 /** The commands of single sign-on. Their RPC handlers call providers, and are left out. */
 export const SSO_ACTIONS: ActionTypes = {
   setSso: commandAction(0.2, ({ dice }) => {
-    const unset = { clientSecret: '', scopes: [], ca: '', jwksUri: '', jwks: '', inCluster: false };
+    const settings = { clientSecret: '', scopes: ['email'], ca: '', jwksUri: '', jwks: '', inCluster: false };
     const rules = dice.subset(RULES);
-    const provider = { name: 'company', issuer: ISSUER, audience: 'synod', rules, ...unset };
+    const provider = { name: 'company', issuer: ISSUER, audience: 'synod', rules, ...settings };
     return { type: 'setSso', providers: rules.length === 0 ? [] : [provider] };
   }),
 
