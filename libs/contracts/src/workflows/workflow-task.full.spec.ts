@@ -19,7 +19,7 @@ it.each<[string, WireJobSpecInput]>([
   ['s0 needs s0', flow({ forEach: 's0.files' })],
   ['"constructor", which is no step', flow(after('constructor'))],
   ['"s9", which is no step', flow({ when: 's9.rows > 0' })],
-  ['is there twice', flow({}, { name: 's0' })],
+  ['appears twice', flow({}, { name: 's0' })],
   ['steps[0].name', flow({ name: 'a.b' })],
   ['succeeded, ran, failed, finished or watched', flow({}, { needs: { s0: 'done' } })],
   ['write "and"', flow({}, { when: 's0 == 1 && s0 == 2' })],
