@@ -11,6 +11,7 @@ import { bundlerHazardsIn } from './lib/bundler-hazards.mjs';
 import { keepOnlyClassNames } from './lib/class-names.mjs';
 import { licencesOf } from './lib/licences.mjs';
 import { longWithoutUmd } from './lib/long-without-umd.mjs';
+import { packedReadme } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const source = join(ROOT, 'libs/client');
@@ -32,7 +33,7 @@ try {
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
-  copyFileSync(join(source, 'README.md'), join(target, 'README.md'));
+  writeFileSync(join(target, 'README.md'), packedReadme(readFileSync(join(source, 'README.md'), 'utf8'), 'libs/client'));
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
   if (process.argv.includes('--unpacked')) moveTo(join(ROOT, 'dist/client'));
   else pack();

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fail } from './lib/ensure.mjs';
-import { PROGRAMS } from './lib/packing.mjs';
+import { debianVersion, PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const HOME = '/usr/lib/synod';
@@ -45,7 +45,7 @@ function layFiles() {
 
 function layControl() {
   const values = {
-    VERSION: version,
+    VERSION: debianVersion(version),
     ARCHITECTURE: architecture,
     SIZE: Number.parseInt(command('du', '-sk', tree), 10),
   };

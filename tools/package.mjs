@@ -16,7 +16,7 @@ import {
 import { join, relative } from 'node:path';
 import { CODE_CACHE_SUFFIX } from './lib/bundle-code-cache.mjs';
 import { joinLicences, LICENCES_FILE } from './lib/licences.mjs';
-import { PROGRAMS } from './lib/packing.mjs';
+import { packedReadme, PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const [app] = process.argv.slice(2);
@@ -69,7 +69,7 @@ function layCommandLine() {
   writeFileSync(join(target, LICENCES_FILE), joinLicences(licences));
   writeFileSync(join(target, 'main.cjs'), "#!/usr/bin/env node\nrequire('./apps/cli/main.cjs');\n");
   chmodSync(join(target, 'main.cjs'), 0o755);
-  copyFileSync(join(ROOT, 'apps/cli/README.md'), join(target, 'README.md'));
+  writeFileSync(join(target, 'README.md'), packedReadme(readFileSync(join(ROOT, 'apps/cli/README.md'), 'utf8'), 'apps/cli'));
   writeFileSync(
     join(target, 'synod.schema.json'),
     execFileSync(process.execPath, [join(built('cli'), 'main.cjs'), 'schema']),

@@ -42,6 +42,16 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - name: Install Consul, because the Debian release that has it is out of support
+        run: |
+          curl --fail --silent --show-error --location --output /tmp/consul.zip \
+            "https://releases.hashicorp.com/consul/$CONSUL_VERSION/consul_${CONSUL_VERSION}_linux_amd64.zip"
+          python3 -m zipfile --extract /tmp/consul.zip /opt/consul
+          chmod +x /opt/consul/consul
+          echo CONSUL_BIN=/opt/consul/consul >> "$GITHUB_ENV"
+        env:
+          # The only version that the tests are known to pass with.
+          CONSUL_VERSION: 1.8.7
       - name: Install Java and Maven for the generated clients
         if: inputs.release-tier
         run: apt-get install --yes --no-install-recommends default-jdk-headless maven

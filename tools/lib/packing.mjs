@@ -1,5 +1,6 @@
 // Code shared by the packaging scripts. It may import only Node built-ins.
 import { realpathSync } from 'node:fs';
+import { posix } from 'node:path';
 import { ROOT } from './workspace.mjs';
 
 /** The apps that users install. */
@@ -23,4 +24,20 @@ export function isPacked(env) {
  */
 export function mustBuild(env) {
   return env.npm_lifecycle_event === 'prepack' ? !isPacked(env) : isPacked(env);
+}
+
+/** Debian takes `1.0.0-rc.1` for a later revision of 1.0.0. Only after a tilde does the rest sort before the release. */
+export function debianVersion(version) {
+  return version.replace('-', '~');
+}
+
+/**
+ * Returns a README as a package has it. A package lacks the repository's other files, and the repository has no public
+ * address. So each relative link becomes its text, followed by the path of its file in the source.
+ */
+export function packedReadme(text, folder) {
+  return text.replaceAll(/\[([^\]]+)\]\((?!#|\w+:)([^)#]+)[^)]*\)/g, (_link, label, target) => {
+    const path = posix.join(folder, target);
+    return label.includes(path) ? label : `${label} (\`${path}\` in the source)`;
+  });
 }

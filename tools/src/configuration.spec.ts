@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 
-describe('configuration.md, cli.md, limits.md and job-file.schema.json in docs/reference', () => {
+describe('configuration.md, cli.md, limits.md, defaults.md and job-file.schema.json in docs/reference', () => {
   it('are what `node tools/configuration.mjs` makes of options, commands, constants and job files today', () => {
     const { status, stderr } = spawnSync(process.execPath, [join(__dirname, '../configuration.mjs'), '--check'], {
       encoding: 'utf8',
