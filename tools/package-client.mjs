@@ -33,7 +33,10 @@ try {
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
-  writeFileSync(join(target, 'README.md'), packedReadme(readFileSync(join(source, 'README.md'), 'utf8'), 'libs/client'));
+  writeFileSync(
+    join(target, 'README.md'),
+    packedReadme(readFileSync(join(source, 'README.md'), 'utf8'), 'libs/client'),
+  );
   copyFileSync(join(ROOT, 'LICENSE'), join(target, 'LICENSE'));
   if (process.argv.includes('--unpacked')) moveTo(join(ROOT, 'dist/client'));
   else pack();

@@ -69,7 +69,10 @@ function layCommandLine() {
   writeFileSync(join(target, LICENCES_FILE), joinLicences(licences));
   writeFileSync(join(target, 'main.cjs'), "#!/usr/bin/env node\nrequire('./apps/cli/main.cjs');\n");
   chmodSync(join(target, 'main.cjs'), 0o755);
-  writeFileSync(join(target, 'README.md'), packedReadme(readFileSync(join(ROOT, 'apps/cli/README.md'), 'utf8'), 'apps/cli'));
+  writeFileSync(
+    join(target, 'README.md'),
+    packedReadme(readFileSync(join(ROOT, 'apps/cli/README.md'), 'utf8'), 'apps/cli'),
+  );
   writeFileSync(
     join(target, 'synod.schema.json'),
     execFileSync(process.execPath, [join(built('cli'), 'main.cjs'), 'schema']),

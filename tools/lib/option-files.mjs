@@ -32,7 +32,10 @@ function sourcesIn(folder) {
   if (!sources.has(folder)) {
     const paths = filesUnder(join(ROOT, folder), (path) => path.endsWith('.ts') && !path.includes('.spec')).sort();
     const files = paths.map((path) => ({ path: relative(ROOT, path), text: readFileSync(path, 'utf8') }));
-    sources.set(folder, files.filter(({ text }) => text.includes('summary:')));
+    sources.set(
+      folder,
+      files.filter(({ text }) => text.includes('summary:')),
+    );
   }
   return sources.get(folder);
 }

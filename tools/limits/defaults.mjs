@@ -16,8 +16,15 @@ export const DEFAULTS = [
       ['Timeout of an HTTP request', duration(WIRE, 'REQUEST_TIMEOUT_DEFAULT_MS')],
       ['Time between two checks of a job that polls', duration(WIRE, 'POLL_EVERY_DEFAULT_MS')],
       ['Timeout of a job that polls', duration(WIRE, 'POLL_TIMEOUT_DEFAULT_MS')],
-      ['Load factor of `boundedHash`', count('libs/scheduling/src/policies/bounded-hash.ts', 'DEFAULT_LOAD_FACTOR_PERCENT'), ' %'],
-      ['Workers that `powerOfChoices` compares', count('libs/scheduling/src/policies/power-of-choices.ts', 'DEFAULT_CHOICES')],
+      [
+        'Load factor of `boundedHash`',
+        count('libs/scheduling/src/policies/bounded-hash.ts', 'DEFAULT_LOAD_FACTOR_PERCENT'),
+        ' %',
+      ],
+      [
+        'Workers that `powerOfChoices` compares',
+        count('libs/scheduling/src/policies/power-of-choices.ts', 'DEFAULT_CHOICES'),
+      ],
     ],
   },
   {
@@ -29,7 +36,10 @@ export const DEFAULTS = [
       ['`ttl` of a session of single sign-on', duration(WIRE, 'SESSION_TTL_DEFAULT_MS')],
       ['Lifetime of a join token', duration('apps/coordinator/src/features/join/invite.ts', 'DEFAULT_TTL_MS')],
       ['Deadline of an HTTP call', duration('apps/coordinator/src/api/http/http-call.ts', 'DEFAULT_TIMEOUT_MS')],
-      ["Time between two of a worker's heartbeats", duration('apps/coordinator/src/features/workers/heartbeat-pace.ts', 'HEARTBEAT_INTERVAL_MS')],
+      [
+        "Time between two of a worker's heartbeats",
+        duration('apps/coordinator/src/features/workers/heartbeat-pace.ts', 'HEARTBEAT_INTERVAL_MS'),
+      ],
     ],
   },
   {
@@ -38,7 +48,10 @@ export const DEFAULTS = [
       ["Deadline of a client's call", duration(`${CLIENT}/client.ts`, 'DEFAULT_DEADLINE_MS')],
       ['`capacity` of a worker', count(`${CLIENT}/worker/worker.ts`, 'DEFAULT_CAPACITY')],
       ['`maxBlockedMs` of a worker', duration(`${CLIENT}/worker/worker.ts`, 'DEFAULT_MAX_BLOCKED_MS')],
-      ["First wait of a durable step's retry policy", duration(`${CLIENT}/worker/durable/step-policy.ts`, 'DEFAULT_INITIAL_MS')],
+      [
+        "First wait of a durable step's retry policy",
+        duration(`${CLIENT}/worker/durable/step-policy.ts`, 'DEFAULT_INITIAL_MS'),
+      ],
     ],
   },
 ];

@@ -47,7 +47,9 @@ async function tables(sections, heading) {
   ]);
   const textOf = (part) => (isFigure(part) ? part.format(values.get(part)) : part);
   const table = ({ title, rows }) => {
-    const lines = rows.map(([what, ...parts]) => `| ${what} | ${parts.map(textOf).join('')} | ${definitionsOf(parts)} |`);
+    const lines = rows.map(
+      ([what, ...parts]) => `| ${what} | ${parts.map(textOf).join('')} | ${definitionsOf(parts)} |`,
+    );
     return `## ${title}\n\n| What | ${heading} | Defined in |\n|---|---|---|\n${lines.join('\n')}\n`;
   };
   return sections.map(table).join('\n');

@@ -16,7 +16,7 @@ describe('decodeText', () => {
 
   it.each([
     ['Latin-1', Buffer.from('one\ntwo é\nthree', 'latin1'), 'x:2 is not UTF-8'],
-    ['UTF-16 without a mark', Buffer.from('one\ntwo', 'utf16le'), 'x:1 has a NUL'],
+    ['UTF-16 without a mark', Buffer.from('one\ntwo', 'utf16le'), 'x:1 contains a NUL'],
     ['half of UTF-16', utf16('one').subarray(0, 5), 'x:1 begins as UTF-16'],
     ['half a letter at the end', Buffer.from('one\né').subarray(0, 5), 'x:2 is not UTF-8'],
   ])('refuses %s, with its line', (_, bytes, message) => {

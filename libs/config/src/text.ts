@@ -30,7 +30,11 @@ function decodeUtf16(bytes: Uint8Array, isLittle: boolean, name: string): string
 function withLines(text: string, name: string): string {
   const at = text.indexOf('\0');
   if (at !== -1)
-    throw notText(name, text.slice(0, at).split('\n').length, "contains a NUL byte, so it isn't a text file: save it as UTF-8");
+    throw notText(
+      name,
+      text.slice(0, at).split('\n').length,
+      "contains a NUL byte, so it isn't a text file: save it as UTF-8",
+    );
   return text.includes('\r') ? text.replaceAll(/\r\n?/g, '\n') : text;
 }
 

@@ -56,5 +56,8 @@ function fenceIn(text: string): YamlFault | undefined {
   const documentIndent = /^([ \t]*)[^\s#]/m.exec(text)?.[1]?.length ?? 0;
   const fence = [...text.matchAll(FENCE)].find(([, indent = '']) => indent.length <= documentIndent);
   if (fence === undefined) return undefined;
-  return { offset: fence.index, advice: `${fence[2]} is a Markdown code fence: keep only the lines inside the code block` };
+  return {
+    offset: fence.index,
+    advice: `${fence[2]} is a Markdown code fence: keep only the lines inside the code block`,
+  };
 }

@@ -77,9 +77,7 @@ describe('readYaml', () => {
     ['a: 1\nb:\u00a02\nc: 3', 2, 'an ordinary space'],
     ['- [', 1, 'a bracket is not closed'],
   ])('%j is refused with line %i: %s', (text, line, advice) => {
-    expect(() => readYaml(text, 'x.yaml')).toThrow(
-      new RegExp(`^x\\.yaml:${line}: invalid YAML or JSON: .*${advice}`),
-    );
+    expect(() => readYaml(text, 'x.yaml')).toThrow(new RegExp(`^x\\.yaml:${line}: invalid YAML or JSON: .*${advice}`));
   });
 
   it('refuses aliases that grow without end', () => {

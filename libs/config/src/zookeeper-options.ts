@@ -65,7 +65,10 @@ export function zookeeperSettings({ zookeeper, zookeeperAuth }: ZooKeeperValues)
 function serverAt(text: string): HostAndPort {
   const server = readHostAndPort(text, DEFAULT_PORT);
   if (server !== undefined) return server;
-  throw refused('--zookeeper', `--zookeeper: "${text}" is not of the form host:port, such as 10.0.0.1:${String(DEFAULT_PORT)}`);
+  throw refused(
+    '--zookeeper',
+    `--zookeeper: "${text}" is not of the form host:port, such as 10.0.0.1:${String(DEFAULT_PORT)}`,
+  );
 }
 
 function refused(name: string, message: string): UsageError {

@@ -45,7 +45,10 @@ function shown(value: unknown): string {
 export function scalar(value: unknown, place: FilePlace): string {
   if (typeof value === 'string') return value;
   if (value instanceof Literal) return value.text;
-  throw malformed(place, value === null ? 'has no value: write "" for an empty string' : 'needs a string, not a list or mapping');
+  throw malformed(
+    place,
+    value === null ? 'has no value: write "" for an empty string' : 'needs a string, not a list or mapping',
+  );
 }
 
 /** Reads a text or a `!!binary` value as bytes. */
