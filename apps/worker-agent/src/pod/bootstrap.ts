@@ -92,7 +92,8 @@ function assemble(settings: PodSettings, log: Logger): { readonly pod: PodSessio
       timers,
       heartbeats: heartbeatsOf(worker, agent, coordinators, { security, log, session: () => session }),
       logs: logPusher(agent, security, directory, log),
-      longAttempts: new LongAttempts(directory, clock),
+      // A memory kill takes the runtime too, so the output is copied from the start.
+      longAttempts: new LongAttempts(directory, clock, 0),
       features: () => FEATURES,
       exit: (status) => process.exit(status),
     },

@@ -1,4 +1,5 @@
 import type { JobsState } from '../model/jobs-state.js';
+import { lossBackOffMs } from '../model/records/jobs/job-times.js';
 import { awaitsPod } from '../model/records/workers/pod.js';
 import type { AttemptPod, PodLauncher } from '../model/records/workers/pod.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';
@@ -7,14 +8,15 @@ import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 
 /**
  * Returns the pod of a job's next attempt. If the last attempt was taken back from a launcher, its deadline and its
- * reason stay. Otherwise a pod that is deleted again and again would keep its job waiting forever.
+ * reason stay. Otherwise a pod that is deleted again and again would keep its job waiting forever. The time for which
+ * the job has since waited for a launcher doesn't count.
  */
 export function nextPod(job: JobEntry, { startTimeoutMs }: PodLauncher, nowMs: number): AttemptPod {
   const last = job.attempts.at(-1);
   const wasTakenBack = last?.end?.errorType === 'undelivered' && last.assignedAtMs >= (job.retriedAtMs ?? 0);
-  if (wasTakenBack && last.pod !== undefined)
-    return { name: '', startByMs: last.pod.startByMs, status: last.pod.status };
-  return { name: '', startByMs: nowMs + startTimeoutMs, status: '' };
+  if (!wasTakenBack || last.pod === undefined) return { name: '', startByMs: nowMs + startTimeoutMs, status: '' };
+  const readyAtMs = (last.finishedAtMs ?? nowMs) + lossBackOffMs(last.attempt + 1);
+  return { name: '', startByMs: last.pod.startByMs + Math.max(0, nowMs - readyAtMs), status: last.pod.status };
 }
 
 /** Whether the attempt certainly hasn't started, because no pod has claimed it. */

@@ -1,4 +1,5 @@
 import { RequestRefusedError } from '@synod/contracts';
+import { awaitsPod } from '@synod/jobs';
 import type { JobLogsQuery } from '@synod/contracts';
 import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
@@ -97,6 +98,8 @@ export class JobLogs {
     { relayed, whole }: Pick<JobLogsRequest, 'relayed' | 'whole'>,
     signal: AbortSignal,
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
+    // A launcher has no output. The attempt moves to its pod before it starts.
+    if (awaitsPod(attempt)) return tail.follow && attempt.end === undefined ? 'broken' : 'complete';
     // The archive may have more than the worker, which keeps only the end of a long output.
     const isArchived = attempt.end !== undefined && this.modules.archive?.hasWhole(tail) === true;
     if (isArchived && (yield* this.readArchive(attempt, tail, position))) return 'complete';

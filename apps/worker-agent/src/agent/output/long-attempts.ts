@@ -17,11 +17,12 @@ export class LongAttempts {
   constructor(
     readonly directory: DataDirectory,
     readonly clock: Clock,
+    readonly longMs = LONG_ATTEMPT_MS,
   ) {}
 
   withOutput(running: readonly AttemptProcess[]): AttemptProcess[] {
     const nowMs = this.clock.wallMs();
-    const long = running.filter(({ startedAtMs }) => nowMs - startedAtMs >= LONG_ATTEMPT_MS);
+    const long = running.filter(({ startedAtMs }) => nowMs - startedAtMs >= this.longMs);
     this.#checks = new Map(long.map(({ key }) => [key, this.#nextCheckMs(key, nowMs)]));
     return long.filter(({ key }) => this.#checks.get(key) === Infinity);
   }

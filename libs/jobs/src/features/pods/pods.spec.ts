@@ -89,12 +89,22 @@ describe('an attempt of a launcher', () => {
     launch(jobId);
     close('k1', 1);
     expect(driver.machine.worker('pod-1')).toBeUndefined();
-    pass(30_000);
     openLauncher();
+    pass((driver.job(jobId).waitsUntilMs ?? 0) - driver.nowMs);
     launch(jobId, 'pod-2');
     const { lostAttempts, attempts } = driver.job(jobId);
     expect(lostAttempts).toBe(0);
-    expect(attempts[1]?.pod?.startByMs).toBe(attempts[0]?.pod?.startByMs);
+    expect((attempts[1]?.pod?.startByMs ?? 0) - (attempts[0]?.pod?.startByMs ?? 0)).toBeLessThan(100);
+  });
+
+  it('does not miss its deadline because no launcher was up', () => {
+    const jobId = submit();
+    launch(jobId);
+    close('k1', 1);
+    pass(10 * START_TIMEOUT_MS);
+    openLauncher();
+    launch(jobId, 'pod-2');
+    expect(claim('pod-2')).toEqual(CLAIMED);
   });
 
   it('is lost with its pod once it is claimed, and the pod leaves no row', () => {

@@ -100,11 +100,12 @@ export class LogCollector implements OutputCopier {
       if (event.type === 'jobFinished') {
         if (event.scheduleId !== undefined && event.jobId === short?.jobId) this.consider(short, findJob(event.jobId));
       } else if (event.type === 'attemptFinished') {
-        if (event.end.outcome === 'lost') this.attemptLost(event);
+        const isInPod = view.worker(event.workerId)?.pod !== undefined;
+        // A pod that was killed reports no output, but may have sent some.
+        if (event.end.outcome === 'lost' || (isInPod && !hasOutput(event.end))) this.attemptLost(event);
         if (!hasOutput(event.end)) continue;
         const isScheduledStep = event.part?.scheduleId !== undefined && event.part.step !== undefined;
-        const isWanted =
-          archive.settings.copiesAll || isScheduledStep || view.worker(event.workerId)?.pod !== undefined;
+        const isWanted = archive.settings.copiesAll || isScheduledStep || isInPod;
         if (isWanted || exceedsRecord(event.end) || this.hasBegun(event)) {
           this.consider(event, findJob(event.jobId));
         } else {
