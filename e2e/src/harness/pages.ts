@@ -20,6 +20,8 @@ export const FOLLOWED = {
     'docs/using/queues.md',
     'docs/using/scripts.md',
     'docs/using/unique-jobs.md',
+    'docs/using/handler-retries.md',
+    'docs/using/clients.md',
     'docs/using/durable-steps.md',
     'docs/using/messages.md',
     'docs/using/large-values.md',

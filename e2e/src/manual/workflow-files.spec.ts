@@ -112,7 +112,7 @@ it('the manual can be followed', async () => {
   const run = new SnippetRun({ directory: cluster.directory, env, prelude });
   expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][0])).toBe(2);
   expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][1])).toBe(4);
-  expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][2])).toBe(1);
+  expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][2])).toBe(2);
   expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][3])).toBe(1);
 });
 
