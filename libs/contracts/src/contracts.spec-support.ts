@@ -250,7 +250,10 @@ const describedWorker = {
 };
 export const anyWorker: fc.Arbitrary<WorkerDescription> = fc.oneof(
   plainRecord<Omit<WorkerDescription, 'runsHttp'>>(describedWorker),
-  plainRecord<Required<Omit<WorkerDescription, 'token' | 'keep'>>>({ ...describedWorker, runsHttp: fc.constant(true) }),
+  plainRecord<Required<Omit<WorkerDescription, 'token' | 'keep' | 'launcher'>>>({
+    ...describedWorker,
+    runsHttp: fc.constant(true),
+  }),
 );
 
 export const anyNode: fc.Arbitrary<NodeRecord> = plainRecord({

@@ -136,11 +136,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     title: 'a token bucket counts as full a fraction of a millisecond early',
     quietBecause: 'rates divide seconds evenly',
     edits: [
-      edit(
-        jobs('model/tables/queues/token-bucket.ts'),
-        'Math.ceil((rate.burst * rate.perMs',
-        'Math.floor((rate.burst * rate.perMs',
-      ),
+      edit(jobs('model/tables/queues/token-bucket.ts'), 'Math.ceil(units / tokens)', 'Math.floor(units / tokens)'),
     ],
     ...LIMITS,
   }),

@@ -226,9 +226,11 @@ function attemptText(job: Job, attempt: Attempt, paint: Paint): string {
   return `attempt ${attempt.attempt}: ${paintState(paint, state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${podText(attempt)}${message}\n`;
 }
 
-function podText({ pod }: Attempt): string {
+function podText({ pod, workerId, finishedAtMs }: Attempt): string {
   if (pod === undefined || pod.name === '') return '';
-  return `\n  pod ${pod.name}${pod.status === '' ? '' : `: ${pod.status}`}`;
+  const isAwaited = workerId !== pod.name && finishedAtMs === undefined;
+  const deadline = isAwaited ? ` (must start by ${localTime(pod.startByMs)})` : '';
+  return `\n  pod ${pod.name}${deadline}${pod.status === '' ? '' : `: ${pod.status}`}`;
 }
 
 function exitText(exitCode: number | undefined): string {

@@ -6,12 +6,13 @@ import type { PendingReason } from './pending-reason.js';
 export function podReason({ attempts }: JobRecord): PendingReason | undefined {
   const attempt = attempts.at(-1);
   if (attempt?.pod === undefined || attempt.end !== undefined || !awaitsPod(attempt)) return undefined;
-  const { name, status, startByMs } = attempt.pod;
+  const { name, status } = attempt.pod;
   const waiting = name === '' ? `${attempt.workerId} is about to create its pod` : `its pod ${name} has not started`;
   return {
     code: 'pod',
-    message: `${waiting}${status === '' ? '' : `: ${status}`}; the attempt fails at ${new Date(startByMs).toISOString()}`,
-    remedy: `wait for Kubernetes, or look at the pod with kubectl describe pod ${name}`.trimEnd(),
+    message: `${waiting}${status === '' ? '' : `: ${status}`}`,
+    remedy:
+      name === '' ? 'wait for the launcher' : `wait until its start timeout, or run: kubectl describe pod ${name}`,
     untilMs: undefined,
   };
 }
