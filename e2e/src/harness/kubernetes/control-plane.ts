@@ -20,6 +20,7 @@ export class ControlPlane {
   readonly directory = createWorkDirectory('synod-kubernetes-');
   private readonly token = randomUUID();
   private readonly children: ChildProcess[] = [];
+  private apiServer: ChildProcess | undefined;
 
   private constructor(
     private readonly programs: string,
@@ -106,6 +107,16 @@ export class ControlPlane {
     });
   }
 
+  /** Kills the API server, starts it again, and waits until it answers. */
+  async restartApiServer(): Promise<void> {
+    const { apiServer } = this;
+    if (apiServer === undefined) throw new Error('the API server has not been started');
+    apiServer.kill('SIGKILL');
+    await once(apiServer, 'exit');
+    this.apiServer = this.launch('kube-apiserver', apiServer.spawnargs.slice(1));
+    await until('the API server', () => this.call('GET', '/api/v1/namespaces/default'));
+  }
+
   async stop(): Promise<void> {
     const running = this.children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
     for (const child of running) child.kill('SIGKILL');
@@ -130,7 +141,7 @@ export class ControlPlane {
       'current-context': 'test',
     };
     write('kubeconfig', JSON.stringify(kubeconfig));
-    this.launch('kube-apiserver', [
+    this.apiServer = this.launch('kube-apiserver', [
       `--etcd-servers=${etcd}`,
       '--bind-address=127.0.0.1',
       '--advertise-address=127.0.0.1',
@@ -147,11 +158,12 @@ export class ControlPlane {
     ]);
   }
 
-  private launch(program: string, args: readonly string[]): void {
+  private launch(program: string, args: readonly string[]): ChildProcess {
     const log = openSync(join(this.directory, `${program}.log`), 'a');
     const child = spawn(join(this.programs, program), args, { stdio: ['ignore', log, log] });
     closeSync(log);
     killOnExit(child);
     this.children.push(child);
+    return child;
   }
 }

@@ -4,19 +4,23 @@ export interface Metadata {
   readonly name: string;
   readonly namespace: string;
   readonly uid: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly deletionTimestamp?: string;
+  readonly deletionGracePeriodSeconds?: number;
 }
 
 export interface Pod {
   readonly metadata: Metadata;
   readonly spec: PodSpec;
-  readonly status: { readonly phase: string };
+  readonly status: { readonly phase: string; readonly conditions?: readonly object[] };
 }
 
 export interface PodSpec {
-  readonly containers: readonly [Container];
+  readonly initContainers?: readonly Container[];
+  readonly containers: readonly [Container, ...Container[]];
   readonly volumes: readonly Volume[];
   readonly nodeName?: string;
+  readonly nodeSelector?: Readonly<Record<string, string>>;
   /** The headless Service under which a pod of a StatefulSet has its name. */
   readonly subdomain?: string;
   readonly restartPolicy: 'Always' | 'Never';
@@ -25,12 +29,13 @@ export interface PodSpec {
 }
 
 export interface Container {
+  readonly name: string;
   readonly image: string;
   readonly command?: readonly string[];
-  readonly args: readonly string[];
+  readonly args?: readonly string[];
   readonly env?: readonly Variable[];
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
   readonly securityContext: { readonly capabilities: { readonly add?: readonly string[] } };
   readonly startupProbe?: Probe;
   readonly livenessProbe?: Probe;

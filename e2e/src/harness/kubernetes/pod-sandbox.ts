@@ -12,7 +12,7 @@ export interface Sandbox {
   exec(pid: number): readonly string[];
 }
 
-const SYSTEM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib64'].filter((folder) => existsSync(folder));
+export const SYSTEM_FOLDERS = ['/usr', '/bin', '/sbin', '/lib', '/lib64'].filter((folder) => existsSync(folder));
 const IMAGE_FILES = {
   'etc/passwd': 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n',
   'etc/group': 'root:x:0:\nnode:x:1000:\n',
@@ -40,7 +40,7 @@ export async function prepareSandbox(plane: ControlPlane, pod: Pod, hostsFile: s
     ['bind,ro', join(ROOT, 'dist/apps'), '/opt/synod'],
     ['bind,ro', hostsFile, '/etc/hosts'],
   ];
-  for (const { name, mountPath } of container.volumeMounts) {
+  for (const { name, mountPath } of container.volumeMounts ?? []) {
     const volume = pod.spec.volumes.find((candidate) => candidate.name === name) ?? { name };
     mounts.push(['bind', await prepareVolume(plane, pod, volume), mountPath]);
   }
@@ -50,7 +50,9 @@ export async function prepareSandbox(plane: ControlPlane, pod: Pod, hostsFile: s
   env.set('PATH', '/opt/bin:/usr/bin:/bin');
   env.set('KUBERNETES_SERVICE_HOST', '127.0.0.1').set('KUBERNETES_SERVICE_PORT', String(plane.port));
   for (const variable of container.env ?? []) env.set(variable.name, await valueOf(plane, pod, variable));
-  const args = container.args.map((arg) => arg.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all));
+  const args = (container.args ?? []).map((arg) =>
+    arg.replace(/\$\((\w+)\)/g, (all, name: string) => env.get(name) ?? all),
+  );
   const confined = [...privilegesOf(pod), 'env', '-i', ...[...env].map(([name, value]) => `${name}=${value}`)];
   const script = [
     ...mounts.map(([options, from, to]) => `mount -o ${options} '${from}' '${root}${to}'`),
@@ -91,9 +93,10 @@ function privilegesOf({ spec }: Pod): string[] {
   return ['setpriv', ...user, '--no-new-privs', '--inh-caps=-all', `--bounding-set=${capabilities}`];
 }
 
-async function valueOf(plane: ControlPlane, pod: Pod, { name, value, valueFrom }: Variable): Promise<string> {
+export async function valueOf(plane: ControlPlane, pod: Pod, { name, value, valueFrom }: Variable): Promise<string> {
   if (value !== undefined) return value;
   if (valueFrom?.fieldRef?.fieldPath === 'metadata.name') return pod.metadata.name;
+  if (valueFrom?.fieldRef?.fieldPath === 'spec.nodeName') return pod.spec.nodeName ?? '';
   const reference = valueFrom?.configMapKeyRef;
   if (reference === undefined) throw new Error(`the source of ${name} is not supported`);
   const { data } = await plane.call<WithData>('GET', pathOf(pod, 'configmaps', reference.name));
@@ -101,7 +104,7 @@ async function valueOf(plane: ControlPlane, pod: Pod, { name, value, valueFrom }
 }
 
 /** Returns the directory of a volume, with the owners and modes that a kubelet gives it. */
-async function prepareVolume(plane: ControlPlane, pod: Pod, volume: Volume): Promise<string> {
+export async function prepareVolume(plane: ControlPlane, pod: Pod, volume: Volume): Promise<string> {
   const { fsGroup } = pod.spec.securityContext;
   const claim = volume.persistentVolumeClaim?.claimName;
   const { metadata: owner } =
