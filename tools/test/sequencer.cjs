@@ -15,6 +15,8 @@ const LONGEST = [
   'e2e/src/worker-conformance/python.spec.ts',
   'e2e/src/durable-steps/durable-steps.spec.ts',
   'e2e/src/durable-steps/messages.spec.ts',
+  'e2e/src/pods/pods.spec.ts',
+  'e2e/src/pods/pods.release.spec.ts',
   'e2e/src/manual/python.spec.ts',
   'e2e/src/manual/airflow.spec.ts',
   'e2e/src/jobs/counts.spec.ts',
