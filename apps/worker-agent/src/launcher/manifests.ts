@@ -6,7 +6,7 @@ import type { Container, Pod } from './kubernetes/objects.js';
 import type { PodTemplate } from './templates.js';
 
 /** What the runtime needs beside the job. It is added to the job's requests and limits. */
-export const OVERHEAD = { memoryMiB: 96, milliCpus: 100 } as const;
+export const OVERHEAD = { memoryMiB: 112, milliCpus: 100 } as const;
 
 /** How long a stopping pod gets for its report and its output, after the job's own grace period. */
 const REPORT_SECONDS = 10;
