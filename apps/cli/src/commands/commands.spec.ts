@@ -126,7 +126,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
 };
 
-const WITH_OWN_SPEC = ['apply', 'diff', 'validate', 'schedule', 'import', 'login', 'workdays', 'secret'];
+const WITH_OWN_SPEC = ['apply', 'diff', 'validate', 'schedule', 'import', 'login', 'workdays', 'secret', 'sso'];
 const names = Object.keys(ROWS);
 const line = commandLine;
 

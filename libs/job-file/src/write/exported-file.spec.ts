@@ -216,6 +216,7 @@ const CONTAINER = {
     { source: '/srv/out', target: '/out' },
   ],
   network: 'none',
+  podTemplate: 'gpu',
 } as const;
 
 describe('an exported file', () => {
