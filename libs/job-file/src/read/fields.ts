@@ -47,7 +47,7 @@ export function scalar(value: unknown, place: FilePlace): string {
   if (value instanceof Literal) return value.text;
   throw malformed(
     place,
-    value === null ? 'has no value: write "" for an empty string' : 'needs a string, not a list or mapping',
+    value === null ? 'is empty: write "" for an empty string' : 'needs a string, not a list or mapping',
   );
 }
 

@@ -157,7 +157,9 @@ export class Gate {
       }
       const isCutOff = isUnconfirmed && (gated.needsToken || !wasRecentlyOpen);
       const { caller, denial } = this.judge(gated);
-      const endedBy = denial ? errorOf(denial) : isCutOff ? noLeader() : undefined;
+      // Every pod ends this way, so that is no refusal for the log.
+      const refusal = denial && (gated.podName === undefined ? errorOf(denial) : podClosed());
+      const endedBy = refusal ?? (isCutOff ? noLeader() : undefined);
       if (endedBy === undefined) continue;
       this.open.delete(gated);
       setCaller(gated.call, { ...caller, endedBy });
@@ -270,6 +272,10 @@ function principalOf({ token, pod, identity }: Credentials): string {
 
 function errorOf({ status, reason, message }: Denial): Error {
   return rpcError(status, reason, message);
+}
+
+function podClosed(): Error {
+  return rpcError('ABORTED', 'WORKER_CLOSED', 'This pod has ended, and so has its credential.');
 }
 
 function noLeader(): Error {

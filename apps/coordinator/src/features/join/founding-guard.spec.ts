@@ -16,6 +16,7 @@ const INNER = [
   '/synod.v1.AgentService/PushLogs',
   '/synod.v1.AgentService/ReportGuardEnded',
   '/synod.v1.AgentService/Session',
+  '/synod.v1.AgentService/SyncPods',
   '/synod.v1.BundleService/DownloadAttemptBundle',
   '/synod.v1.PaxosService/Exchange',
   '/synod.v1.PaxosService/FetchArchivedLog',

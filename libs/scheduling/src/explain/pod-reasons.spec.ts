@@ -1,0 +1,33 @@
+import { featureLabels, neededFeatures } from '@synod/jobs';
+import type { ExecTask } from '@synod/jobs';
+import { aSpec } from '../planner.spec-support.js';
+import { Scene } from './scene.spec-support.js';
+
+let scene: Scene;
+beforeEach(() => {
+  scene = new Scene(false);
+  const templates = [
+    { name: 'default', queues: [] },
+    { name: 'gpu', queues: ['ml'] },
+  ];
+  const labels = featureLabels(['containers', 'podTemplate.gpu']);
+  scene.open('k1', { runsExec: false, labels, launcher: { startTimeoutMs: 60_000, templates } });
+});
+
+function submit(queue: string, changes: Partial<ExecTask>): string {
+  const task = { ...(aSpec({}).task as ExecTask), image: 'app', ...changes };
+  return scene.submitOne({ queue, task, workerLabels: featureLabels(neededFeatures(task)) });
+}
+
+it('a job with a pod template is planned only in a queue with the grant, and the other says why', () => {
+  const granted = submit('ml', { podTemplate: 'gpu' });
+  const other = submit('web', { podTemplate: 'gpu' });
+  scene.settle();
+  expect([scene.codes(granted), scene.codes(other)]).toEqual([['pod'], ['workersUnfit']]);
+  expect(scene.explain(other)?.summary).toBe('the pod template gpu is not granted to the queue web');
+});
+
+it('a job that no pod can run says why it needs a host', () => {
+  const jobId = submit('web', { network: 'none' });
+  expect(scene.explain(jobId)?.summary).toContain('no pod can run it, because it has network: none');
+});
