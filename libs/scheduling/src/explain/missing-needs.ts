@@ -1,6 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { JobSpec, Task, WorkerRecord } from '@synod/jobs';
 import {
+  coversQueue,
   ENGINE_PROBLEM_LABEL,
   featureLabels,
   featureOfLabel,
@@ -27,10 +28,7 @@ export function missingNeeds(workers: readonly WorkerRecord[], spec: JobSpec): M
   const { task } = spec;
   const refusal = refusalOfLaunchers(workers, spec);
   if (task.kind === 'exec' && task.podTemplate !== undefined && (refusal ?? !workers.some((it) => it.launcher))) {
-    return {
-      message: refusal ?? `the job has the pod template ${task.podTemplate}, and no launcher of pods is online`,
-      remedy: `in the Helm chart, set pods.enabled and add ${spec.queue} to pods.templates.${task.podTemplate}.queues`,
-    };
+    return missingTemplate(workers, task.podTemplate, spec.queue, refusal);
   }
   if (refusal === undefined) return missingOnWorkers(workers, spec);
   const { message, remedy } = missingOnWorkers(
@@ -38,6 +36,25 @@ export function missingNeeds(workers: readonly WorkerRecord[], spec: JobSpec): M
     spec,
   );
   return { message: task.kind === 'exec' && task.image !== undefined ? `${refusal}; ${message}` : message, remedy };
+}
+
+function missingTemplate(
+  workers: readonly WorkerRecord[],
+  name: string,
+  queue: string,
+  refusal: string | undefined,
+): MissingNeeds {
+  const grant = `add ${queue} to pods.templates.${name}.queues`;
+  if (refusal === undefined) {
+    return {
+      message: `the job has the pod template ${name}, and no launcher of pods is online`,
+      remedy: `in the Helm chart, set pods.enabled and ${grant}`,
+    };
+  }
+  const granted = workers.flatMap(({ launcher }) => launcher?.templates ?? []).filter((it) => coversQueue(it, queue));
+  const names = [...new Set(granted.map((it) => it.name))].sort();
+  const choice = names.length === 0 ? '' : `submit it with one of the templates ${names.join(', ')}; or `;
+  return { message: refusal, remedy: `${choice}in the Helm chart, ${grant}` };
 }
 
 function missingOnWorkers(workers: readonly WorkerRecord[], spec: JobSpec): MissingNeeds {

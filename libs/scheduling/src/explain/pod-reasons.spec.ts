@@ -2,6 +2,7 @@ import { featureLabels, neededFeatures } from '@synod/jobs';
 import type { ExecTask } from '@synod/jobs';
 import { aSpec } from '../planner.spec-support.js';
 import { Scene } from './scene.spec-support.js';
+import { searchWorkers } from './worker-search.js';
 
 let scene: Scene;
 beforeEach(() => {
@@ -30,4 +31,15 @@ it('a job with a pod template is planned only in a queue with the grant, and the
 it('a job that no pod can run says why it needs a host', () => {
   const jobId = submit('web', { network: 'none' });
   expect(scene.explain(jobId)?.summary).toContain('no pod can run it, because it has network: none');
+});
+
+it('a job with a misspelt pod template is offered the templates of its queue', () => {
+  const jobId = submit('web', { podTemplate: 'defualt' });
+  expect(scene.explain(jobId)?.hindrances[0]?.remedy).toContain('submit it with one of the templates default; or');
+});
+
+it('a launcher rejects a command for what a pod lacks, not for being a command', () => {
+  const task = { ...(aSpec({}).task as ExecTask), image: 'app', user: 'root' };
+  const { rejections } = searchWorkers(scene.machine.workers(), { task, queue: 'web', workerLabels: {} });
+  expect(rejections).toEqual([{ need: 'running in a pod', workers: 1, workerIds: ['k1'] }]);
 });

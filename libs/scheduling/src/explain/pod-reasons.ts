@@ -12,7 +12,9 @@ export function podReason({ attempts }: JobRecord): PendingReason | undefined {
     code: 'pod',
     message: `${waiting}${status === '' ? '' : `: ${status}`}`,
     remedy:
-      name === '' ? 'wait for the launcher' : `wait until its start timeout, or run: kubectl describe pod ${name}`,
+      name === ''
+        ? 'wait for the launcher'
+        : `wait until its start timeout; if Kubernetes has accepted the pod, see: kubectl describe pod ${name} -n NAMESPACE`,
     untilMs: undefined,
   };
 }

@@ -60,11 +60,13 @@ export function rejectionsText(workers: readonly WorkerRecord[], needs: WorkerNe
 }
 
 function eachNeed({ task, queue = '', workerLabels, constraints = [], resources = {} }: WorkerNeeds): readonly Need[] {
+  const needsPodOn = ({ launcher }: WorkerRecord) => task.kind === 'exec' && launcher !== undefined;
   return [
     [
       task.kind === 'handler' ? `handler ${task.handler}` : task.kind,
-      (worker) => workerFits(worker, { task, workerLabels: {}, ...(worker.launcher && { queue }) }),
+      (worker) => needsPodOn(worker) || workerFits(worker, { task, workerLabels: {} }),
     ],
+    ['running in a pod', (worker) => !needsPodOn(worker) || workerFits(worker, { task, workerLabels: {}, queue })],
     [`queue ${queue}`, ({ token }) => token === undefined || token.queues.length === 0 || token.queues.includes(queue)],
     ...Object.entries(workerLabels).map(([name, value]): Need => [
       labelText(name, value),
