@@ -181,7 +181,7 @@ const RESULTS = {
   ValueStoreStatus: {},
   WebhookRefusals: {},
   Worker: {
-    optional: ['resources', 'heldResources', 'heldSinceMs', 'heldForJobId'],
+    optional: ['resources', 'heldResources', 'heldSinceMs', 'heldForJobId', 'podTemplates'],
     types: { resources: 'Resources', heldResources: 'Resources' },
   },
   WorkerChoice: {},

@@ -92,7 +92,7 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
       const jobId = await jobs.submit({ exec: inPod(`trap 'echo bye; exit' TERM; echo hello; ${UNTIL_RELEASED}`) });
       await jobs.untilPrinted(jobId, /hello/);
       const { stdout } = await pods.cli('worker', 'list');
-      expect(stdout).toContain('l1');
+      expect(stdout).toMatch(/^l1 .* pods /m);
       expect(stdout).not.toContain(await jobs.untilPod(jobId));
       await client.cancel(jobId);
       expect(statesOf(await jobs.ended(jobId))).toEqual(['cancelled']);

@@ -4,9 +4,10 @@ import { paintState, type Paint } from './colours.js';
 import { resourcesText } from './resources-text.js';
 import { duration, localTime } from './times.js';
 
-/** Lists what a worker can run: commands, HTTP requests and handlers. */
-export function runs({ runsExec, runsHttp, handlers }: Worker): string {
-  return [...(runsExec ? ['commands'] : []), ...(runsHttp ? ['requests'] : []), ...handlers].join(',') || '-';
+/** Lists what a worker can run: commands, HTTP requests, pods and handlers. */
+export function runs({ runsExec, runsHttp, podTemplates = [], handlers }: Worker): string {
+  const kinds = [runsExec && 'commands', runsHttp && 'requests', podTemplates.length > 0 && 'pods'];
+  return [...kinds.filter(Boolean), ...handlers].join(',') || '-';
 }
 
 /** Formats the time since the worker's last heartbeat or, for a lost worker, since it was declared lost. */
@@ -32,6 +33,7 @@ export function workerText(worker: Worker, paint: Paint): string {
     ['registered', `${localTime(worker.registeredAtMs)}, incarnation ${worker.incarnation}`],
     ['last seen', lastSeenText(worker)],
   ];
+  if (worker.podTemplates?.length) lines.push(['templates', worker.podTemplates.join(', ')]);
   const offered = resourcesText(worker.resources);
   if (offered !== '') lines.push(['resources', offered], ['reserved', resourcesText(worker.heldResources) || '-']);
   if (worker.lostAtMs !== undefined)

@@ -45,7 +45,9 @@ const COLUMNS: readonly Column<Worker>[] = [
     title: 'Runs',
     cell: (it) => (
       <>
-        {[it.runsExec && 'commands', it.runsHttp && 'requests', ...it.handlers].filter(Boolean).join(', ')}
+        {[it.runsExec && 'commands', it.runsHttp && 'requests', it.podTemplates?.length && 'pods', ...it.handlers]
+          .filter(Boolean)
+          .join(', ')}
         <small>{pairs(it.labels)}</small>
       </>
     ),

@@ -2041,6 +2041,8 @@ export interface Worker {
   readonly heldSinceMs?: number | undefined;
   /** The job for which the worker is held. Unset if there is none, or if the caller may not see that job. */
   readonly heldForJobId?: string | undefined;
+  /** The names of the pod templates that a launcher of pods offers. Empty for every other worker. */
+  readonly podTemplates?: readonly string[];
 }
 
 /** Describes how a job's worker was chosen: the placement policy, and the workers that were considered. */

@@ -227,6 +227,8 @@ describe('workers and nodes', () => {
     expect(worker).toMatchObject({ scheduling: 'WORKER_SCHEDULING_DRAINING', evictAtMs: '9', schedulingReason: 'r' });
     expect('heardAgoMs' in worker).toBe(false);
     expect(overTheWire('Worker', workerToWire(record, 12.6)).heardAgoMs).toBe('13');
+    const launcher = { startTimeoutMs: 1, templates: [{ name: 'gpu', queues: ['ml'] }] };
+    expect(overTheWire('Worker', workerToWire({ ...record, launcher }, undefined)).podTemplates).toEqual(['gpu']);
   });
 
   it('a worker is scheduled as asked, with a deadline from now on', () => {

@@ -129,6 +129,7 @@ export function workerToWire(worker: WorkerRecord, heardAgoMs: number | undefine
     ...worker,
     labels: visibleLabels(worker.labels),
     resources: offeredResources(worker.labels),
+    podTemplates: worker.launcher?.templates.map(({ name }) => name),
     heardAgoMs: heardAgoMs === undefined ? undefined : Math.round(heardAgoMs),
     load,
   });

@@ -981,6 +981,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "WorkdaysSpec.weekdays",
   "Worker.heldForJobId",
   "Worker.heldSinceMs",
+  "Worker.podTemplates",
   "WorkflowCorrection.keptSteps",
   "WorkflowCorrection.retriedSteps",
   "WorkflowTask.cwd",

@@ -1306,6 +1306,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Worker.heldResources": "The resources that the worker's attempts have reserved.",
   "Worker.heldSinceMs": "Since when the worker has been held for a large job, in Unix milliseconds. A hold keeps smaller jobs off the worker until the large job fits. Unset if the worker is not held.",
   "Worker.heldForJobId": "The job for which the worker is held. Unset if there is none, or if the caller may not see that job.",
+  "Worker.podTemplates": "The names of the pod templates that a launcher of pods offers. Empty for every other worker.",
   "SetWorkerSchedulingRequest.evictAfterMs": "Applies only when setting the worker to DRAINING: how long its running attempts may continue, in milliseconds. After that they are stopped and run on other workers, without counting as lost. Attempts of at-most-once jobs are never stopped in this way. By default, there is no time limit.",
   "ListWorkersRequest.includeGone": "Also lists workers that are lost or have left.",
   "ListWorkersRequest.pageSize": "If set, the list comes in pages of at most this many entries. A page may be shorter even if more follow. By default, the whole list is returned, or MESSAGE_TOO_LARGE if it doesn't fit one response.",

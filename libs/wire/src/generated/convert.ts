@@ -2197,6 +2197,7 @@ export interface ReadWorker {
   readonly heldResources: Readonly<Record<string, number>>;
   readonly heldSinceMs: number | undefined;
   readonly heldForJobId: string | undefined;
+  readonly podTemplates: readonly (string)[];
 }
 
 export function readWorker(wire: WireWorker): ReadWorker {
@@ -2225,6 +2226,7 @@ export function readWorker(wire: WireWorker): ReadWorker {
     heldResources: wire.heldResources,
     heldSinceMs: wire.heldSinceMs === undefined ? undefined : Number(wire.heldSinceMs),
     heldForJobId: wire.heldForJobId,
+    podTemplates: wire.podTemplates,
   };
 }
 
@@ -4731,6 +4733,7 @@ export interface GivenWorker {
   readonly heldResources?: Readonly<Record<string, number>> | undefined;
   readonly heldSinceMs?: number | string | undefined;
   readonly heldForJobId?: string | undefined;
+  readonly podTemplates?: readonly (string)[] | undefined;
 }
 
 export function writeWorker(given: GivenWorker): WireWorkerInput {
@@ -4759,6 +4762,7 @@ export function writeWorker(given: GivenWorker): WireWorkerInput {
     heldResources: given.heldResources,
     heldSinceMs: given.heldSinceMs,
     heldForJobId: given.heldForJobId,
+    podTemplates: given.podTemplates,
   };
 }
 

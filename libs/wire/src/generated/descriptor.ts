@@ -9556,6 +9556,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "podTemplates": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 340
                 }
               }
             },

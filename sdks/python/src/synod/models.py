@@ -3109,6 +3109,8 @@ class Worker:
     the large job fits. Unset if the worker is not held."""
     held_for_job_id: str | None = None
     """The job for which the worker is held. Unset if there is none, or if the caller may not see that job."""
+    pod_templates: Sequence[str] = dataclasses.field(default_factory=list)
+    """The names of the pod templates that a launcher of pods offers. Empty for every other worker."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -1181,6 +1181,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "held_resources": Field("heldResources", "float", is_map=True),
         "held_since": Field("heldSinceMs", "time", has_presence=True),
         "held_for_job_id": Field("heldForJobId", "string", has_presence=True),
+        "pod_templates": Field("podTemplates", "string", is_list=True),
     },
     "WorkerLoad": {
         "running": Field("running", "int32"),

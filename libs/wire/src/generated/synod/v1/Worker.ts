@@ -30,6 +30,7 @@ export interface Worker {
   'heldResources'?: ({[key: string]: number | string}) | undefined;
   'heldSinceMs'?: (number | string | Long) | undefined;
   'heldForJobId'?: (string) | undefined;
+  'podTemplates'?: readonly (string)[] | undefined;
   '_heardAgoMs'?: "heardAgoMs" | undefined;
   '_evictAtMs'?: "evictAtMs" | undefined;
   '_lostAtMs'?: "lostAtMs" | undefined;
@@ -62,6 +63,7 @@ export interface Worker__Output {
   'heldResources': ({[key: string]: number});
   'heldSinceMs'?: (string);
   'heldForJobId'?: (string);
+  'podTemplates': (string)[];
   '_heardAgoMs'?: "heardAgoMs";
   '_evictAtMs'?: "evictAtMs";
   '_lostAtMs'?: "lostAtMs";
