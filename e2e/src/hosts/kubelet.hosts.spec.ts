@@ -3,7 +3,7 @@ import { ControlPlane } from '../harness/kubernetes/control-plane.js';
 import { outputOf } from './guest.js';
 import type { Guest } from './guest.js';
 import { API_SERVER_FLAGS, startNode } from './kubernetes/guest-node.js';
-import { saveImages, unpackRelease } from './kubernetes/node-images.js';
+import { buildReleaseImages, saveImages, unpackRelease } from './kubernetes/node-images.js';
 import { SETTINGS } from './kubernetes/node-settings.js';
 import { assignUser, POLICY_FLAGS } from './kubernetes/platform-user.js';
 import { ServiceClient } from './kubernetes/service-client.js';
@@ -64,7 +64,7 @@ describe('the Helm chart on a real kubelet', () => {
     release = join(plane.directory, 'release');
     const images = join(plane.directory, 'images.tar');
     await unpackRelease(RELEASE, release);
-    await saveImages(release, images);
+    await saveImages(images, (podman) => buildReleaseImages(podman, release));
     guest = await startNode(plane, images, {
       '/usr/local/bin/kubectl': join(programs, 'kubectl'),
       '/opt/cli': join(release, 'dist/apps/cli'),

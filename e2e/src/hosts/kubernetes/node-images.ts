@@ -1,11 +1,13 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { BASE_IMAGE, buildImage, buildImages, imageOf } from '../../harness/images.js';
-import { TestPodman } from '../../harness/podman.js';
+import { BUSYBOX_IMAGE, TestPodman } from '../../harness/podman.js';
 import { outputOf } from '../guest.js';
 
 /** The image whose process holds the namespaces of each pod. */
 export const PAUSE_IMAGE = 'localhost/pause:test';
+/** An image without a shell or a C library. Its only file is the static program `awk`. */
+export const BARE_IMAGE = 'localhost/bare:test';
 
 const CHART_TARGETS = ['coordinator', 'worker-agent', 'cli'] as const;
 
@@ -22,28 +24,45 @@ export async function unpackRelease(commit: string, directory: string): Promise<
 }
 
 /**
- * Writes an uncompressed archive with the pause image and the chart's images. Those of this checkout have the tag
- * `test`, and those of the release that {@link unpackRelease} has unpacked have the tag `released`.
+ * Writes an uncompressed archive with the pause image, the chart's images of this checkout under the tag `test`, and the
+ * images whose names `buildOthers` returns.
  */
-export async function saveImages(release: string, archive: string): Promise<void> {
+export async function saveImages(
+  archive: string,
+  buildOthers: (podman: TestPodman) => Promise<readonly string[]>,
+): Promise<void> {
   const podman = await TestPodman.start();
   try {
     await podman.addImage(PAUSE_IMAGE, 'ENTRYPOINT ["sleep", "365d"]', 'USER 65535:65535');
     await buildImages(podman, CHART_TARGETS);
-    for (const target of CHART_TARGETS) {
-      await buildImage(podman, [
-        `--file=${join(release, 'deploy/Dockerfile')}`,
-        `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
-        `--target=${target}`,
-        `--tag=${imageOf(target, 'released')}`,
-        release,
-      ]);
-    }
-    const images = CHART_TARGETS.flatMap((target) => [imageOf(target), imageOf(target, 'released')]);
-    await podman.podman('save', '--multi-image-archive', `--output=${archive}`, PAUSE_IMAGE, ...images);
+    const images = [PAUSE_IMAGE, ...CHART_TARGETS.map((target) => imageOf(target)), ...(await buildOthers(podman))];
+    await podman.podman('save', '--multi-image-archive', `--output=${archive}`, ...images);
   } finally {
     await podman.stop();
   }
+}
+
+/** Builds the chart's images of the release that {@link unpackRelease} has unpacked, under the tag `released`. */
+export async function buildReleaseImages(podman: TestPodman, release: string): Promise<string[]> {
+  for (const target of CHART_TARGETS) {
+    await buildImage(podman, [
+      `--file=${join(release, 'deploy/Dockerfile')}`,
+      `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
+      `--target=${target}`,
+      `--tag=${imageOf(target, 'released')}`,
+      release,
+    ]);
+  }
+  return CHART_TARGETS.map((target) => imageOf(target, 'released'));
+}
+
+/** Builds {@link BARE_IMAGE}, and returns the names of the images for jobs. */
+export async function buildJobImages(podman: TestPodman): Promise<string[]> {
+  const context = join(podman.directory, 'bare');
+  mkdirSync(context);
+  writeFileSync(join(context, 'Dockerfile'), `FROM scratch\nCOPY --from=${BUSYBOX_IMAGE} /bin/busybox /bin/awk\n`);
+  await buildImage(podman, [`--tag=${BARE_IMAGE}`, context]);
+  return [BUSYBOX_IMAGE, BARE_IMAGE];
 }
 
 /**

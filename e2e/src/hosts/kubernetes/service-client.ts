@@ -1,9 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import type { Guest } from '../guest.js';
 
+interface Attempt {
+  readonly state: string;
+  readonly workerId: string;
+  readonly message: string;
+  readonly stdoutTail: string;
+  readonly pod?: { readonly name: string; readonly status: string };
+}
+
 interface Job {
   readonly state: string;
-  readonly attempts: readonly { readonly workerId: string; readonly message: string; readonly stdoutTail: string }[];
+  readonly attempts: readonly Attempt[];
 }
 
 interface ClusterStatus {
@@ -22,16 +30,35 @@ export class ServiceClient {
   ) {}
 
   /** Submits a shell script without single quotes, and returns the job's id. */
-  async submit(script: string): Promise<string> {
-    const job = JSON.stringify({ exec: { command: 'sh', args: ['-c', script] } });
+  submit(script: string): Promise<string> {
+    return this.submitSpec({ exec: { command: 'sh', args: ['-c', script] } });
+  }
+
+  /** Submits a job whose spec has no single quotes, and returns its id. */
+  async submitSpec(spec: object): Promise<string> {
+    const job = JSON.stringify(spec);
     const answer = await this.guest.until(`${this.curl('jobs')} -H 'Idempotency-Key: ${randomUUID()}' --json '${job}'`);
     return (JSON.parse(answer) as { jobId: string }).jobId;
   }
 
+  async cancel(jobId: string): Promise<void> {
+    await this.guest.until(`${this.curl(`jobs/${jobId}:cancel`)} -X POST`);
+  }
+
   /** Runs a shell script as a job that must succeed, and returns its stdout. */
   async outputOf(script: string): Promise<string> {
-    const { attempts } = await this.untilState(await this.submit(script), 'succeeded');
+    return this.outputOfJob(await this.submit(script));
+  }
+
+  /** Waits for a job that must succeed, and returns its stdout. */
+  async outputOfJob(jobId: string): Promise<string> {
+    const { attempts } = await this.untilState(jobId, 'succeeded');
     return Buffer.from(attempts.at(-1)?.stdoutTail ?? '', 'base64').toString();
+  }
+
+  /** Waits until a job has printed a line. */
+  async untilPrinted(jobId: string, line: string): Promise<void> {
+    await this.guest.until(`${this.curl(`jobs/${jobId}/logs`)} | grep -Fx '${line}'`);
   }
 
   /** Rejects if the job finishes in another state. */
