@@ -118,7 +118,8 @@ describe('jobs in pods on a real kubelet', () => {
     const limits = { memoryMaxBytes: 32 * 2 ** 20 };
     const jobId = await client.submitSpec(inBusybox('dd if=/dev/zero of=/dev/null bs=512M count=1', { limits }));
     const { attempts } = await client.untilState(jobId, 'failed');
-    expect(attempts).toMatchObject([{ state: 'failed', message: expect.stringMatching(/OOMKilled.*128Mi/) as string }]);
+    // The container's limit includes Synod's 112 MiB.
+    expect(attempts).toMatchObject([{ state: 'failed', message: expect.stringMatching(/OOMKilled.*144Mi/) as string }]);
   });
 
   it('a job whose image is missing is explained with its pod’s name and the kubelet’s reason', async () => {

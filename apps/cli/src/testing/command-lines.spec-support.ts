@@ -100,6 +100,10 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'secret list': [],
   'secret delete': ['db'],
   'secret rekey': [],
+  'sso set': [join(__dirname, '../../testdata/no-providers.yaml')],
+  'sso show': [],
+  'sso sessions': [],
+  'sso revoke': ['ann'],
   'import crontab': ['-', '--pin', 'any'],
 };
 
