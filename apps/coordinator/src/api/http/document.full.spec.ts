@@ -102,6 +102,9 @@ describe('the OpenAPI document', () => {
       const { status, text } = await bench.call(method, path.replace(/\{\w+\}/, 'some'), body.example);
       expect({ method, path, status, text }).not.toMatchObject({ status: 400 });
       if (operation.operationId === 'submitJobs') expect(status).toBe(201);
+      // The example's provider is removed, so that the examples of signing in don't call its issuer.
+      if (operation.operationId === 'setSso')
+        expect((await bench.call(method, path, { disable: true })).status).toBe(200);
     }
   });
 

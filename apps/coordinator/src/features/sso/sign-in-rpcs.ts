@@ -69,7 +69,7 @@ export function signInRpcs(modules: SignInModules) {
         summary: 'Finish a person’s sign-in',
         bodyRequired: true,
         problems: [404, 409],
-        example: { handle: 'HANDLE', callbackQuery: 'code=CODE&state=STATE' },
+        example: { handle: 'eyJwcm92aWRlciI6ImNvbXBhbnkifQ', callbackQuery: 'code=CODE&state=STATE' },
       },
       handler: unary(async ({ handle, callbackQuery }, call) => {
         const state = stateIn(handle);
