@@ -75,6 +75,8 @@ export class ReservedKeysModel {
       }
     } else if (command.type === 'retryJob' && command.corrected !== undefined && reply.type !== 'refused') {
       this.jobs.set(command.jobId, { jobId: command.jobId, spec: command.corrected, hasEnded: true });
+    } else if (command.type === 'changeJob' && command.releaseKey && reply.type === 'jobChanged') {
+      this.jobs.delete(reply.jobId);
     } else if (command.type === 'deleteJob' && reply.type === 'jobDeleted') {
       for (const [key, { jobId }] of this.reservations) if (jobId === command.jobId) this.reservations.delete(key);
     }
