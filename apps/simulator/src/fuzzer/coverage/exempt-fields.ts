@@ -26,6 +26,7 @@ const RARE_FIELDS: ReadonlySet<string> = new Set([
   'submitJobs.specs.onFailure.placementOptions',
 ]);
 
+/** Whether a field is rare, or lies within a rare field. */
 export function isRare(path: string): boolean {
-  return RARE_FIELDS.has(path);
+  return [...RARE_FIELDS].some((rare) => path === rare || path.startsWith(`${rare}.`));
 }
