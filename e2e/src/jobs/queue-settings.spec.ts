@@ -52,7 +52,7 @@ describe('the settings of queues that share a cluster', () => {
     await synod('queue set all --weight 3 --fair --rate-per-key 10/1s --max-unfinished 5 --max-priority -7');
     expect(await settingsOf('all')).toMatchObject({ maxPriority: -7 });
     await synod('queue set all --max-priority 0');
-    const ratePerKey = { tokens: 10, perMs: 1_000, burst: 10 };
+    const ratePerKey = { tokens: 10, perMs: 1_000, burst: 10, fixedWindow: false };
     expect(await settingsOf('all')).toEqual({
       ...UNSET,
       weight: 3,
