@@ -33,9 +33,10 @@ export class RawCaller {
     private readonly httpPort: number,
     files: Partial<TlsFiles>,
   ) {
-    const [ca, key, cert] = [files.tlsCaFile, files.tlsKeyFile, files.tlsCertFile].map((file) =>
-      file === undefined ? undefined : readFileSync(file),
-    );
+    const readIfGiven = (file: string | undefined) => (file === undefined ? undefined : readFileSync(file));
+    const ca = readIfGiven(files.tlsCaFile);
+    const key = readIfGiven(files.tlsKeyFile);
+    const cert = readIfGiven(files.tlsCertFile);
     const { host } = parseAddress(address);
     const verify = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(host, peer) };
     this.client = new Client(address, credentials.createSsl(ca, key, cert, verify), {

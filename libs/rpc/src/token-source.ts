@@ -6,7 +6,7 @@ import { toGrpcStatus, toRpcError } from './status-details.js';
 
 /** Provides an access token that may change, as that of a session does when the session ends. */
 export interface TokenSource {
-  /** The latest token, without any check. */
+  /** The token that the source obtained most recently. It may have expired or been revoked since. */
   readonly latest: string | undefined;
   /** The last error that a coordinator has answered to a sign-in. A successful sign-in clears it. */
   readonly problem: string | undefined;

@@ -33,7 +33,7 @@ export const signIn = record({
   /** The rule that has given the session its role. */
   ruleId: count,
 });
-/** Who has signed in. A person or program is an issuer and a subject. */
+/** The person or program that a session belongs to, identified by the issuer and subject of its identity token. */
 export type SignIn = ValueOf<typeof signIn>;
 
 export const tokenRecord = record({
