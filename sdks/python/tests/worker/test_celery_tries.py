@@ -157,14 +157,21 @@ def test_a_prefetch_multiplier_of_1_turns_prefetching_off(project: Project) -> N
 
 
 def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: Project) -> None:
-    later, prefetched, retried = (uuid.uuid4().hex for _ in range(3))
+    later, ahead, prefetched, retried = (uuid.uuid4().hex for _ in range(4))
     app.control.revoke(later)
     project.send("late", later)
     project.send("late", retried, retries=1, revokes=retried)
     project.send_backlog(["late"] * 40)
-    project.send("late", revokes=prefetched)
+    project.send("late", ahead, gate="release")
     project.send("late", prefetched)
     project.start_worker()
+    until(lambda: project.notes()[ahead])
+    app.control.revoke(prefetched)
+    # The request for a running job's output follows the notification in the worker's session, so its answer shows
+    # that the notification has arrived.
+    (running,) = project.client.list(queue=project.queue, unique_key=ahead)
+    project.client.lines(running.job_id)
+    (project.directory / "release").touch()
     until(lambda: project.notes()[prefetched])
     project.finished_jobs()
     notes = project.notes()
