@@ -75,9 +75,31 @@ describe('readYaml', () => {
     ['a: 1\n```', 2, 'is a Markdown code fence'],
     ['script: |\n  ```\nexec: a: b', 3, 'a colon followed by a space'],
     ['a: 1\nb:\u00a02\nc: 3', 2, 'an ordinary space'],
+    ['a: 1\nexec: ! grep -q error log', 2, "can't start with !"],
+    ['name: a\nexec:ls', 2, 'write "key: value"'],
+    ['jobs:\n  - name: a\n   exec: ls', 3, "isn't lined up"],
+    ['a: 1\nname: "a\nexec: ls\nqueue: b\n', 2, 'quote is not closed'],
+    ['exec: "ls"# list', 1, 'a space before its #'],
+    ['script: |\n      \n  ls', 3, 'an empty line above'],
+    ['exec: {{ command }}', 1, 'fill it in'],
+    ['exec: [\n - a\n]', 2, 'remove the brackets'],
+    ['[{"exec": "jq .a // 1"},\n{"exec": "a" "b"}]', 2, 'an unexpected character'],
     ['- [', 1, 'a bracket is not closed'],
   ])('%j is refused with line %i: %s', (text, line, advice) => {
     expect(() => readYaml(text, 'x.yaml')).toThrow(new RegExp(`^x\\.yaml:${line}: invalid YAML or JSON: .*${advice}`));
+  });
+
+  it('refuses a comment in a .json file, which YAML would read as part of a value', () => {
+    expect(() => readYaml('["a",\n // "b",\n "c"]', 'x.json')).toThrow(/^x\.json:2: .*doesn't allow comments/);
+    expect(readYaml('["\\" // a", "ls /*"]', 'x.json')[0]?.value).toEqual(['" // a', 'ls /*']);
+    expect(valueOf('[bazel, build, //app]')).toEqual(['bazel', 'build', '//app']);
+  });
+
+  it.each([
+    ['brackets', '['.repeat(5000) + ']'.repeat(5000)],
+    ['list items', `${'- '.repeat(20_000)}a\n- b`],
+  ])('refuses %s that are nested too deeply for the parser', (_kind, text) => {
+    expect(() => valueOf(text)).toThrow(/^x\.yaml:\d+: .*nested too deeply/);
   });
 
   it('refuses aliases that grow without end', () => {

@@ -1,7 +1,7 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Alias, Document, Pair, YAMLMap, YAMLSeq } from 'yaml';
 import { UsageError } from './usage-error.js';
-import { faultOf } from './yaml-faults.js';
+import { faultOf, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
 
 /**
@@ -50,6 +50,27 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
       { code: 'configInvalid', option: name, line: lineOf(offset) },
       `${name}:${lineOf(offset)}: invalid YAML or JSON: ${advice}`,
     );
+  let documents: readonly Document.Parsed[];
+  try {
+    documents = parseDocuments(text, tags, lines);
+  } catch (error) {
+    // The parser is recursive, and doesn't catch every stack overflow itself.
+    throw error instanceof RangeError ? refuse({ offset: lines.lineStarts.at(-1) ?? 0, advice: TOO_DEEP }) : error;
+  }
+  // The YAML parser would often read a comment as part of the next key or value.
+  const comment = /\.json$/i.test(name) ? jsonCommentIn(text) : undefined;
+  if (comment !== undefined) throw refuse(comment);
+  return documents.map((document) => {
+    const [broken = document.warnings[0]] = document.errors;
+    if (broken !== undefined) throw refuse(faultOf(text, broken));
+    return {
+      value: new ValueReader(refuse).read(document.contents).value,
+      lineAt: (path) => lineOf(offsetAt(document, path)),
+    };
+  });
+}
+
+function parseDocuments(text: string, tags: 'binary'[], lines: LineCounter): readonly Document.Parsed[] {
   const parsed = parseAllDocuments(text, {
     stringKeys: true,
     // The library would compare each key with all earlier ones, so ValueReader finds the duplicates.
@@ -62,15 +83,7 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
   });
   // If the text has no YAML document, the parser may return a special object instead of an array. Treat that as no
   // documents.
-  const documents: Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
-  return documents.map((document) => {
-    const [broken = document.warnings[0]] = document.errors;
-    if (broken !== undefined) throw refuse(faultOf(text, broken));
-    return {
-      value: new ValueReader(refuse).read(document.contents).value,
-      lineAt: (path) => lineOf(offsetAt(document, path)),
-    };
-  });
+  return Array.isArray(parsed) ? parsed : [];
 }
 
 type Refuse = (fault: YamlFault) => UsageError;
@@ -93,6 +106,8 @@ class ValueReader {
 
   read(node: unknown): Sized {
     if (isAlias(node)) return this.aliased(node);
+    // YAML drops a lone !, which would reverse the meaning of a command such as `! grep -q error log`.
+    if (isNode(node) && node.tag === '!') throw this.refuse({ offset: offsetOf(node), advice: UNKNOWN_TAG });
     const sized = isMap(node) ? this.mapping(node) : isSeq(node) ? this.list(node) : { value: scalarOf(node), size: 1 };
     if (isNode(node) && node.anchor !== undefined) this.anchored.set(node.anchor, sized);
     return sized;
