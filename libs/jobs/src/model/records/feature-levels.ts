@@ -179,6 +179,10 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a declared consumer always passes on the messages for its key',
       'retries and clean-ups wait for handlers that are still running',
       "a clean-up's time stands still while it waits for an attempt",
+      'rates with fixed windows, and default rates of queues',
+      'workflow steps that watch another step',
+      'single sign-on, and callers without a certificate',
+      'jobs in Kubernetes pods',
     ],
   },
 ];
