@@ -42,6 +42,14 @@ describe('searching a folder for job files', () => {
     expect(findJobFiles(['etl'])).toEqual(['etl/config.yaml', 'etl/jobs.yaml']);
   });
 
+  it('skips sent JSON data that has comments', () => {
+    writeFiles({
+      'etl/jobs.yaml': '{exec: ls, files: [.]}',
+      'etl/settings.json': '{\n  // Limits\n  "limits": {"jobs": 4}\n}',
+    });
+    expect(findJobFiles(['etl'])).toEqual(['etl/jobs.yaml']);
+  });
+
   it('keeps data that no job sends, and a malformed job file that one sends', () => {
     writeFiles({ 'etl/jobs.yaml': '{exec: ls, files: [lib]}', 'etl/lib/more.yaml': 'schedules: [' });
     expect(findJobFiles(['etl'])).toEqual(['etl/config.yaml', 'etl/jobs.yaml', 'etl/lib/more.yaml']);
