@@ -190,8 +190,9 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       address = place.env.SYNOD_ADDRESS;
       run = new SnippetRun({ directory, env: place.env, prelude: RUN_TYPESCRIPT_FILES });
       quicker = new SnippetRun(place);
-      // The client's README uses a zod schema. Users would install zod themselves.
-      symlinkSync(join(ROOT, 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'));
+      // The client's README uses a zod schema, and one guide uses BullMQ. Users would install these themselves.
+      for (const name of ['zod', 'bullmq'])
+        symlinkSync(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name));
     });
 
     afterAll(() => Promise.all([run.close(), quicker.close()]));
