@@ -178,6 +178,11 @@ describe('an empty folder with only the files of a release', () => {
     expect(await run.follow(page)).toBeGreaterThan(0);
   });
 
+  it('the BullMQ application of its guide runs', async () => {
+    await shell(directory, 'npm install bullmq@6', env);
+    expect(await run.follow('docs/using/from-bullmq.md')).toBeGreaterThan(0);
+  });
+
   it('a Celery task runs, and its sender gets the result', async () => {
     const wheel = join(release, `synod-${version}-py3-none-any.whl`);
     await shell(directory, `python3 -m venv .venv; .venv/bin/pip install --no-compile '${wheel}[celery]'`, env);
