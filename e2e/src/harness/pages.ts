@@ -47,7 +47,14 @@ export const FOLLOWED = {
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'packaging/deployment.release.spec.ts': ['docs/operating/deployment.md', 'docs/operating/disaster.md'],
-  'manual/python.spec.ts': ['docs/using/start-python.md', 'docs/using/python.md'],
+  'manual/python.spec.ts': [
+    'docs/using/start-python.md',
+    'docs/using/python.md',
+    'docs/using/python-worker.md',
+    'docs/using/python-client.md',
+    'docs/using/porting-tasks.md',
+    'docs/using/from-celery.md',
+  ],
 } as const;
 
 /** The paths of all user documentation, relative to the repository's root. */

@@ -7,16 +7,38 @@ import { createWorkDirectory } from '../harness/work-directory.js';
 import { findPython } from '../worker-conformance/commands.js';
 
 const START = 'docs/using/start-python.md';
-const PAGE = 'docs/using/python.md';
+const GUIDE = 'docs/using/python.md';
+/** The guides that start a worker of their own, with the number of shell blocks that each has. */
+const GUIDES_WITH_A_WORKER = {
+  'docs/using/python-worker.md': 2,
+  'docs/using/python-client.md': 6,
+  'docs/using/porting-tasks.md': 2,
+  'docs/using/from-celery.md': 3,
+};
+/** The examples that must pass mypy, together with the modules that they import. */
+const TYPED_EXAMPLES = [
+  'app.py',
+  'calls.py',
+  'flow.py',
+  'handlers.py',
+  'remote.py',
+  'words.py',
+  'submit_essay.py',
+  'count_essays.py',
+  'close_account.py',
+  'deploy_schedules.py',
+  'submit_script.py',
+  'checkout.py',
+];
 export const PACKAGE = 'sdks/python';
 export const PYTHON = findPython() ?? '';
 
 /**
- * Declares a test that follows the start with Python in an empty folder, and then the guide, which builds on it.
+ * Declares a test that follows the start with Python in an empty folder, and then the guides that build on it.
  * `createSource` returns what pip installs the library from.
  */
 export function followPythonPage(sourceName: string, createSource: () => Promise<string>): void {
-  (PYTHON ? describe : describe.skip)(`${START} and ${PAGE}, in an empty folder (needs Python)`, () => {
+  (PYTHON ? describe : describe.skip)(`${START} and the Python guides, in an empty folder (needs Python)`, () => {
     let dev: AppProcess;
     let address: string;
     let run: SnippetRun | undefined;
@@ -44,7 +66,7 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
 
     afterAll(() => dev.end('SIGTERM'));
 
-    it(`installed from ${sourceName}, the examples do what the page shows, and pass mypy in strict mode`, async () => {
+    it(`installed from ${sourceName}, the examples do what the pages show, and pass mypy in strict mode`, async () => {
       const directory = createWorkDirectory('synod-python-');
       const source = await createSource();
       run = new SnippetRun({
@@ -59,10 +81,15 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
         placeholders: { 'RELEASE/synod-[*].whl': source },
       });
       await expect(run.follow(START)).resolves.toBe(4);
-      await expect(run.follow(PAGE)).resolves.toBe(3);
+      await expect(run.follow(GUIDE)).resolves.toBe(4);
+      for (const [guide, blockCount] of Object.entries(GUIDES_WITH_A_WORKER)) {
+        // Stop the previous page's worker, so that no page depends on it.
+        await run.close();
+        await expect(run.follow(guide)).resolves.toBe(blockCount);
+      }
 
       const mypy = ['-m', 'mypy', '--strict', '--no-color-output', '--python-executable', '.venv/bin/python'];
-      const { stdout } = spawnSync(PYTHON, [...mypy, 'app.py', 'flow.py', 'handlers.py', 'remote.py'], {
+      const { stdout } = spawnSync(PYTHON, [...mypy, ...TYPED_EXAMPLES], {
         cwd: directory,
         encoding: 'utf8',
       });
