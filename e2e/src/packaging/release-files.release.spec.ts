@@ -185,13 +185,13 @@ describe('an empty folder with only the files of a release', () => {
 
   it('a Celery task runs, and its sender gets the result', async () => {
     const wheel = join(release, `synod-${version}-py3-none-any.whl`);
-    await shell(directory, `python3 -m venv .venv; .venv/bin/pip install --no-compile '${wheel}[celery]'`, env);
+    await shell(directory, `python3 -m venv env; env/bin/pip install --no-compile '${wheel}[celery]'`, env);
     cpSync(join(__dirname, 'programs/celery_app.py'), join(directory, 'celery_app.py'));
     const args = ['-m', 'synod', 'worker', '--celery', 'celery_app:app', '--processes', '1'];
-    const worker = spawn('.venv/bin/python', args, { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] });
+    const worker = spawn('env/bin/python', args, { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] });
     const exited = once(worker, 'exit');
     try {
-      expect(await Promise.race([shell(directory, '.venv/bin/python celery_app.py', env), exited])).toBe('42\n');
+      expect(await Promise.race([shell(directory, 'env/bin/python celery_app.py', env), exited])).toBe('42\n');
     } finally {
       worker.kill('SIGTERM');
       await exited;
