@@ -62,7 +62,7 @@ describe('synod dev', () => {
 
     // Start again right away. This must work, because killing `synod dev` also ends all the processes and jobs that it
     // started.
-    const second = startDev(data);
+    const second = startDev(data, ['--access', 'tokens']);
     await second.line('ready');
     expect((await client.get(jobId)).state).toBe('succeeded');
     expect((await client.get(after.jobId)).state).toBe('succeeded');
@@ -73,6 +73,8 @@ describe('synod dev', () => {
     expect(again.attempts[0]?.state).toBe('lost');
     client.close();
     expect((await second.end('SIGTERM')).code).toBe(0);
+    // An existing cluster keeps its access mode.
+    expect(second.stderr).toContain('still has the mode "open". To change that, run: synod cluster access tokens');
   });
 
   it('with --access tokens has an admin token in cluster.json, and refuses callers without one', async () => {
@@ -85,6 +87,7 @@ describe('synod dev', () => {
       [adminToken, ''].map((SYNOD_TOKEN) => runToEnd(process.execPath, args, { env: { SYNOD_TOKEN } })),
     );
     await dev.end('SIGTERM');
+    expect(dev.stderr).not.toContain('warning');
     expect([admin, stranger]).toMatchObject([
       { status: 0, stdout: 'hi\n' },
       { status: 1, stdout: '' },

@@ -5,6 +5,7 @@ import { proxySettings } from '@synod/outbound';
 import { CAPACITY_MAX } from '@synod/wire';
 import { Option } from 'commander';
 import { Demo } from '../demo/demo.js';
+import { accessModeWarning } from '../dev/access-mode.js';
 import { checkPlatform } from '../dev/checks.js';
 import { DevCluster } from '../dev/dev-cluster.js';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
@@ -220,6 +221,8 @@ async function runDev(
           `without Linux's /proc, the agents supervise commands less strictly; the start of ${log} says how`,
         );
       }
+      const warning = flags.access && (await accessModeWarning(flags.access, cluster.connection));
+      if (warning) session.note(warning);
       await session.print(banner(cluster, resolve(flags.data), demo));
       await stopAsked;
     }
