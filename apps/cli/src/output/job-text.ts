@@ -13,6 +13,7 @@ import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
 import { journalText } from './journal-text.js';
+import { keepText } from './keep-text.js';
 import { mailboxText } from './message-text.js';
 import { inputLines } from './parameter-text.js';
 import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
@@ -105,7 +106,7 @@ export function jobText(
   if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.uniqueForMs) lines.push(['unique for', `${formatDuration(spec.uniqueForMs)} after the job's end`]);
-  if (spec.keep) lines.push(['keep', JSON.stringify(spec.keep)]);
+  if (spec.keep) lines.push(['keep', keepText(spec.keep)]);
   if (job.removed) lines.push(['removed', 'the job is no longer kept, and will soon be unknown']);
   if (spec.consumer) lines.push(['consumer', 'passes on the unread messages for its key']);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
