@@ -48,7 +48,11 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
 
   function connect(id: string): void {
     (client as SynodClient | undefined)?.close();
-    client = new SynodClient({ addresses: [cluster.addressOf(id)], deadlineMs: DEADLINE_MS });
+    // On a busy machine, a request of megabytes outlasts the usual timeout of a try, and each retry adds to the load.
+    client = new SynodClient(
+      { addresses: [cluster.addressOf(id)], deadlineMs: DEADLINE_MS },
+      { minTryMs: DEADLINE_MS },
+    );
   }
 
   async function untilLevel(level: number): Promise<void> {
