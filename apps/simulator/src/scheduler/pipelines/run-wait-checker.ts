@@ -64,8 +64,10 @@ export class RunWaitChecker {
 
   endEntry({ timeMs }: LearnedEntry): void {
     for (const [key, signal] of this.newSignals) {
-      const [runId = ''] = key.split(' ');
-      if (this.model.runs.get(runId)?.state === undefined) this.keptSignals.set(key, signal);
+      const [runId = '', index] = key.split(' ');
+      const run = this.model.runs.get(runId);
+      if (run?.state === undefined) this.keptSignals.set(key, signal);
+      if (run !== undefined && signal === 'approved') overrideEndedWait(run, Number(index));
     }
     const due: string[] = [];
     for (const wait of this.waits.values()) {
@@ -139,4 +141,10 @@ export class RunWaitChecker {
     if (this.successes.has(`${schedule} ${date}`)) return 'succeeded';
     return schedule === job.run.scheduleId && runs.every((run) => run.date > date) ? 'first' : undefined;
   }
+}
+
+/** A wait that has succeeded still takes a signal if its day holds later steps back. Its result then says so. */
+function overrideEndedWait({ steps, stepJobs }: PipelineRun, index: number): void {
+  const job = stepJobs.get(steps[index]?.name ?? '');
+  if (job?.state === 'succeeded') job.result = { ...(job.result as object), outcome: 'overridden' };
 }
