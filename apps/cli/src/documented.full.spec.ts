@@ -42,9 +42,9 @@ const NOT_RUN = [
  */
 function wordsOf(line: string): string[] {
   const words: string[] = [];
-  const token = /"([^"]*)"|'([^']*)'|\$\([^)]*\)|([^\s"';&|<>#)]+)|(\s+)|([;&|<>#)])/g;
+  const token = /"([^"]*)"|'([^']*)'|\$\([^)]*\)|([;&|<>#)]|(?<=\s)\d>)|([^\s"';&|<>#)]+)|(\s+)/g;
   let word: string | undefined;
-  for (const [text, double, single, bare, space, end] of line.matchAll(token)) {
+  for (const [text, double, single, end, bare, space] of line.matchAll(token)) {
     if (end !== undefined && (end !== '#' || word === undefined)) break;
     if (space !== undefined) {
       if (word !== undefined) words.push(word);
