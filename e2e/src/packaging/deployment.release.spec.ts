@@ -22,7 +22,9 @@ const KILL_COORDINATOR =
 const blocksOf = (page: string) => snippetsOf(readFileSync(join(ROOT, 'docs/operating', page), 'utf8')).filter(isRun);
 const deployment = blocksOf('deployment.md');
 const disaster = blocksOf('disaster.md');
-const below = (heading: string) => [...deployment, ...disaster].filter((block) => block.heading === heading);
+const upgrade = blocksOf('upgrade.md');
+const below = (heading: string) =>
+  [...deployment, ...disaster, ...upgrade].filter((block) => block.heading === heading);
 const hostsOf = ({ words: [on = ''] }: Snippet) => on.slice('on='.length).split(',');
 
 it('docs/operating/deployment.md has its first job after at most 15 commands, those of each host and pipe counted', () => {
@@ -39,7 +41,7 @@ const missing = consul === '' ? 'there is no Consul' : debianHostsMissing(consul
 if (missing !== undefined) process.stderr.write(`skipped: deployment on five hosts: ${missing}\n`);
 
 (missing === undefined ? describe : describe.skip)(
-  'five hosts with Consul, the .deb, and the pages on deployment and disasters',
+  'five hosts with Consul, the .deb, and the pages on deployment, disasters and upgrades',
   () => {
     let hosts: DebianHosts;
     let load: SteadyLoad | undefined;
@@ -205,6 +207,22 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
         return members.filter(({ learner, role }) => !learner && role !== 'unreachable').length === 3 || undefined;
       });
       await inConsul('synod-coordinator', COORDINATORS);
+    });
+
+    // This test reinstalls the same package. The specs in `upgrades` cover changes of version.
+    it('the commands for an upgrade take a backup, restart the coordinators and one agent, and return that agent to work', async () => {
+      const pidOf = (host: string) =>
+        textOf(host, `/run/units/synod-${AGENTS.includes(host) ? 'worker-agent' : 'coordinator'}.pid`);
+      const before = HOSTS.map(pidOf);
+      await Promise.all(HOSTS.map((host) => hosts.run(host, 'ln -s synod_*.deb synod.deb')));
+
+      await follow('How to upgrade');
+      expect(followed).toEqual([...deployment, ...disaster, ...upgrade]);
+      expect(HOSTS.filter((host) => !before.includes(pidOf(host)))).toEqual([...COORDINATORS, 'd']);
+      const verify = `synod cluster verify-backup ${BACKUPS}/before-upgrade.backup`;
+      expect(await hosts.run('a', `SYNOD_BACKUP_KEY_FILE=/etc/synod/backup.key ${verify}`)).toContain('is intact');
+      await hosts.run('a', 'synod worker drain e --wait');
+      expect(await hosts.run('a', 'synod run -- hostname')).toBe('d\n');
     });
 
     it('a coordinator that joined with synod setup continues alone after one start with recover: true', async () => {
