@@ -46,7 +46,11 @@ export const FOLLOWED = {
   'manual/pipelines-example.spec.ts': ['examples/pipelines/README.md'],
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
-  'packaging/deployment.release.spec.ts': ['docs/operating/deployment.md', 'docs/operating/disaster.md'],
+  'packaging/deployment.release.spec.ts': [
+    'docs/operating/deployment.md',
+    'docs/operating/disaster.md',
+    'docs/operating/upgrade.md',
+  ],
   'manual/python.spec.ts': [
     'docs/using/start-python.md',
     'docs/using/python.md',
