@@ -14,7 +14,8 @@ export interface FeatureLevel {
  * behaviour for logs that were written at lower levels.
  *
  * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14,
- * version 0.5 at level 15, and version 0.6 at level 16. "The first 0.2 release" is the one at level 9.
+ * version 0.5 at level 15, version 0.6 at level 16, and version 0.7 at level 17. "The first 0.2 release" is the one at
+ * level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: ['jobs, workers, queues, schedules and the embedded node store'] },
@@ -183,6 +184,13 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'workflow steps that watch another step',
       'single sign-on, and callers without a certificate',
       'jobs in Kubernetes pods',
+    ],
+  },
+  {
+    level: 17,
+    starts: [
+      'providers for people or for programs',
+      'whatever undoes or replaces a stopped handler waits until the handler has returned',
     ],
   },
 ];
@@ -401,4 +409,4 @@ export const SSO_LEVEL = 16;
 export const PODS_LEVEL = 16;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 16;
+export const MAX_FEATURE_LEVEL = 17;
