@@ -56,8 +56,8 @@ describe('the summary of a test run', () => {
     expect(lines.slice(0, 2)).toEqual(['Slowest files:', '    24 s  tools/src/a.spec.ts']);
     expect(lines.slice(20, 23)).toEqual([
       '     5 s  tools/src/a.spec.ts',
-      'Stages:',
-      expect.stringMatching(/ s {2}unit tests$/),
+      "Stages, with their duration and the whole machine's processor time:",
+      expect.stringMatching(/^ +\d+ s +\d+ s {2}unit tests$/),
     ]);
   });
 

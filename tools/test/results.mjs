@@ -1,3 +1,4 @@
+import { cpus } from 'node:os';
 import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../lib/workspace.mjs';
@@ -37,8 +38,9 @@ export class Results {
   async addStage(name, runStage) {
     const failuresBefore = this.#failures.length;
     const startMs = performance.now();
+    const processorStartMs = processorMs();
     const succeeded = await runStage();
-    this.#stageTimes.push({ name, ms: performance.now() - startMs });
+    this.#stageTimes.push({ name, ms: performance.now() - startMs, processorMs: processorMs() - processorStartMs });
     if (!succeeded && this.#failures.length === failuresBefore) this.#failures.push(`${name} (see its output above)`);
   }
 
@@ -48,11 +50,16 @@ export class Results {
     else this.#skips.push(name);
   }
 
-  /** Lists the slowest test files and the time of each stage. A file that nx replayed shows its earlier time. */
+  /** Lists the slowest test files and the times of each stage. A file that nx replayed shows its earlier time. */
   timings() {
     const slowest = this.#fileTimes.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_FILES);
-    const files = slowest.length === 0 ? [] : ['Slowest files:\n', ...slowest.map(timeLine)];
-    return [...files, 'Stages:\n', ...this.#stageTimes.map(timeLine)].join('');
+    const files = slowest.map(({ name, ms }) => `${seconds(ms)}  ${name}\n`);
+    const stages = this.#stageTimes.map(({ name, ms, processorMs }) => `${seconds(ms)}${seconds(processorMs)}  ${name}\n`);
+    return [
+      ...(files.length === 0 ? [] : ['Slowest files:\n', ...files]),
+      "Stages, with their duration and the whole machine's processor time:\n",
+      ...stages,
+    ].join('');
   }
 
   /** Lists the skipped and failed tests. The last line has the totals. */
@@ -68,8 +75,16 @@ export class Results {
   }
 }
 
-function timeLine({ name, ms }) {
-  return `${(ms / 1_000).toFixed(0).padStart(6)} s  ${name}\n`;
+function seconds(ms) {
+  return `${(ms / 1_000).toFixed(0).padStart(6)} s`;
+}
+
+/**
+ * The time for which the machine's processors have been busy. Counting only this script's children would leave out
+ * guards, containers and other processes that outlive their parent.
+ */
+function processorMs() {
+  return cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
 }
 
 /** The start of a test's first error, without colours and stack frames. */
