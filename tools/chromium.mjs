@@ -1,15 +1,13 @@
 // node tools/chromium.mjs: prints the path of a Chromium for the console's tests. It tries CHROMIUM_BIN, the PATH and
 // the cache, and then downloads Chromium from the system's package archive without installing it. If all that fails, it
 // prints the reason on stderr and exits with status 3.
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { aptIn, unpackAll } from './lib/apt.mjs';
-import { ROOT } from './lib/workspace.mjs';
+import { aptIn, cachedForSystem, unpackAll } from './lib/apt.mjs';
+import { causeOf } from './lib/cache.mjs';
 import { programInPath, runs } from './servers.mjs';
 
-const CACHE = join(ROOT, 'node_modules/.cache/synod/chromium');
 const SHELL = 'chromium-headless-shell';
 const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
 
@@ -20,16 +18,12 @@ export function findChromium() {
   if (given) return works(given) ? { path: given } : { reason: `CHROMIUM_BIN is ${given}, which does not run` };
   const inPath = NAMES.map(programInPath).find(works);
   if (inPath !== undefined) return { path: inPath };
-  const path = join(CACHE, SHELL);
   try {
-    if (!existsSync(path)) fetchChromium();
+    const thisScript = readFileSync(import.meta.filename, 'utf8');
+    const path = join(cachedForSystem('chromium', [thisScript], fetchChromium), SHELL);
     return works(path) ? { path } : { reason: 'the fetched Chromium does not run here' };
   } catch (error) {
-    const why = String(error.stderr || error.message)
-      .trim()
-      .split('\n')
-      .at(-1);
-    return { reason: `no Chromium in the PATH, and fetching it failed: ${why}` };
+    return { reason: `no Chromium in the PATH, and fetching it failed: ${causeOf(error)}` };
   }
 }
 
@@ -37,36 +31,27 @@ export function findChromium() {
  * Downloads Chromium, the libraries that it needs and this system lacks, and a font. Without a font, Chromium renders
  * all text with zero size.
  */
-function fetchChromium() {
-  const work = mkdtempSync(join(tmpdir(), 'synod-chromium-'));
-  mkdirSync(join(CACHE, '..'), { recursive: true });
-  const aside = mkdtempSync(`${CACHE}-`);
-  try {
-    const apt = aptIn(work);
-    const plan = String(apt('install', '--simulate', '--no-install-recommends', SHELL));
-    // Find the packages that apt would newly install. The pattern skips upgrades, whose lines have `[old version]`
-    // between the name and the parenthesis.
-    const missing = [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
-    apt('download', ...new Set([SHELL, 'chromium-common', 'fonts-liberation', ...missing]));
-    unpackAll(work, aside);
-    const fonts = `<fontconfig><dir>${CACHE}/usr/share/fonts</dir><cachedir>${CACHE}/font-cache</cachedir></fontconfig>\n`;
-    writeFileSync(join(aside, 'fonts.conf'), fonts);
-    writeFileSync(join(aside, SHELL), startScript(), { mode: 0o755 });
-    // Rename into place, so that a concurrent run sees either the complete cache or none.
-    if (!existsSync(CACHE)) renameSync(aside, CACHE);
-  } finally {
-    for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });
-  }
+function fetchChromium({ tree, work, folder }) {
+  const apt = aptIn(work);
+  const plan = String(apt('install', '--simulate', '--no-install-recommends', SHELL));
+  // Find the packages that apt would newly install. The pattern skips upgrades, whose lines have `[old version]`
+  // between the name and the parenthesis.
+  const missing = [...plan.matchAll(/^Inst (\S+) \(/gm)].map(([, name]) => name);
+  apt('download', ...new Set([SHELL, 'chromium-common', 'fonts-liberation', ...missing]));
+  unpackAll(work, tree);
+  const fonts = `<fontconfig><dir>${folder}/usr/share/fonts</dir><cachedir>${folder}/font-cache</cachedir></fontconfig>\n`;
+  writeFileSync(join(tree, 'fonts.conf'), fonts);
+  writeFileSync(join(tree, SHELL), startScript(folder), { mode: 0o755 });
 }
 
-function startScript() {
+function startScript(root) {
   const libraries = readdirSync('/usr/lib')
     .filter((name) => name.endsWith('-gnu'))
     .flatMap((name) => [`lib/${name}`, `usr/lib/${name}`, `usr/lib/${name}/pulseaudio`]);
   return `#!/bin/sh
-export LD_LIBRARY_PATH="${['usr/lib/chromium', ...libraries].map((folder) => join(CACHE, folder)).join(':')}"
-export FONTCONFIG_FILE="${CACHE}/fonts.conf"
-exec "${CACHE}/usr/lib/chromium/${SHELL}" "$@"
+export LD_LIBRARY_PATH="${['usr/lib/chromium', ...libraries].map((folder) => join(root, folder)).join(':')}"
+export FONTCONFIG_FILE="${root}/fonts.conf"
+exec "${root}/usr/lib/chromium/${SHELL}" "$@"
 `;
 }
 

@@ -2,27 +2,13 @@
 // and then downloads Consul from the system's package archive without installing it (Debian bullseye still has Consul
 // 1.8.7). If all that fails, it prints the reason on stderr and exits with status 3.
 import { spawnSync } from 'node:child_process';
-import {
-  accessSync,
-  constants,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { accessSync, constants, existsSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { aptIn, unpackAll } from './lib/apt.mjs';
-import { ROOT } from './lib/workspace.mjs';
+import { cached, causeOf } from './lib/cache.mjs';
 
 const SUITE = 'bullseye';
-const CACHE = join(ROOT, 'node_modules/.cache/synod/consul');
 const APT_SOURCES = '/etc/apt/sources.list';
 const APT_SOURCES_DIR = '/etc/apt/sources.list.d';
 
@@ -36,11 +22,9 @@ export function findConsul() {
     .map((folder) => join(folder, 'consul'))
     .find(isConsul);
   if (inPath) return { path: inPath };
-  const cached = join(CACHE, 'consul');
-  if (isConsul(cached)) return { path: cached };
   try {
-    fetchInto(cached);
-    return isConsul(cached) ? { path: cached } : { reason: 'the fetched Consul does not run on this machine' };
+    const path = join(cached('consul', [SUITE], fetchConsul), 'usr/bin/consul');
+    return isConsul(path) ? { path } : { reason: 'the fetched Consul does not run on this machine' };
   } catch (error) {
     return { reason: `no Consul in CONSUL_BIN or the PATH, and fetching it failed: ${error.message}` };
   }
@@ -113,41 +97,29 @@ function oneLine(text) {
   });
 }
 
-function fetchInto(target) {
+function fetchConsul({ tree, work }) {
   const archives = systemArchives();
   if (archives.length === 0) throw new Error('this system has no Debian package archive set up');
   const failures = [];
   for (const archive of archives) {
-    const work = mkdtempSync(join(tmpdir(), 'synod-consul-'));
+    const downloads = mkdtempSync(join(work, 'downloads-'));
     try {
-      downloadFrom(archive, work);
-      mkdirSync(CACHE, { recursive: true });
-      // Rename into place, so that a concurrent run sees either the complete file or none.
-      const aside = `${target}.${process.pid}`;
-      cpSync(join(work, 'tree/usr/bin/consul'), aside);
-      renameSync(aside, target);
+      downloadFrom(archive, downloads);
+      unpackAll(downloads, tree);
       return;
     } catch (error) {
-      failures.push(
-        String(error.stderr || error.message)
-          .trim()
-          .split('\n')
-          .at(-1),
-      );
-    } finally {
-      rmSync(work, { recursive: true, force: true });
+      failures.push(causeOf(error));
     }
   }
   throw new Error(failures.join('; '));
 }
 
-/** Downloads the Consul package from the apt repository at `uri`, and unpacks it in the directory `work`. */
+/** Downloads the Consul package from the apt repository at `uri` into the directory `work`. */
 function downloadFrom({ uri, signedBy }, work) {
   const signature = signedBy === undefined ? '' : `Signed-By: ${signedBy}\n`;
   const sources = join(work, 'synod.sources');
   writeFileSync(sources, `Types: deb\nURIs: ${uri}\nSuites: ${SUITE}\nComponents: main\n${signature}`);
   aptIn(work, [`Dir::Etc::sourcelist=${sources}`, 'Dir::Etc::sourceparts=-'])('download', 'consul');
-  unpackAll(work, join(work, 'tree'));
 }
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {

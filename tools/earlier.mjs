@@ -2,42 +2,33 @@
 // earlier commit for the upgrade tests, or its packages with `--deb`, and prints their folder. If the commit is missing,
 // as in a shallow clone, it prints the reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
+import { cached } from './lib/cache.mjs';
 import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent', 'cli'];
 const LIBRARY = 'client.cjs';
-const CACHE = join(ROOT, 'node_modules/.cache/synod/earlier');
 
 const [commit, option] = process.argv.slice(2);
 const wantsDeb = option === '--deb';
-const built = join(CACHE, wantsDeb ? `${commit}-deb` : commit);
-if (!existsSync(wantsDeb ? built : join(built, LIBRARY))) {
-  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
-    process.stderr.write(`commit ${commit} is not in this clone: git fetch --unshallow\n`);
-    process.exit(3);
-  }
-  build();
+const lookup = spawnSync('git', ['rev-parse', '--verify', `${commit}^{commit}`], { cwd: ROOT, encoding: 'utf8' });
+if (lookup.status !== 0) {
+  process.stderr.write(`commit ${commit} is not in this clone: git fetch --unshallow\n`);
+  process.exit(3);
 }
-process.stdout.write(`${built}\n`);
+const thisScript = readFileSync(import.meta.filename, 'utf8');
+process.stdout.write(`${cached('earlier', [lookup.stdout, wantsDeb, thisScript], build)}\n`);
 
-function build() {
-  mkdirSync(CACHE, { recursive: true });
-  const sources = mkdtempSync(join(CACHE, 'sources-'));
-  try {
-    const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, stdio: 'pipe', maxBuffer: Infinity });
-    execFileSync('tar', ['-x', '-C', sources], { input: archive, stdio: 'pipe' });
-    providePackages(sources);
-    const output = wantsDeb ? buildDeb(sources) : buildApps(sources);
-    // Rename last, so that an interrupted run leaves no partial build in the cache.
-    rmSync(built, { recursive: true, force: true });
-    renameSync(output, built);
-  } finally {
-    rmSync(sources, { recursive: true, force: true });
-  }
+function build({ tree, work }) {
+  const sources = join(work, 'sources');
+  mkdirSync(sources);
+  const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, stdio: 'pipe', maxBuffer: Infinity });
+  execFileSync('tar', ['-x', '-C', sources], { input: archive, stdio: 'pipe' });
+  providePackages(sources);
+  renameSync(wantsDeb ? buildDeb(sources) : buildApps(sources), tree);
 }
 
 function buildApps(sources) {

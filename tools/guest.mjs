@@ -2,11 +2,11 @@
 // Both come from the system's own package archive, and are cached. Nothing is installed. It prints `{ qemu, root }` as
 // JSON: the command that starts qemu, and the folder with the root file system.
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemArchives } from './consul.mjs';
 import { aptIn, unpackAll } from './lib/apt.mjs';
+import { cached } from './lib/cache.mjs';
 import { fail } from './lib/ensure.mjs';
 import { filesUnder, ROOT } from './lib/workspace.mjs';
 
@@ -27,35 +27,13 @@ const BASE_PACKAGES = [
   'tiny-initramfs',
   'udev',
 ];
-const CACHE = join(ROOT, 'node_modules/.cache/synod/guest');
 const SCRIPTS = join(ROOT, 'tools/guest');
 
 const packages = [...BASE_PACKAGES, ...process.argv.slice(2)].sort();
-const programs = cached('programs', fetchPrograms);
-const root = cached(`root-${recipeHash()}`, buildRoot);
+const scripts = filesUnder(SCRIPTS, () => true).map((file) => readFileSync(file, 'utf8'));
+const programs = cached('qemu', [BACKPORTS], fetchPrograms);
+const root = cached('guest', [SUITE, packages, scripts], buildRoot);
 process.stdout.write(`${JSON.stringify({ qemu: qemuCommand(), root })}\n`);
-
-/** Returns the cache's folder `name`. If it is missing, `build(tree, work)` creates it as `tree`. */
-function cached(name, build) {
-  const target = join(CACHE, name);
-  if (existsSync(target)) return target;
-  mkdirSync(CACHE, { recursive: true });
-  const work = mkdtempSync(`${target}-`);
-  try {
-    build(join(work, 'tree'), work);
-    // Rename last, so that an interrupted run leaves no partial build in the cache.
-    if (!existsSync(target)) renameSync(join(work, 'tree'), target);
-  } finally {
-    rmSync(work, { recursive: true, force: true });
-  }
-  return target;
-}
-
-function recipeHash() {
-  const hash = createHash('sha256').update([SUITE, ...packages].join());
-  for (const file of filesUnder(SCRIPTS, () => true)) hash.update(readFileSync(file));
-  return hash.digest('hex').slice(0, 12);
-}
 
 /** Returns the line of apt's sources for a suite of the archive that this system uses. */
 function sourceOf(suite) {
@@ -65,7 +43,7 @@ function sourceOf(suite) {
 }
 
 /** Unpacks mmdebstrap, and qemu with all its libraries, so that qemu runs on any release of Debian. */
-function fetchPrograms(tree, work) {
+function fetchPrograms({ tree, work }) {
   const sources = join(work, 'sources.list');
   writeFileSync(sources, `${sourceOf(SUITE)}\n${sourceOf(BACKPORTS)}\n`);
   const apt = aptIn(work, [
@@ -79,7 +57,7 @@ function fetchPrograms(tree, work) {
   unpackAll(work, tree);
 }
 
-function buildRoot(tree) {
+function buildRoot({ tree }) {
   const options = ['--mode=root', '--variant=apt', '--dpkgopt=force-unsafe-io', `--include=${packages.join()}`];
   const mmdebstrap = [join(programs, 'usr/bin/mmdebstrap'), ...options, SUITE, tree, sourceOf(SUITE)];
   // In a namespace of its own, mmdebstrap leaves no mount behind if it is killed.

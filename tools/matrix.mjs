@@ -14,7 +14,8 @@ import { prepareNode } from './matrix/node.mjs';
 import { preparePython } from './matrix/python.mjs';
 import { Results } from './test/results.mjs';
 
-const CACHE = join(ROOT, 'node_modules/.cache/synod/matrix');
+/** The environments are created again for each run, from packages that uv and npm have cached. */
+const FOLDERS = join(ROOT, 'node_modules/.cache/synod/matrix');
 
 const { values, positionals } = parseArgs({ options: { report: { type: 'string' } }, allowPositionals: true });
 const known = Object.keys(ENVIRONMENTS);
@@ -35,7 +36,7 @@ process.exitCode = results.ok ? 0 : 1;
 
 /** Returns the results of each test file, in the format of jest's report. */
 async function testEnvironment(environment) {
-  const folder = join(CACHE, environment.name);
+  const folder = join(FOLDERS, environment.name);
   mkdirSync(folder, { recursive: true });
   let prepared;
   try {

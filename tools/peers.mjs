@@ -6,10 +6,11 @@
 // package archive into a cache, never installed or started as a service. The npm packages are pinned in tools/peers and
 // also go into the cache, so an ordinary install doesn't need them.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { aptIn, unpackAll } from './lib/apt.mjs';
+import { aptIn, cachedForSystem, unpackAll } from './lib/apt.mjs';
+import { cached, causeOf } from './lib/cache.mjs';
 import { ROOT } from './lib/workspace.mjs';
 
 /**
@@ -20,30 +21,38 @@ const SERVERS = {
   redis: { program: 'redis-server', debianPackage: 'redis-server' },
   postgres: { program: 'postgres', debianPackage: 'postgresql' },
 };
-const CACHE = join(ROOT, 'node_modules/.cache/synod/peers');
 const MANIFESTS = join(ROOT, 'tools/peers');
 const NPM_TIMEOUT_MS = 300_000;
 
 /**
  * Finds or downloads the servers and npm packages that the benchmarks compare Synod with. Returns `{ servers: { NAME: {
- * path, libraries } }, packages }`. Throws if something is missing and can't be downloaded.
+ * path, libraries, unpacked } }, packages }`, where only a downloaded server has the folder `unpacked`. Throws if
+ * something is missing and can't be downloaded.
  */
 export function findPeers(names) {
   const unknown = names.find((name) => !Object.hasOwn(SERVERS, name));
   if (unknown !== undefined) throw new Error(`no server ${unknown}; there are ${Object.keys(SERVERS).join(', ')}`);
-  const servers = Object.fromEntries(names.map((name) => [name, findServer(name) ?? fetchServer(name)]));
-  return { servers, packages: installPackages() };
+  const servers = Object.fromEntries(names.map((name) => [name, installedServer(name) ?? cachedServer(name)]));
+  const lockFile = readFileSync(join(MANIFESTS, 'package-lock.json'), 'utf8');
+  return { servers, packages: cached('peer-npm', [lockFile], installPackages) };
 }
 
-function findServer(name) {
-  const { program } = SERVERS[name];
-  const unpacked = join(CACHE, name);
-  const libraries = foldersIn(join(unpacked, 'usr/lib')).find((folder) => folder.endsWith('-linux-gnu')) ?? '';
+function installedServer(name) {
   const inPath = (process.env.PATH ?? '').split(delimiter).filter(Boolean);
-  return [
-    ...[...inPath, ...programFolders('/')].map((folder) => ({ path: join(folder, program), libraries: '' })),
-    ...programFolders(unpacked).map((folder) => ({ path: join(folder, program), libraries })),
-  ].find(runs);
+  return serverIn([...inPath, ...programFolders('/')], name, '');
+}
+
+function cachedServer(name) {
+  const { debianPackage } = SERVERS[name];
+  const unpacked = cachedForSystem(`peer-${name}`, [debianPackage], (places) => fetchServer(debianPackage, places));
+  const libraries = foldersIn(join(unpacked, 'usr/lib')).find((folder) => folder.endsWith('-linux-gnu')) ?? '';
+  const found = serverIn(programFolders(unpacked), name, libraries);
+  if (found === undefined) throw new Error(`the fetched ${debianPackage} does not run on this machine: install it`);
+  return { ...found, unpacked };
+}
+
+function serverIn(folders, name, libraries) {
+  return folders.map((folder) => ({ path: join(folder, SERVERS[name].program), libraries })).find(runs);
 }
 
 /**
@@ -62,50 +71,27 @@ function runs({ path, libraries }) {
   return spawnSync(path, ['--version'], { env, stdio: 'ignore', timeout: 30_000 }).status === 0;
 }
 
-function fetchServer(name) {
-  const { debianPackage } = SERVERS[name];
+function fetchServer(debianPackage, { tree, work }) {
   process.stderr.write(`synod: fetching ${debianPackage} from the system's package archive …\n`);
-  mkdirSync(CACHE, { recursive: true });
-  const work = mkdtempSync(join(CACHE, '.fetch-'));
   try {
     aptIn(work)('install', '--download-only', '--no-install-recommends', debianPackage);
-    unpackAll(join(work, 'cache/archives'), join(work, 'tree'));
-    rmSync(join(CACHE, name), { recursive: true, force: true });
-    renameSync(join(work, 'tree'), join(CACHE, name));
+    unpackAll(join(work, 'cache/archives'), tree);
   } catch (error) {
-    throw new Error(`${debianPackage} is not installed, and fetching it failed: ${lastLine(error)}`, { cause: error });
-  } finally {
-    rmSync(work, { recursive: true, force: true });
+    throw new Error(`${debianPackage} is not installed, and fetching it failed: ${causeOf(error)}`, { cause: error });
   }
-  const found = findServer(name);
-  if (found === undefined) throw new Error(`the fetched ${debianPackage} does not run on this machine: install it`);
-  return found;
 }
 
-function installPackages() {
-  const folder = join(CACHE, 'packages');
-  const lock = 'package-lock.json';
-  const done = join(folder, 'installed-lock.json');
-  const wanted = readFileSync(join(MANIFESTS, lock), 'utf8');
-  if (existsSync(done) && readFileSync(done, 'utf8') === wanted) return folder;
+function installPackages({ tree }) {
   process.stderr.write('synod: installing the npm packages to compare with …\n');
-  mkdirSync(folder, { recursive: true });
-  for (const file of ['package.json', lock]) cpSync(join(MANIFESTS, file), join(folder, file));
+  mkdirSync(tree);
+  for (const file of ['package.json', 'package-lock.json']) cpSync(join(MANIFESTS, file), join(tree, file));
   try {
     const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
-    execFileSync('npm', args, { cwd: folder, stdio: ['ignore', 'pipe', 'pipe'], timeout: NPM_TIMEOUT_MS });
+    execFileSync('npm', args, { cwd: tree, stdio: ['ignore', 'pipe', 'pipe'], timeout: NPM_TIMEOUT_MS });
   } catch (error) {
-    throw new Error(`installing the npm packages of tools/peers failed: ${lastLine(error)}`, { cause: error });
+    throw new Error(`installing the npm packages of tools/peers failed: ${causeOf(error)}`, { cause: error });
   }
-  cpSync(join(folder, lock), done);
-  return folder;
 }
-
-const lastLine = (error) =>
-  String(error.stderr || error.message)
-    .trim()
-    .split('\n')
-    .at(-1);
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   try {

@@ -5,14 +5,12 @@
 // package archive without installing it. If that fails too, the script prints the reason on stderr and exits with
 // status 3.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { aptIn, unpackAll } from './lib/apt.mjs';
-import { ROOT } from './lib/workspace.mjs';
+import { aptIn, cachedForSystem, unpackAll } from './lib/apt.mjs';
+import { causeOf } from './lib/cache.mjs';
 
-const CACHE = join(ROOT, 'node_modules/.cache/synod/servers');
 const JARS = 'usr/share/java';
 
 /**
@@ -74,18 +72,14 @@ export function findServer(name) {
   if (inPath !== undefined && needs === undefined && runs(inPath, test)) return { path: inPath };
   if (needs !== undefined && programInPath(needs) === undefined)
     return { reason: `${name} needs ${needs}, which is not in the PATH` };
-  const path = join(CACHE, name);
   try {
-    if (!existsSync(path)) fetchServers();
+    const thisScript = readFileSync(import.meta.filename, 'utf8');
+    const path = join(cachedForSystem('servers', [thisScript], fetchServers), name);
     return needs !== undefined || runs(path, test)
       ? { path }
       : { reason: `the fetched ${name} does not run on this machine` };
   } catch (error) {
-    const why = String(error.stderr || error.message)
-      .trim()
-      .split('\n')
-      .at(-1);
-    return { reason: `no ${name} in the PATH, and fetching it failed: ${why}` };
+    return { reason: `no ${name} in the PATH, and fetching it failed: ${causeOf(error)}` };
   }
 }
 
@@ -102,22 +96,13 @@ export function runs(path, args) {
  * Downloads all test servers together. Most of the time goes into fetching the system's package lists, which then
  * happens only once.
  */
-function fetchServers() {
-  const work = mkdtempSync(join(tmpdir(), 'synod-servers-'));
-  mkdirSync(join(CACHE, '..'), { recursive: true });
-  const aside = mkdtempSync(`${CACHE}-`);
-  try {
-    aptIn(work)('download', ...Object.values(SERVERS).flatMap(({ packages }) => packages));
-    unpackAll(work, aside);
-    const libraries = readdirSync(join(aside, 'usr/lib')).find((it) => it.endsWith('-gnu'));
-    for (const [name, { command }] of Object.entries(SERVERS)) {
-      const text = `#!/bin/sh\nLD_LIBRARY_PATH="${CACHE}/usr/lib/${libraries}" exec ${command(CACHE)} "$@"\n`;
-      writeFileSync(join(aside, name), text, { mode: 0o755 });
-    }
-    // Rename into place, so that a concurrent run sees either the complete cache or none.
-    if (!existsSync(CACHE)) renameSync(aside, CACHE);
-  } finally {
-    for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });
+function fetchServers({ tree, work, folder }) {
+  aptIn(work)('download', ...Object.values(SERVERS).flatMap(({ packages }) => packages));
+  unpackAll(work, tree);
+  const libraries = readdirSync(join(tree, 'usr/lib')).find((it) => it.endsWith('-gnu'));
+  for (const [name, { command }] of Object.entries(SERVERS)) {
+    const text = `#!/bin/sh\nLD_LIBRARY_PATH="${folder}/usr/lib/${libraries}" exec ${command(folder)} "$@"\n`;
+    writeFileSync(join(tree, name), text, { mode: 0o755 });
   }
 }
 

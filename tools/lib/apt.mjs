@@ -1,10 +1,16 @@
 // Downloads and unpacks Debian packages without installing them. apt gets its own lists and caches, so the system is
 // unchanged.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { cached } from './cache.mjs';
 
 const TIMEOUT_MS = 120_000;
+
+/** Like `cached`, for packages whose versions depend on the release of this system. */
+export function cachedForSystem(name, key, create) {
+  return cached(name, [readFileSync('/etc/os-release', 'utf8'), key], create);
+}
 
 /**
  * Updates the package lists, and returns a function that runs `apt-get` with its state in the folder `work`. `options`

@@ -1,12 +1,11 @@
 // Finds a set of programs for tests. It takes them from the system if all are installed, and otherwise downloads them
 // from the system's package archive without installing them.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { programInPath } from '../servers.mjs';
-import { aptIn, unpackAll } from './apt.mjs';
-import { ROOT } from './workspace.mjs';
+import { aptIn, cachedForSystem, unpackAll } from './apt.mjs';
+import { causeOf } from './cache.mjs';
 
 /**
  * Prints the paths of `programs` as JSON, and under `libraries` a value for LD_LIBRARY_PATH. If that fails, it prints
@@ -16,16 +15,11 @@ import { ROOT } from './workspace.mjs';
  * that the packages in `librariesOf` need are downloaded too.
  */
 export function printPrograms({ name, programs, librariesOf }) {
-  const cache = join(ROOT, 'node_modules/.cache/synod', name.toLowerCase());
   try {
-    const found = installedPrograms(programs) ?? cachedPrograms(cache, programs, librariesOf);
+    const found = installedPrograms(programs) ?? cachedPrograms(name.toLowerCase(), programs, librariesOf);
     process.stdout.write(`${JSON.stringify(found)}\n`);
   } catch (error) {
-    const why = String(error.stderr || error.message)
-      .trim()
-      .split('\n')
-      .at(-1);
-    process.stderr.write(`${name} or one of its helpers is not installed, and fetching them failed: ${why}\n`);
+    process.stderr.write(`${name} or one of its helpers is not installed, and fetching them failed: ${causeOf(error)}\n`);
     process.exitCode = 3;
   }
 }
@@ -43,8 +37,11 @@ function isStatic(path) {
   return spawnSync('ldd', [path], { stdio: 'ignore' }).status === 1;
 }
 
-function cachedPrograms(cache, programs, librariesOf) {
-  if (!existsSync(cache)) fetchPrograms(cache, programs, librariesOf);
+function cachedPrograms(entryName, programs, librariesOf) {
+  const packages = [...new Set(Object.values(programs).map(([name]) => name))];
+  const cache = cachedForSystem(entryName, [packages, librariesOf], (places) =>
+    fetchPackages(packages, librariesOf, places),
+  );
   const paths = Object.entries(programs).map(([name, [, path]]) => [name, join(cache, path)]);
   const libraries = readdirSync('/usr/lib')
     .filter((name) => name.endsWith('-gnu'))
@@ -52,25 +49,12 @@ function cachedPrograms(cache, programs, librariesOf) {
   return { ...Object.fromEntries(paths), libraries: libraries.join(delimiter) };
 }
 
-/** Downloads the programs, and the libraries that they need and this system lacks. */
-function fetchPrograms(cache, programs, librariesOf) {
-  const work = mkdtempSync(join(tmpdir(), 'synod-programs-'));
-  mkdirSync(join(cache, '..'), { recursive: true });
-  const aside = mkdtempSync(`${cache}-`);
-  try {
-    const apt = aptIn(work);
-    const plan = String(apt('install', '--simulate', '--no-install-recommends', ...librariesOf));
-    // The pattern skips upgrades, whose lines have `[old version]` between the name and the parenthesis.
-    const libraries = [...plan.matchAll(/^Inst (lib\S+) \(/gm)].map(([, name]) => name);
-    apt('download', ...new Set(Object.values(programs).map(([name]) => name)), ...libraries);
-    unpackAll(work, aside);
-    // Rename into place, so that a concurrent run sees either the complete cache or none.
-    try {
-      renameSync(aside, cache);
-    } catch (error) {
-      if (!existsSync(cache)) throw error;
-    }
-  } finally {
-    for (const folder of [work, aside]) rmSync(folder, { recursive: true, force: true });
-  }
+/** Downloads the packages, and the libraries that they need and this system lacks. */
+function fetchPackages(packages, librariesOf, { tree, work }) {
+  const apt = aptIn(work);
+  const plan = String(apt('install', '--simulate', '--no-install-recommends', ...librariesOf));
+  // The pattern skips upgrades, whose lines have `[old version]` between the name and the parenthesis.
+  const libraries = [...plan.matchAll(/^Inst (lib\S+) \(/gm)].map(([, name]) => name);
+  apt('download', ...packages, ...libraries);
+  unpackAll(work, tree);
 }

@@ -19,7 +19,9 @@ export function preparePython({ python, libraries, without = [], pytest }, folde
   const uv = (...args) => execFileSync('uv', args, { env, encoding: 'utf8', stdio: 'pipe' });
   uv('venv', '--clear', '--python', path, folder);
   const requirements = requirementsFor(libraries).filter((requirement) => !without.includes(nameOf(requirement)));
-  uv('pip', 'install', '--editable', PYTHON_PACKAGE, ...requirements);
+  uv('pip', 'install', '--requirements', join(PYTHON_PACKAGE, 'pyproject.toml'), ...requirements);
+  // An editable build points into this checkout, so it stays out of uv's cache, which all checkouts share.
+  uv('pip', 'install', '--no-cache', '--no-deps', '--no-build-isolation', '--editable', PYTHON_PACKAGE);
   const packages = uv('pip', 'freeze', '--exclude-editable').trim().split('\n');
 
   const report = join(folder, 'results.json');

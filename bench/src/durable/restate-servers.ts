@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { freePorts } from '@synod/e2e';
 import type { Place } from '../peers/job-library.js';
 import type { Keep } from '../peers/resources.js';
-import { HOST, PeerServer } from '../peers/servers.js';
+import { HOST, PeerServer, readableCopy } from '../peers/servers.js';
 
 /** Restate's default of 24 partitions is meant for larger machines. */
 const PARTITIONS = 2;
@@ -14,7 +14,8 @@ export async function startRestate(
   copies: number,
   keep: Keep,
 ): Promise<{ readonly servers: readonly PeerServer[]; readonly place: Place }> {
-  const program = join(packages, `node_modules/@restatedev/restate-server-linux-${process.arch}/bin/restate-server`);
+  const programs = join(packages, `node_modules/@restatedev/restate-server-linux-${process.arch}/bin`);
+  const program = join(readableCopy(programs), 'restate-server');
   const nodePorts = await freePorts(copies);
   const adminPorts = await freePorts(copies);
   const servers = await Promise.all(

@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, chownSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +16,8 @@ export interface ServerProgram {
    * needed.
    */
   readonly libraries: string;
+  /** The folder in the user's cache that holds the program and its libraries. Absent if the server is installed. */
+  readonly unpacked?: string;
 }
 
 /** The third-party servers and npm packages that `tools/peers.mjs` found or downloaded. */
@@ -31,7 +33,24 @@ export function installPeers<N extends ServerName>(...names: readonly N[]): Inst
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  return JSON.parse(printed) as Installed<N>;
+  const { servers, packages } = JSON.parse(printed) as Installed;
+  const readable = Object.entries(servers).map(([name, server]) => [name, readableServer(server)]);
+  return { servers: Object.fromEntries(readable) as Installed<N>['servers'], packages };
+}
+
+function readableServer({ path, libraries, unpacked }: ServerProgram): ServerProgram {
+  if (unpacked === undefined) return { path, libraries };
+  const copy = readableCopy(unpacked);
+  return { path: path.replace(unpacked, copy), libraries: libraries.replace(unpacked, copy) };
+}
+
+/** Copies a folder out of the cache, because the servers run as `nobody`, who may not be allowed to enter the cache. */
+export function readableCopy(folder: string): string {
+  const copy = mkdtempSync(join(tmpdir(), 'synod-bench-server-'));
+  onProcessExit(() => rmSync(copy, { recursive: true, force: true }));
+  execFileSync('cp', ['--archive', `${folder}/.`, copy]);
+  chmodSync(copy, 0o755);
+  return copy;
 }
 
 export const HOST = '127.0.0.1';

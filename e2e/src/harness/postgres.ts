@@ -83,7 +83,7 @@ export class Postgres extends ServerProcess {
     return { ...USER, env, cwd: this.directory, stdio: 'pipe' } as const;
   }
 
-  /** Copies downloaded packages, because the server's user may not be allowed to enter the repository. */
+  /** Copies downloaded packages, because the server's user may not be allowed to enter the cache. */
   private copyTree(tree: string): string {
     const copy = join(this.directory, 'packages');
     execFileSync('cp', ['--archive', tree, copy]);
