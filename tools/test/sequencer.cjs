@@ -31,7 +31,8 @@ const LONGEST = [
   'e2e/src/workers/worker-loss.spec.ts',
   'e2e/src/upgrades/from-level-13.release.spec.ts',
   'e2e/src/upgrades/from-level-14.release.spec.ts',
-  'e2e/src/upgrades/from-level-15.spec.ts',
+  'e2e/src/upgrades/from-level-15.release.spec.ts',
+  'e2e/src/upgrades/from-level-16.spec.ts',
   'e2e/src/recovery/each-file-removed.release.spec.ts',
   'e2e/src/recovery/removed-files.release.spec.ts',
 ].map((name) => join(__dirname, '../..', name));
