@@ -66,6 +66,7 @@ def fail_once(self: Any) -> None:
 def retry(self: Any, times: int, **options: object) -> int:
     if self.request.retries < times:
         raise self.retry(exc=OSError("busy"), countdown=0, **options)
+    note(self.request.id, self.request.retries)
     return self.request.retries
 
 

@@ -119,8 +119,10 @@ def test_a_retry_is_an_attempt_also_inside_a_chain_and_a_chord(project: Project)
 @pytest.mark.parametrize(("times", "options"), [(MAX_TRIES_PER_JOB, {}), (1, {"args": [0]}), (1, {"queue": "feeds"})])
 def test_a_retry_that_does_not_fit_its_job_continues_in_another(project: Project, times: int, options: Any) -> None:
     result = tasks.retry.delay(times, **options)
-    assert get(result) == times
-    assert len(project.jobs_of(result)) == 2
+    # The result backend is no witness here. On any broker, Celery stores RETRY after it has sent the next try, and so
+    # can overwrite that try's SUCCESS.
+    until(lambda: project.notes(result) == [str(times)])
+    assert [project.wait(job.job_id).state for job in project.jobs_of(result)] == ["succeeded", "succeeded"]
 
 
 def test_an_id_that_is_sent_twice_makes_two_jobs_and_a_purge_removes_both() -> None:
