@@ -19,7 +19,9 @@ export function printPrograms({ name, programs, librariesOf }) {
     const found = installedPrograms(programs) ?? cachedPrograms(name.toLowerCase(), programs, librariesOf);
     process.stdout.write(`${JSON.stringify(found)}\n`);
   } catch (error) {
-    process.stderr.write(`${name} or one of its helpers is not installed, and fetching them failed: ${causeOf(error)}\n`);
+    process.stderr.write(
+      `${name} or one of its helpers is not installed, and fetching them failed: ${causeOf(error)}\n`,
+    );
     process.exitCode = 3;
   }
 }

@@ -54,7 +54,9 @@ export class Results {
   timings() {
     const slowest = this.#fileTimes.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_FILES);
     const files = slowest.map(({ name, ms }) => `${seconds(ms)}  ${name}\n`);
-    const stages = this.#stageTimes.map(({ name, ms, processorMs }) => `${seconds(ms)}${seconds(processorMs)}  ${name}\n`);
+    const stages = this.#stageTimes.map(
+      ({ name, ms, processorMs }) => `${seconds(ms)}${seconds(processorMs)}  ${name}\n`,
+    );
     return [
       ...(files.length === 0 ? [] : ['Slowest files:\n', ...files]),
       "Stages, with their duration and the whole machine's processor time:\n",
