@@ -2,7 +2,8 @@ import type { ScheduleDay } from '../api/types.js';
 import { isRepaired } from './is-repaired.js';
 
 const FAILED = { nominalMs: '100', submittedAtMs: '105', finishedAtMs: '200' };
-const findJob = (jobId: string) => Promise.resolve({ finishedAtMs: jobId === 'earlier' ? '150' : '300' });
+const findJob = (jobId: string) =>
+  Promise.resolve(jobId === 'removed' ? undefined : { finishedAtMs: jobId === 'earlier' ? '150' : '300' });
 const time = (nominalMs: string, state: string, jobId = 'later') => ({ nominalMs, state, jobId, outdated: undefined });
 
 function dayOf(...times: ScheduleDay['times']): ScheduleDay {
@@ -18,6 +19,8 @@ describe('a failed run', () => {
     ['the only time of its day has succeeded since', dayOf(time('0', 's'))],
     ['its time has succeeded since, although another has failed', dayOf(time('0', 'f'), time('100', 's'))],
     ['the success that replaced it is outdated', dayOf(time('100', 'o'))],
+    ['the success that replaced it is no longer kept', dayOf(time('100', 's', ''))],
+    ['the success that replaced it has just been removed', dayOf(time('100', 'o', 'removed'))],
     ['a day with very many times no longer lists it', busyDayOf(1, time('0', 'f'))],
   ])('is repaired if %s', async (_, day) => {
     expect(await isRepaired(FAILED, day, findJob)).toBe(true);

@@ -14,9 +14,10 @@ export async function isRepaired(
   const time = day.times.find(({ nominalMs }) => day.states.length === 1 || nominalMs === failed.nominalMs);
   if (time === undefined) return isUnlistedSuccess(failed, day);
   const state = timeStateOf(time.state);
-  if (time.jobId === '' || (state !== 'succeeded' && state !== 'outdated')) return false;
-  const success = await findJob(time.jobId);
-  return Number(success?.finishedAtMs) >= Number(failed.finishedAtMs);
+  if (state !== 'succeeded' && state !== 'outdated') return false;
+  const success = time.jobId === '' ? undefined : await findJob(time.jobId);
+  // The schedule remembers that the last run for a time has succeeded, even if that run is no longer kept.
+  return success === undefined || Number(success.finishedAtMs) >= Number(failed.finishedAtMs);
 }
 
 /** A day with very many times lists only the first of those that haven't succeeded, and no run that was triggered. */

@@ -95,6 +95,7 @@ beforeEach(async () => {
   const clock = new VirtualClock();
   const modules = { clock, timers: clock, logger: quiet, groupId: 0, limits: DEFAULT_HISTORY_LIMITS };
   history = new History(new MemoryHistoryStore(), modules);
+  history.view = state.machine;
   horizon = undefined;
   lastLossMs = undefined;
   commands = [];
@@ -182,6 +183,47 @@ describe('a backfill with missing', () => {
     await fill(1, 2);
     end('succeeded', 'failed');
     expect(await missingDays(1, 2)).toEqual([2]);
+  });
+});
+
+describe('a backfill with missing, in a queue that keeps no finished jobs', () => {
+  beforeEach(() => {
+    const settings = { keepSucceededJobs: 0, keepFailedJobs: 0 };
+    apply({ type: 'setQueue', queue: 'default', settings } as Command);
+  });
+
+  /** Lets the history drop the records of the removed runs. */
+  async function dropRecords(jobIds: readonly JobId[]): Promise<void> {
+    apply({ type: 'advanceTime' });
+    await history.remove(jobIds);
+    expect(jobIds.flatMap((jobId) => state.machine.job(jobId) ?? history.find(jobId) ?? [])).toEqual([]);
+    horizon = { completeFromMs: state.nowMs + 1, setting: 'keep' };
+  }
+
+  it('counts the runs that have just been removed, which lists leave out', async () => {
+    await fill(1, 2, { params: { target: 'test' } });
+    end('succeeded', 'failed');
+    expect((await history.list({ states: [], queue: '' }, undefined, 10)).records).toEqual([]);
+    expect(await missingDays(1, 3, { params: { target: 'test' } })).toEqual([2, 3]);
+  });
+
+  it.each([
+    ['0 3 * * *', [2]],
+    ['0 3,15 * * *', [1]],
+  ])('knows the outcomes of the runs of "%s" after their records were dropped', async (cron, failedDays) => {
+    await define({ cron });
+    const { fired } = await fill(1, 3);
+    await dropRecords(end(...Array.from({ length: fired }, (_, index) => (index === 1 ? 'failed' : 'succeeded'))));
+    expect(await fill(1, 3, { missing: true, dryRun: true })).toMatchObject({ fired: 1, succeeded: fired - 1 });
+    expect(await missingDays(1, 3)).toEqual(failedDays);
+  });
+
+  it('fires nothing if the schedule remembers no outcome for a time, or none for the given parameters', async () => {
+    await fill(1, 1);
+    await dropRecords(end('succeeded'));
+    await expect(missingDays(1, 2)).rejects.toMatchObject({ reason: 'RUNS_NOT_KEPT' });
+    await expect(missingDays(1, 1, { params: { target: 'test' } })).rejects.toMatchObject({ reason: 'RUNS_NOT_KEPT' });
+    expect(commands).toEqual([]);
   });
 });
 

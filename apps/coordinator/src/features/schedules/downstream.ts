@@ -130,11 +130,9 @@ export class DownstreamSearch {
     const { scheduleId } = record;
     const { run, openTimes } = view.scheduleDay(scheduleId, date);
     if (run === undefined) return;
-    const wholeDay = { jobId: run.jobId, nominalMs: view.job(run.jobId)?.firing?.nominalMs ?? Date.parse(date) };
-    for (const { jobId, nominalMs } of openTimes ?? [wholeDay]) {
+    const wholeDay = { ...run, nominalMs: view.job(run.jobId)?.firing?.nominalMs ?? Date.parse(date) };
+    for (const { jobId, nominalMs, state } of openTimes ?? [wholeDay]) {
       if (jobId === undefined) continue;
-      // A cancelled run has moved to the history.
-      const state = jobId === run.jobId ? run.state : (view.job(jobId)?.state ?? 'cancelled');
       const hasFailed = state === 'failed' || state === 'expired';
       const reason = hasFailed ? `has failed, and waits for ${awaited.scheduleId} of ${awaited.date}` : undefined;
       if (state !== 'cancelled') {

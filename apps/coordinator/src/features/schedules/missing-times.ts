@@ -39,12 +39,18 @@ export interface CoveredTimes {
   readonly unknownDates: readonly string[];
 }
 
+interface RememberedTime {
+  readonly timeMs: number;
+  readonly date: string;
+  readonly status: DayStatus;
+}
+
 /** A run is submitted after the time that it is for, unless clocks differ or it ran earlier on the same day. */
 const EARLY_RUN_MS = 2 * 86_400_000;
 
 /**
- * Returns the times in the period that have a successful or an unfinished run. Rejects with `RUNS_NOT_KEPT` if another
- * time may have had a successful run whose record is gone.
+ * Returns the times in the period that have a successful or an unfinished run. Rejects with `RUNS_NOT_KEPT` if a time
+ * may have had a run whose record is gone, and the schedule doesn't remember how that time has ended.
  */
 export async function coveredTimes(archive: RunArchive, query: MissingQuery): Promise<CoveredTimes> {
   const { firstMs, lastMs } = query.period;
@@ -81,11 +87,15 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
   // If a time has failed since the record is complete, no later run can have been dropped.
   const isKnown = (timeMs: number) =>
     covered.has(timeMs) || awaited.has(timeMs) || (failedAtMs.get(timeMs) ?? 0) >= notKept.beforeMs;
-  let timeMs = query.times.next(firstMs - 1);
-  while (timeMs !== undefined && timeMs <= lastMs && timeMs < notKept.beforeMs) {
+  // The schedule remembers outcomes without their parameters, and a given value may not have been the default then.
+  const hasGivenValues = Object.keys(query.params).length > 0;
+  for (const { timeMs, status } of rememberedTimes(query)) {
+    if (timeMs >= notKept.beforeMs) break;
     await query.pace();
-    if (!isKnown(timeMs)) throw runsNotKept(query.schedule, timeMs, notKept);
-    timeMs = query.times.next(timeMs);
+    if (isKnown(timeMs)) continue;
+    const hasOutcome = status === 'succeeded' || status === 'unsuccessful';
+    if (!hasOutcome || hasGivenValues) throw runsNotKept(query.schedule, timeMs, notKept);
+    if (status === 'succeeded') covered.set(timeMs, status);
   }
   return result;
 }
@@ -94,9 +104,14 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
  * If steps wait for the schedule, yields how each time stands for them. Unless that is unknown, it overrides the records of
  * runs, so that the backfill fires the times for which a step would wait, such as one whose rerun has failed.
  */
-function* awaitedTimes(query: MissingQuery): Iterable<{ timeMs: number; date: string; status: DayStatus }> {
-  const { view, schedule, times, period, params } = query;
-  if (view.dependentsOf(schedule.scheduleId).length === 0 || !usesDefaults(schedule, params)) return;
+function awaitedTimes(query: MissingQuery): Iterable<RememberedTime> {
+  const { view, schedule, params } = query;
+  const isAwaited = view.dependentsOf(schedule.scheduleId).length > 0 && usesDefaults(schedule, params);
+  return isAwaited ? rememberedTimes(query) : [];
+}
+
+/** Yields how each time of the period stands in the schedule's record of its days, which outlives the runs. */
+function* rememberedTimes({ view, schedule, times, period }: MissingQuery): Iterable<RememberedTime> {
   let day: (ScheduleDay & { readonly date: string }) | undefined;
   let timeMs = times.next(period.firstMs - 1);
   while (timeMs !== undefined && timeMs <= period.lastMs) {

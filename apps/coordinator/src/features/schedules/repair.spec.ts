@@ -304,3 +304,22 @@ it('below feature level 14, a repair is refused and a dry run fires nothing', as
   expect(runsOf(await older.backfill('s', march(3), march(3), { dryRun: true }))).toEqual(['s 3']);
   expect(older.firedCount('s')).toBe(0);
 });
+
+describe('a repair behind which a keep policy has removed the runs', () => {
+  beforeEach(async () => {
+    const job = { ...workingIn('twice', afterWaits({ schedule: 'hours' })), keep: { succeeded: { forMs: 0 }, failed: { forMs: 0 } } };
+    await repairs.define('twice', { cron: '0 4,16 * * *', job });
+    await repairs.complete('hours', 3);
+    await repairs.backfill('twice', march(3), march(3));
+  });
+
+  it.each([
+    ['succeeded', {}],
+    ['failed', { failing: 'twice' }],
+  ])('repeats every time that has %s', async (_, outcomes) => {
+    repairs.work(outcomes);
+    expect(repairs.view.listJobs({ states: [], queue: '', schedule: 'twice' }, undefined, 10)).toEqual([]);
+    const result = await repairHour();
+    expect([runsOf(result, true), result.warnings]).toEqual([['hours 3 12h', 'twice 3 4h', 'twice 3 16h'], []]);
+  });
+});

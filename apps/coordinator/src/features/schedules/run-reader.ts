@@ -48,11 +48,15 @@ export class RunReader {
     return { records: [...records, ...older.records], nextBeforeJobId: older.nextBeforeJobId };
   }
 
-  /** Yields every known run that was submitted under the schedule's name since `sinceMs`, a page at a time. */
+  /**
+   * Yields every known run that was submitted under the schedule's name since `sinceMs`, a page at a time. That includes
+   * the runs that a keep policy has removed, because the history's horizon covers a run only once its record is dropped.
+   */
   async *since(scheduleId: string, sinceMs: number): AsyncGenerator<readonly JobRecord[]> {
+    const selection = { schedule: scheduleId, sinceMs, includesRemoved: true };
     let beforeJobId: JobId | undefined;
     do {
-      const page = await this.search({ schedule: scheduleId, sinceMs }, beforeJobId, RUNS_PER_SEARCH);
+      const page = await this.search(selection, beforeJobId, RUNS_PER_SEARCH);
       yield page.records;
       beforeJobId = page.nextBeforeJobId;
       await yieldToEventLoop();
@@ -73,7 +77,7 @@ export class RunReader {
   }
 
   private async search(
-    selection: Pick<JobFilter, 'schedule' | 'sinceMs'>,
+    selection: Pick<JobFilter, 'schedule' | 'sinceMs' | 'includesRemoved'>,
     beforeJobId: JobId | undefined,
     limit: number,
   ): Promise<HistoryPage> {

@@ -219,8 +219,9 @@ export class History {
   }
 
   /** A workflow still shows a step that its queue no longer keeps. */
-  private isListed(job: JobRecord, { parent }: JobFilter): boolean {
-    return !this.isDeleted(job) && (parent !== undefined || !this.view?.keptJobs?.isRemoved(job));
+  private isListed(job: JobRecord, { parent, includesRemoved = false }: JobFilter): boolean {
+    if (this.isDeleted(job)) return false;
+    return includesRemoved || parent !== undefined || !this.view?.keptJobs?.isRemoved(job);
   }
 
   /** Like `scan`, but includes the deleted jobs that have not been removed yet. */

@@ -31,6 +31,8 @@ export interface OpenTime {
   readonly status: 'missing' | 'unsuccessful' | 'unfinished' | 'unknown';
   /** The run of a time that is `unfinished` or `unsuccessful`. */
   readonly jobId?: JobId;
+  /** The state of that run, which is known even if its record is gone. */
+  readonly state?: JobState;
 }
 
 export interface ScheduleDay {
@@ -105,10 +107,12 @@ function openTimesOf({ schedules }: JobsState, scheduleId: string, date: string,
   for (const nominalMs of day.missingMs) {
     times.set(nominalMs, { nominalMs, status: isUnknownAt(day, nominalMs) ? 'unknown' : 'missing' });
   }
-  for (const { nominalMs, jobId } of day.failures) times.set(nominalMs, { nominalMs, status: 'unsuccessful', jobId });
-  for (const { firing, jobId } of schedules.unfinishedRunsOn(scheduleId, date, MAX_READ_RUNS)) {
+  for (const { nominalMs, jobId, state } of day.failures) {
+    times.set(nominalMs, { nominalMs, status: 'unsuccessful', jobId, state });
+  }
+  for (const { firing, jobId, state } of schedules.unfinishedRunsOn(scheduleId, date, MAX_READ_RUNS)) {
     if (firing === undefined || isOnRequest(firing) || times.get(firing.nominalMs)?.status === 'unfinished') continue;
-    times.set(firing.nominalMs, { nominalMs: firing.nominalMs, status: 'unfinished', jobId });
+    times.set(firing.nominalMs, { nominalMs: firing.nominalMs, status: 'unfinished', jobId, state });
   }
   return [...times.values()].sort(byTime);
 }

@@ -1,5 +1,5 @@
 import { upstreamsOf } from '@synod/jobs';
-import type { Command, DefinitionId, JobsView, ScheduleDay, ScheduleRecord, WorkdaySet } from '@synod/jobs';
+import type { Command, DefinitionId, JobId, JobRecord, JobsView, QueueRecord, ScheduleDay, ScheduleRecord, WorkdaySet } from '@synod/jobs';
 import type { SlicedWork } from '../../../kernel/slices.js';
 import type { OutlookView } from './day-outlook.js';
 
@@ -55,6 +55,14 @@ export class ChangedView implements OutlookView {
 
   schedule(scheduleId: string): ScheduleRecord | undefined {
     return this.schedules.has(scheduleId) ? this.schedules.get(scheduleId) : this.view.schedule(scheduleId);
+  }
+
+  job(jobId: JobId): JobRecord | undefined {
+    return this.view.job(jobId);
+  }
+
+  queue(queue: string): QueueRecord | undefined {
+    return this.view.queue(queue);
   }
 
   /** Includes the schedules that the commands create, for which `schedule` has no record. */

@@ -33,6 +33,8 @@ export interface NeededRun {
   readonly jobId?: JobId | undefined;
   /** Undefined if the run is unfinished, or the timer is going to start it. */
   readonly obstacle: Obstacle | undefined;
+  /** True if a keep policy may have removed the run, which then can't be retried. */
+  readonly mayBeRemoved?: boolean;
 }
 
 export interface DayOutlook {
@@ -47,7 +49,7 @@ export interface DayOutlook {
   readonly needed: readonly NeededRun[];
 }
 
-export type OutlookView = Pick<JobsView, 'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'featureLevel'>;
+export type OutlookView = Pick<JobsView, 'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'featureLevel' | 'job' | 'queue'>;
 
 /** Judges days by the schedules and working days of `view`, which may be those that a change would leave. */
 export class DayOutlooks {
@@ -66,8 +68,17 @@ export class DayOutlooks {
     const day = view.scheduleDay(scheduleId, date);
     const hasHadRun = view.featureLevel >= DAY_TIMES_LEVEL && !view.needsDayTimes(scheduleId, date);
     const needed =
-      schedule === undefined ? [{ obstacle: 'deleted' as const }] : this.neededRuns(schedule, date, day, hasHadRun);
+      schedule === undefined
+        ? [{ obstacle: 'deleted' as const }]
+        : this.neededRuns(schedule, date, day, hasHadRun).map((run) => this.markIfRemoved(schedule, run));
     return { scheduleId, date, schedule, day, hasHadRun, needed };
+  }
+
+  private markIfRemoved({ spec: { job } }: ScheduleRecord, run: NeededRun): NeededRun {
+    const { view } = this;
+    if (run.jobId === undefined || view.job(run.jobId) !== undefined) return run;
+    const hasKeepPolicy = job.keep !== undefined || view.queue(job.queue)?.settings.keepFailedJobs !== undefined;
+    return hasKeepPolicy ? { ...run, mayBeRemoved: true } : run;
   }
 
   private neededRuns(schedule: ScheduleRecord, date: string, day: ScheduleDay, hasHadRun: boolean): NeededRun[] {

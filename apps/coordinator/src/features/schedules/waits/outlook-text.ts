@@ -84,7 +84,8 @@ function passedText({ scheduleId, date, hasHadRun }: DayOutlook, schedule: Sched
   return 'but its time has passed, and no successful run counts for it';
 }
 
-function remedyOf({ scheduleId, date, needed, day }: DayOutlook, { obstacle, jobId, nominalMs }: NeededRun): string {
+function remedyOf({ scheduleId, date, needed, day }: DayOutlook, run: NeededRun): string {
+  const { obstacle, jobId, nominalMs, mayBeRemoved } = run;
   const trigger = `synod schedule trigger ${scheduleId} --date ${date}`;
   const backfill = `synod schedule backfill ${scheduleId} --from ${date} --through ${date}`;
   // A trigger is for none of a day's several times.
@@ -99,7 +100,7 @@ function remedyOf({ scheduleId, date, needed, day }: DayOutlook, { obstacle, job
     case 'failed': {
       const what = nominalMs === undefined ? 'that day' : 'that time';
       if (needed.filter(isStalled).length > 1) return `run the times that have not succeeded: ${start}`;
-      return `run ${what} again: ${jobId === undefined ? start : `synod job retry ${jobId}`}`;
+      return `run ${what} again: ${jobId === undefined || mayBeRemoved ? start : `synod job retry ${jobId}`}`;
     }
     case 'unknown':
       return `run that day again: ${nominalMs === undefined ? trigger : backfill}`;

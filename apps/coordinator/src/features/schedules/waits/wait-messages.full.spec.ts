@@ -205,6 +205,17 @@ describe('explanations', () => {
     expect((await reasonOf(runId))?.remedy).toContain(`backfill ${orders} --from ${PAST} --through ${PAST} --missing`);
   });
 
+  it('advise no retry of a failed run that a keep policy has removed', async () => {
+    const { orders, report } = await pipeline();
+    await set(orders, { ...DAILY, job: { ...GATED, keep: { failed: { forMs: 0 } } } });
+    const removed = await trigger(orders, PAST);
+    await end(removed, 'failed');
+    expect(await reasonOf(await trigger(report, PAST))).toMatchObject({
+      message: containing(`${removed}, which has failed`),
+      remedy: containing(`run that day again: synod schedule trigger ${orders} --date ${PAST}`),
+    });
+  });
+
   it('say why a step is held back after its wait has ended', async () => {
     const { orders, report } = await pipeline();
     const later = { name: 'later', job: { wait: {} }, needs: { input: 'succeeded', gate: 'succeeded' } };

@@ -45,6 +45,8 @@ export interface JobFilter {
   readonly sinceMs?: number;
   /** Matches jobs that were submitted before this time. */
   readonly untilMs?: number;
+  /** Also lists the jobs that a keep policy has removed, for as long as the history has their records. */
+  readonly includesRemoved?: boolean;
   /** Reverses the order of a list. Its cursor, `beforeJobId`, then excludes that job and the older ones. */
   readonly oldestFirst?: boolean;
 }
