@@ -1,4 +1,5 @@
 export { assert, InvariantViolation, unreachable } from './assert.js';
+export { BACKUP_MAGIC } from './backup-magic.js';
 export { TypedError } from './errors.js';
 export { EvictionMarks } from './eviction-marks.js';
 export { FairPool } from './fair-pool.js';

@@ -35,8 +35,13 @@ export async function writeAtomically(
     return bytes;
   } catch (error) {
     await rm(unfinished, { force: true });
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === undefined || !/^E[A-Z]+$/.test(code)) throw error;
-    throw new CliError('fileUnreadable', `${what} can't be written: ${message}`);
+    throw writeFailure(error, what);
   }
+}
+
+/** Converts an error of the file system to a message for the user. Any other error is returned as it is. */
+export function writeFailure(error: unknown, what: string): unknown {
+  const { code, message } = error as NodeJS.ErrnoException;
+  if (code === undefined || !/^E[A-Z]+$/.test(code)) return error;
+  return new CliError('fileUnreadable', `${what} can't be written: ${message}`);
 }

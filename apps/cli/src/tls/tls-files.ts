@@ -28,16 +28,30 @@ export async function refuseToReplace(path: string): Promise<void> {
 }
 
 /**
- * Throws if writing to `path` would overwrite an unrelated file. The only file that may be overwritten is an earlier
- * certificate with the same `role` and `name`.
+ * Throws if writing a certificate would overwrite an unrelated file. Only an earlier certificate with the same `role`
+ * and `name` may be overwritten, together with its key.
  */
-export async function refuseOther(path: string, { role, name }: Identity): Promise<void> {
-  const text = await readIfThere(path);
-  if (text === undefined) return;
+export async function refuseOther({ cert, key }: CertificateFiles, { role, name }: Identity): Promise<void> {
+  const text = await readIfThere(cert);
+  if (text === undefined) return refuseToReplace(key);
   const there = subjectOf(text);
   if (there?.role === role && there.name === name) return;
   const owner = there === undefined ? 'something else' : `the ${there.role} ${there.name}`;
-  throw new CliError('fileExists', `${path} is the certificate of ${owner}: give another --out`);
+  throw new CliError('fileExists', `${cert} is the certificate of ${owner}: give another --out`);
+}
+
+/**
+ * Checks the `ca.pem` that the certificate `authority` is about to replace. Returns a warning if that drops something,
+ * which is wanted only while the authority is being replaced. Throws if the file belongs to a `ca.key` beside it.
+ */
+export async function checkReplacedAuthority({ ca }: CertificateFiles, authority: string): Promise<string | undefined> {
+  const present = (await readIfThere(ca))?.trim() ?? '';
+  if (authority.includes(present)) return undefined;
+  const hasKey = (await readIfThere(join(dirname(ca), 'ca.key'))) !== undefined;
+  if (hasKey && !present.includes(authority.trim())) {
+    throw new CliError('fileExists', `${ca} belongs to another authority, and would be lost: give another --out`);
+  }
+  return `warning: ${ca} held another authority, and now holds only that of the new certificate`;
 }
 
 /** Returns the role, name and hosts of each certificate in a directory. */

@@ -1,4 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../bootstrap.js';
@@ -36,14 +38,49 @@ describe('cluster backup', () => {
 
   it('that is aborted leaves the previous backup intact, and no partial file', async () => {
     const file = join(directory, 'b');
-    writeFileSync(file, 'yesterday');
+    writeFileSync(file, 'synodBK1 of yesterday');
     cli.cluster.backup = function* () {
       yield 'half';
       throw new Error('the disk has a fault');
     };
     await expect(cli.run('cluster', 'backup', file)).resolves.not.toBe(0);
-    expect(readFileSync(file, 'utf8')).toBe('yesterday');
+    expect(readFileSync(file, 'utf8')).toBe('synodBK1 of yesterday');
     expect(readdirSync(directory)).toEqual(['b']);
+  });
+
+  it.each(['', 'synodBK1 of yesterday', 'synodBE1 of yesterday'])('replaces a file that holds %j', async (content) => {
+    const file = join(directory, 'b');
+    writeFileSync(file, content);
+    await expect(cli.run('cluster', 'backup', file)).resolves.toBe(0);
+    expect(readFileSync(file, 'utf8')).toBe('a backup');
+  });
+
+  it('replaces any other file, such as its passphrase, only with --force', async () => {
+    const file = join(directory, 'key');
+    writeFileSync(file, 'word\n');
+    symlinkSync(file, join(directory, 'link'));
+    cli.freshIo({ SYNOD_BACKUP_KEY_FILE: file });
+    await expect(cli.run('cluster', 'backup', file)).resolves.toBe(1);
+    await expect(cli.run('cluster', 'backup', join(directory, 'link'))).resolves.toBe(1);
+    expect(cli.io.stderr.text).toContain('key exists and is no backup: name another file, or replace it with --force');
+    expect(readFileSync(file, 'utf8')).toBe('word\n');
+    await expect(cli.run('cluster', 'backup', file, '--force')).resolves.toBe(0);
+    expect(readFileSync(file, 'utf8')).toBe('a backup under word');
+  });
+
+  it('writes into a pipe, and leaves the pipe in place', async () => {
+    const pipe = join(directory, 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    const outcomes = await Promise.all([cli.run('cluster', 'backup', pipe), readFile(pipe, 'utf8')]);
+    expect(outcomes).toEqual([0, 'a backup']);
+    expect(statSync(pipe).isFIFO()).toBe(true);
+  });
+
+  it('adds no summary to a backup that goes to the standard output under another name', async () => {
+    const link = join(directory, 'stdout');
+    symlinkSync('/dev/stdout', link);
+    await expect(cli.run('cluster', 'backup', link)).resolves.toBe(0);
+    expect(cli.io.stdout.text).toBe('a backup');
   });
 
   it('says which folder is not there', async () => {

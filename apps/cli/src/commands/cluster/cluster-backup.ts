@@ -1,5 +1,6 @@
-import { resolve } from 'node:path';
-import { formatBytes } from '@synod/base';
+import { createReadStream } from 'node:fs';
+import { text } from 'node:stream/consumers';
+import { BACKUP_MAGIC, formatBytes } from '@synod/base';
 import type { ClusterRelease } from '@synod/client';
 import { backupPassphrase, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
@@ -7,14 +8,22 @@ import { runCoordinator } from '../../cluster-admin/coordinator-process.js';
 import { verifyBackup } from '../../cluster-admin/verify-backup.js';
 import type { BackupSummary } from '../../cluster-admin/verify-backup.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeAtomically } from '../../io/atomic-write.js';
 import { writeOut } from '../../io/io.js';
+import { isStandardOutput, refuseUnrelatedFile, writeOutputFile, type OutputKind } from '../../io/output-file.js';
 import { localTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
 import { counted } from '../../text/counted.js';
 
 /** A release and its plan both read every job, which takes minutes with millions of jobs. */
 const RELEASE_DEADLINE_MS = 30 * 60_000;
+
+const BACKUP: OutputKind = {
+  name: 'backup',
+  async matches(path) {
+    const start = await text(createReadStream(path, { end: BACKUP_MAGIC.plain.length - 1 }));
+    return start === BACKUP_MAGIC.plain || start === BACKUP_MAGIC.encrypted;
+  },
+};
 
 /**
  * Adds the disaster recovery commands: backup, verify-backup, restore, release and recover. `appsDir` is the directory
@@ -34,22 +43,24 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
     .summary('write a backup of the cluster to a file')
     .description(
       'Writes a consistent backup of jobs, queues, schedules and finished jobs while the cluster keeps running. ' +
-        'The file appears only when it is complete, and the coordinator has read it back. ' +
+        'The file appears only when it is complete, and the coordinator has read it back. It replaces only an empty file or a backup. ' +
         'To encrypt it, set a passphrase in SYNOD_BACKUP_KEY, or in the file named by SYNOD_BACKUP_KEY_FILE, and store the passphrase apart from the backup. Job output is not ' +
         'included. Coordinators can also take backups automatically: see their --backup-dir option.',
     )
-    .argument('<file>', 'file to write, or - for standard output');
+    .argument('<file>', 'file, pipe or device to write to, or - for standard output')
+    .option('--force', 'replace the file even if it is no backup');
   withExamples(command, [
     ['synod cluster backup synod.backup', 'write the backup and print its size'],
     ['synod cluster backup - | ssh backup@store "cat > synod.backup"', 'stream the backup to another host'],
   ]);
-  command.action(async (file: string) => {
-    const chunks = session.client.backup(passphraseOf(session));
-    if (file === '-') {
-      for await (const chunk of chunks) await writeOut(session.io.stdout, chunk);
+  command.action(async (file: string, { force = false }: { readonly force?: boolean }) => {
+    const passphrase = passphraseOf(session);
+    if (isStandardOutput(file)) {
+      for await (const chunk of session.client.backup(passphrase)) await writeOut(session.io.stdout, chunk);
       return;
     }
-    const bytes = await writeAtomically(resolve(file), chunks, 'the backup');
+    if (!force) await refuseUnrelatedFile(file, BACKUP);
+    const bytes = await writeOutputFile(file, session.client.backup(passphrase), BACKUP);
     await session.show({ file, bytes }, (shown) => `${shown.file} holds the cluster: ${formatBytes(bytes)}\n`);
   });
 }

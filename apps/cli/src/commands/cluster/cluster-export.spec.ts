@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { useCli } from '../../testing/cli-bench.spec-support.js';
@@ -63,5 +63,40 @@ describe('cluster export', () => {
     } finally {
       rmSync(directory, { recursive: true });
     }
+  });
+});
+
+describe('cluster export to a file that exists', () => {
+  let directory = '';
+  let file = '';
+
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), 'synod-export-'));
+    file = join(directory, 'all.yaml');
+  });
+
+  afterEach(() => rmSync(directory, { recursive: true }));
+
+  it('replaces an empty file, and then its own export', async () => {
+    writeFileSync(file, '');
+    await expect(cli.run('cluster', 'export', file)).resolves.toBe(0);
+    cli.cluster.schedules = [scheduleOf('added', { exec: { command: 'true' } })];
+    await expect(cli.run('cluster', 'export', file)).resolves.toBe(0);
+    expect(readFileSync(file, 'utf8')).toContain('  added:\n');
+  });
+
+  it.each([
+    ['a passphrase', 'the only copy\n'],
+    ['a configuration', 'address: a:7401\n'],
+    ['a file with jobs', 'queues: {}\nschedules: {}\njobs: [{ exec: ls }]\n'],
+    ['a file with schedules alone', 'schedules:\n  nightly: { cron: 0 2 * * *, job: { exec: ls } }\n'],
+    ['a backup', 'synodBK1\0\0'],
+  ])('replaces %s only with --force', async (_, content) => {
+    writeFileSync(file, content);
+    await expect(cli.run('cluster', 'export', file)).resolves.toBe(1);
+    expect(cli.io.stderr.text).toContain('all.yaml exists and is no export');
+    expect(readFileSync(file, 'utf8')).toBe(content);
+    await expect(cli.run('cluster', 'export', file, '--force')).resolves.toBe(0);
+    expect(readFileSync(file, 'utf8')).toContain('  mail:\n');
   });
 });

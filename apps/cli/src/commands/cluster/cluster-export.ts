@@ -1,17 +1,18 @@
-import { resolve } from 'node:path';
 import { VERSION } from '@synod/base';
 import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
-import { UsageError, type UsageCommand } from '@synod/config';
-import { exportedFile, isKnown } from '@synod/job-file';
+import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml, UsageError, type UsageCommand } from '@synod/config';
+import { exportedFile, isFields, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeAtomically } from '../../io/atomic-write.js';
 import { writeOut } from '../../io/io.js';
+import { isStandardOutput, isStream, refuseUnrelatedFile, writeOutputFile, type OutputKind } from '../../io/output-file.js';
 import { secretFieldNames } from '../../output/secret-text.js';
 import type { CliSession } from '../../session/session.js';
 import { exportPayloads } from '../../values/export-payloads.js';
 
 const FINAL_STATES = ['succeeded', 'failed', 'cancelled', 'expired'];
+
+const EXPORT: OutputKind = { name: 'export', matches: isExport };
 
 export function addExportCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
@@ -22,9 +23,11 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
         'another cluster. The file includes the commands and environments of scheduled jobs, but no values marked ' +
         'as secret. Large payloads and the files that scheduled jobs send are written to the folder NAME.files beside ' +
         'the file; only admins may export such files. Anything that the file cannot represent is reported on stderr; if a schedule has to be left ' +
-        'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them.',
+        'out, the exit status is 1. Jobs and notifications are not exported: only a backup has them. ' +
+        'The file replaces only an empty file or an export.',
     )
-    .argument('[file]', 'file to write (default: standard output)');
+    .argument('[file]', 'file to write (default: standard output)')
+    .option('--force', 'replace the file even if it is no export');
   withExamples(command, [
     ['synod cluster export | diff production.yaml -', 'show what was changed by hand'],
     [
@@ -32,8 +35,11 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       'copy queues and schedules to another cluster',
     ],
   ]);
-  command.action(async (file?: string) => {
+  command.action(async (given: string | undefined, { force = false }: { readonly force?: boolean }) => {
     const { client, io } = session;
+    const file = given ?? '-';
+    const isPrinted = isStandardOutput(file);
+    if (!isPrinted && !force) await refuseUnrelatedFile(file, EXPORT);
     const queues = await client.queues.list();
     const schedules: Schedule[] = [];
     for await (const schedule of client.schedules.list()) {
@@ -45,8 +51,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       }
     }
     const workdays = await listWorkdays(session);
-    const isPrinted = file === undefined || file === '-';
-    const target = isPrinted ? undefined : file;
+    const target = isPrinted || isStream(file) ? undefined : file;
     const exported = await exportPayloads(session, await exportBundles(session, schedules, target), target);
     const text = exportedFile(queues, exported, isPrinted && session.writesJson ? 'json' : 'yaml', workdays);
     if (text === undefined) {
@@ -55,7 +60,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     }
     if (isPrinted) await writeOut(io.stdout, text);
     else {
-      await writeAtomically(resolve(file), [Buffer.from(text)], 'the export');
+      await writeOutputFile(file, [Buffer.from(text)], EXPORT);
       const shown = { file, queues: queues.length, schedules: schedules.length };
       await session.show(shown, () => `${file} holds ${schedules.length} schedules, and the queue settings\n`);
     }
@@ -72,6 +77,19 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });
+}
+
+/** The export of every version is one mapping with `queues` and `schedules`, and perhaps `workdays`. */
+function isExport(path: string): boolean {
+  try {
+    const [document, second] = readYaml(decodeText(readBytes(path, MAX_TEXT_BYTES), path), path, ['binary']);
+    if (second !== undefined || !isFields(document?.value)) return false;
+    const keys = Object.keys(document.value).filter((key) => key !== 'workdays');
+    return keys.sort().join() === 'queues,schedules';
+  } catch (error) {
+    if (error instanceof UsageError || error instanceof RangeError) return false;
+    throw error;
+  }
 }
 
 function reasonToLeaveOut({ spec: { job } }: Schedule): string | undefined {

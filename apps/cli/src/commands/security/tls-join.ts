@@ -5,6 +5,7 @@ import { orderCertificate } from '../../tls/order-certificate.js';
 import { readJoinToken, JOIN_TOKEN_HELP } from '../../tls/read-join-token.js';
 import {
   certificateFiles,
+  checkReplacedAuthority,
   flagsOf,
   ensureDirectory,
   refuseOther,
@@ -47,9 +48,11 @@ export function addTlsJoinCommand(tls: UsageCommand, session: CliSession): void 
     const renewed = existing.length === 1 ? existing[0] : undefined;
     const subject = subjectHere(joinToken.role, name ?? renewed?.name, host ?? renewed?.hosts);
     const files = certificateFiles(out, subject.name);
-    await refuseOther(files.cert, subject);
+    await refuseOther(files, subject);
     const delivery = await orderCertificate(joinToken, subject);
+    const warning = await checkReplacedAuthority(files, delivery.ca);
     await writeCertificate(files, delivery);
+    if (warning !== undefined) session.note(warning);
     const { expiresAtMs, coordinators } = delivery;
     await session.show({ ...files, ...subject, expiresAtMs, coordinators }, flagsOf);
   });

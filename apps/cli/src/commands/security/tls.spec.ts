@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCli } from '../../bootstrap.js';
@@ -79,5 +79,46 @@ describe('synod tls', () => {
     const { status, err } = await tls('issue', '--ca', folder, '--out', out, '--role', 'agent', '--name', 'w2');
     expect(status).toBe(1);
     expect(err).toContain(`synod tls init --out ${folder}`);
+  });
+});
+
+describe('synod tls issue', () => {
+  let folder: string;
+  let io: FakeIo;
+
+  const read = (path: string) => readFileSync(join(folder, path), 'utf8');
+
+  function issue(authority: string, name: string, out: string): Promise<number> {
+    io = new FakeIo();
+    const places = ['--ca', join(folder, authority), '--out', join(folder, out)];
+    return runCli(['tls', 'issue', '--role', 'client', '--name', name, ...places], io);
+  }
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'cli-tls-issue-'));
+    for (const name of ['old', 'new']) await runCli(['tls', 'init', '--out', join(folder, name)], new FakeIo());
+  });
+
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  it('refuses to replace a key file that belongs to no certificate', async () => {
+    writeFileSync(join(folder, 'backup.key'), 'a passphrase');
+    expect(await issue('old', 'backup', '.')).toBe(1);
+    expect(io.stderr.text).toContain('backup.key is there already');
+    expect(read('backup.key')).toBe('a passphrase');
+  });
+
+  it('refuses to replace the certificate of an authority beside its key', async () => {
+    const before = read('old/ca.pem');
+    expect(await issue('new', 'ann', 'old')).toBe(1);
+    expect(read('old/ca.pem')).toBe(before);
+    expect(await issue('old', 'ann', 'old')).toBe(0);
+  });
+
+  it('renews in silence, and warns when it replaces the trusted authority', async () => {
+    expect([await issue('old', 'ann', 'ann'), await issue('old', 'ann', 'ann'), io.stderr.text]).toEqual([0, 0, '']);
+    expect(await issue('new', 'ann', 'ann')).toBe(0);
+    expect(io.stderr.text).toContain('ca.pem held another authority');
+    expect(read('ann/ca.pem')).toBe(read('new/ca.pem'));
   });
 });

@@ -7,6 +7,7 @@ import { checked, withExamples, words } from '../../flags/flags.js';
 import type { CliSession } from '../../session/session.js';
 import {
   certificateFiles,
+  checkReplacedAuthority,
   flagsOf,
   readAuthority,
   refuseOther,
@@ -105,9 +106,11 @@ function addIssueCommand(tls: UsageCommand, session: CliSession): void {
     const subject = checkedSubject(flags.role, flags.name, flags.host);
     const authority = await readAuthority(flags.ca);
     const files = certificateFiles(flags.out, subject.name);
-    await refuseOther(files.cert, subject);
+    await refuseOther(files, subject);
     const issued = await issue(authority, { ...subject, validForMs: flags.ttl ?? CERTIFICATE_LIFETIME_MS }, flags.ca);
+    const warning = await checkReplacedAuthority(files, authority.cert);
     await writeCertificate(files, { ...issued, ca: authority.cert });
+    if (warning !== undefined) session.note(warning);
     await session.show({ ...files, ...subject, expiresAtMs: issued.expiresAtMs }, flagsOf);
   });
 }

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { assert, TypedError } from '@synod/base';
+import { assert, BACKUP_MAGIC, TypedError } from '@synod/base';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '@synod/storage';
 import { compressFrame, decompressFrame } from './frame-compression.js';
 
@@ -57,8 +57,8 @@ interface BackupEnd {
 }
 
 export const BACKUP_FORMAT_VERSION = 1;
-const PLAIN = Buffer.from('synodBK1');
-const ENCRYPTED = Buffer.from('synodBE1');
+const PLAIN = Buffer.from(BACKUP_MAGIC.plain);
+const ENCRYPTED = Buffer.from(BACKUP_MAGIC.encrypted);
 /** How many leading bytes are needed to recognize a backup file. */
 export const BACKUP_START_BYTES = PLAIN.length;
 const SALT_BYTES = 16;
