@@ -70,6 +70,7 @@ const RESULTS = {
       'memoryBytes',
       'valueStore',
       'secretsKeys',
+      'warnings',
     ],
   },
   ClusterRelease: { from: 'ReleaseClusterResponse' },

@@ -28,6 +28,7 @@ import {
   checkAdvertised,
   checkStore,
   COORDINATOR_OPTIONS,
+  DEFAULT_CLUSTER_NAME,
   httpAddress,
   initialMembers,
   joining,
@@ -65,7 +66,7 @@ export async function bootstrap(
   const valueStore = await openOwnStore(options, { timers: systemTimers, proxy: notify.proxy });
   // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
   loadWire();
-  const { data: directory, clusterName, autoJoin } = options;
+  const { data: directory, clusterName = DEFAULT_CLUSTER_NAME, autoJoin } = options;
   const id = (autoJoin ? storedMemberId(directory) : undefined) ?? options.id;
   const logger = createLogger({ name: 'coordinator', level: options.logLevel, fields: { node: id } });
   followCertificate(security, logger);
@@ -132,6 +133,7 @@ export async function bootstrap(
     valueStore,
     signingPlan: signing,
     keyring: new Keyring(keySource),
+    foundingFlags: options,
     autoJoin,
     featureLevel,
     die,

@@ -17,6 +17,7 @@ import type { BundleSettings } from './features/bundles/bundle-options.js';
 import { bundlesFeature } from './features/bundles/index.js';
 import { clusterTimeFeature } from './features/cluster-time/index.js';
 import { clusterFeature } from './features/cluster/index.js';
+import type { FoundingFlags } from './features/cluster/index.js';
 import { definitionsFeature } from './features/definitions/index.js';
 import { deletionsFeature } from './features/deletions/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
@@ -76,6 +77,8 @@ export interface FeatureOptions {
   readonly signingPlan?: SigningPlan | undefined;
   /** The keys for named secrets. If undefined, this coordinator has none. */
   readonly keyring?: Keyring | undefined;
+  /** The given flags that apply only to a new cluster. Those that differ from the cluster get a warning. */
+  readonly foundingFlags?: FoundingFlags;
   /** Whether new members may join with their certificate alone. */
   readonly autoJoin?: boolean;
   /** The settings for sending email and exporting traces. If undefined, neither is sent. */
@@ -240,7 +243,14 @@ export function createFeatures(
     security,
     version,
   });
-  const cluster = kernel.createFeature('cluster', clusterFeature, { propose, transport, address, version });
+  const cluster = kernel.createFeature('cluster', clusterFeature, {
+    propose,
+    transport,
+    address,
+    version,
+    foundingFlags: options.foundingFlags ?? {},
+    accessMode: () => gate.mode,
+  });
   const clusterTime = kernel.createFeature('clusterTime', clusterTimeFeature, { propose, transport });
   const join = kernel.createFeature('join', joinFeature, {
     propose,

@@ -13,7 +13,7 @@ const codeOf = (act: () => unknown): string => {
 describe('options of a coordinator', () => {
   it('by default, the coordinator is a group of one on this host', () => {
     const options = COORDINATOR_OPTIONS.parse([], {});
-    expect(options).toMatchObject({ id: 'c1', listen: '127.0.0.1:7401', clusterName: 'synod', nodeStore: 'embedded' });
+    expect(options).toMatchObject({ id: 'c1', listen: '127.0.0.1:7401', nodeStore: 'embedded' });
     expect(initialMembers(options.initialMembers, options.id)).toBeUndefined();
   });
 

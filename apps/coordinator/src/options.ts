@@ -30,6 +30,8 @@ import type { TrimOptions } from './kernel/replica/trim-policy.js';
 const MIB = 2 ** 20;
 const DAY_MS = 86_400_000;
 
+export const DEFAULT_CLUSTER_NAME = 'synod';
+
 export const COORDINATOR_OPTIONS = defineOptions({
   name: 'coordinator',
   summary: 'One member of the group that decides on every job and every assignment.',
@@ -125,7 +127,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     }),
     clusterName: option.string({
       summary: 'Name of a new cluster, the same on every member. Members of clusters with different names never mix',
-      default: 'synod',
+      defaultText: DEFAULT_CLUSTER_NAME,
       pattern: /^[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])?$/,
       patternText: '1 to 40 of a-z, 0-9 and inner dashes',
     }),

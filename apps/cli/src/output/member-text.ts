@@ -26,7 +26,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   stopped: 'has stopped and is about to end: see its log',
 };
 
-/** Returns the lines of advice to print below the status table. A healthy member has none. */
+/** Returns the lines of advice to print below the status table. A healthy member without warnings has none. */
 export function adviceFor(member: ClusterMember): string[] {
   const lines: string[] = [];
   const { snapshot, problem, certificateExpiresAtMs } = member;
@@ -34,7 +34,7 @@ export function adviceFor(member: ClusterMember): string[] {
   if (advice !== undefined) lines.push(advice);
   if (problem.startsWith('certificate')) lines.push(`end of the certificate: ${localTime(certificateExpiresAtMs)}`);
   if (snapshot !== undefined) lines.push(snapshotText(snapshot));
-  lines.push(...(member.degraded ?? []).map(degradedText));
+  lines.push(...(member.degraded ?? []).map(degradedText), ...(member.warnings ?? []));
   if (member.lostJobRecords)
     lines.push(`its history has lost the records of finished jobs: about ${member.lostJobRecords}`);
   return lines;

@@ -296,6 +296,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       heapLimitBytes: reports.find(({ heapLimitBytes }) => heapLimitBytes)?.heapLimitBytes,
       secretsKeys: reports.find(({ secretsKeys }) => secretsKeys)?.secretsKeys,
       valueStore: reports.find(({ valueStore }) => valueStore)?.valueStore,
+      warnings: reports.flatMap(({ warnings = [] }) => warnings),
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),

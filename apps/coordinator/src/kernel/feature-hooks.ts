@@ -7,7 +7,7 @@ import type { OwnStatus } from './member-status.js';
 export type FeatureStatus = Partial<
   Pick<
     OwnStatus,
-    'outdated' | 'outputGap' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes' | 'secretsKeys' | 'valueStore'
+    'outdated' | 'outputGap' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes' | 'secretsKeys' | 'valueStore' | 'warnings'
   >
 >;
 

@@ -56,6 +56,8 @@ export interface OwnStatus {
   /** The fingerprints of the keys in this coordinator's key file for named secrets. */
   readonly secretsKeys?: readonly string[] | undefined;
   readonly valueStore?: ValueStoreReport | undefined;
+  /** Sentences about this coordinator's flags that have no effect. */
+  readonly warnings?: readonly string[] | undefined;
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
@@ -147,6 +149,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     heapLimitBytes: own.heapLimitBytes,
     secretsKeys: [...(own.secretsKeys ?? [])],
     ...(own.valueStore && { valueStore: own.valueStore }),
+    warnings: [...(own.warnings ?? [])],
     stores: own.stores.map(storeToWire),
     clockMs: own.time?.hostMs,
     clusterTimeMs: own.time?.clusterMs,

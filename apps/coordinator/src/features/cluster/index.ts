@@ -1,3 +1,4 @@
+import type { AccessMode } from '@synod/jobs';
 import { noteRequest } from '../../api/access/note-request.js';
 import { leaderLookup } from '../../api/at-leader.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
@@ -6,6 +7,10 @@ import { MemberManager } from '../../kernel/members/member-manager.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import { clusterRpcs } from './cluster-rpcs.js';
+import { FoundingFlagCheck } from './founding-flags.js';
+import type { FoundingFlags } from './founding-flags.js';
+
+export type { FoundingFlags };
 
 export interface ClusterOptions {
   readonly propose: ProposeFor;
@@ -13,14 +18,16 @@ export interface ClusterOptions {
   /** The address at which others reach this coordinator. */
   readonly address: string;
   readonly version: string;
+  readonly foundingFlags: FoundingFlags;
+  readonly accessMode: () => AccessMode;
 }
 
 /** Cluster status, leadership transfer, and promoting and removing members. */
 export function clusterFeature(
   kernel: Kernel & KernelInternals,
-  { propose, transport, address, version }: ClusterOptions,
+  { propose, transport, address, version, foundingFlags, accessMode }: ClusterOptions,
 ) {
-  const { identity, incarnation, view, members, clock, timers, logger } = kernel;
+  const { identity, incarnation, view, reads, members, clock, timers, logger } = kernel;
   const { host } = kernel.replication;
   const { gap } = kernel.catchUp;
   const memberManager = new MemberManager({
@@ -32,9 +39,11 @@ export function clusterFeature(
     logger,
     hasCompleteHistory: async (id) => (id === members.selfId ? !gap.isOpen : gap.isCompleteAt(id)),
   });
+  const { clusterId } = identity;
+  const flagCheck = new FoundingFlagCheck(foundingFlags, { clusterId, accessMode, reads, timers, logger });
   return {
     rpcs: clusterRpcs({
-      clusterId: identity.clusterId,
+      clusterId,
       coordinatorId: identity.nodeId,
       base: identity.base ?? 0,
       address,
@@ -55,5 +64,8 @@ export function clusterFeature(
     }),
     exports: { memberManager },
     leaderTasks: [memberManager],
+    status: () => ({ warnings: flagCheck.warnings() }),
+    start: () => flagCheck.start(),
+    stop: () => flagCheck.stop(),
   } satisfies Feature;
 }
