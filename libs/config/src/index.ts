@@ -7,6 +7,7 @@ export type { OptionsDefinition } from './define-options.js';
 export { decodeDuration, formatDuration, unitOf } from './duration.js';
 export { addFlags, checkedValue, resolveFlags } from './flags.js';
 export type { Environment } from './flags.js';
+export { withoutJsonComments } from './json-comments.js';
 export { kebabCase, optionName } from './names.js';
 export { nearestName, suggestionText } from './nearest-name.js';
 export { matchChoice, option } from './option.js';

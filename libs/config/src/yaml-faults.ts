@@ -1,4 +1,5 @@
 import type { ErrorCode, YAMLError } from 'yaml';
+import { startsAsJson, withoutJsonComments } from './json-comments.js';
 
 /** A YAML syntax error: its position, and advice on how to fix it. */
 export interface YamlFault {
@@ -8,9 +9,10 @@ export interface YamlFault {
 }
 
 const QUOTES = 'put the value in quotes';
-const ALIAS = `an unquoted value can't start with * or &: ${QUOTES}`;
+export const ALIAS = `an unquoted value can't start with * or &: ${QUOTES}`;
 const NOT_AN_ENTRY = 'this line is neither a key nor a list item: write "key: value" or "- item"';
 export const UNKNOWN_TAG = `an unquoted value can't start with !: ${QUOTES}`;
+const JSON_COMMENT = "JSON doesn't allow comments: remove them";
 export const TOO_DEEP = 'lists and mappings are nested too deeply: use fewer levels';
 
 /**
@@ -48,7 +50,6 @@ const ADVICE_BY_MESSAGE: readonly (readonly [start: string, advice: string])[] =
   ['Block scalars with more-indented', 'an empty line above is indented further than this line: remove its spaces'],
 ];
 
-const STARTS_AS_JSON = /^\s*(?:[[{]|\/[/*])/;
 const JSON_STRING = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?/g;
 
 /** Matches the start of a JavaScript comment. The `//` in a URL doesn't match, because it follows a colon. */
@@ -68,7 +69,7 @@ export function faultOf(text: string, { code, message, pos: [offset] }: YAMLErro
   }
   const comment = jsonCommentIn(text.slice(0, offset + 2));
   if (comment !== undefined) return comment;
-  if (STARTS_AS_JSON.test(text) && code === 'UNEXPECTED_TOKEN' && /[[{]/.test(text.charAt(offset))) {
+  if (startsAsJson(text) && code === 'UNEXPECTED_TOKEN' && /[[{]/.test(text.charAt(offset))) {
     return { offset, advice: 'a second value starts here: put them all in one list, [ …, … ]' };
   }
   // The parser reports an unclosed quote where the string ends, which may be the end of the file.
@@ -85,9 +86,18 @@ export function faultOf(text: string, { code, message, pos: [offset] }: YAMLErro
 
 /** Finds a JavaScript comment outside the strings of a JSON text. */
 export function jsonCommentIn(text: string): YamlFault | undefined {
-  if (!STARTS_AS_JSON.test(text)) return undefined;
+  if (!startsAsJson(text)) return undefined;
   const offset = text.replaceAll(JSON_STRING, (string) => ' '.repeat(string.length)).search(COMMENT);
-  return offset === -1 ? undefined : { offset, advice: "JSON doesn't allow comments: remove them" };
+  return offset === -1 ? undefined : { offset, advice: JSON_COMMENT };
+}
+
+/** Like {@link jsonCommentIn}, for a text that may be YAML. It finds a comment only if the rest of the text is JSON. */
+export function commentOfWholeJson(text: string): YamlFault | undefined {
+  const blanked = withoutJsonComments(text);
+  if (blanked === text) return undefined;
+  let offset = 0;
+  while (text[offset] === blanked[offset]) offset += 1;
+  return { offset, advice: JSON_COMMENT };
 }
 
 /** Finds a pasted Markdown code fence. One that is indented further than the document may be part of a script. */

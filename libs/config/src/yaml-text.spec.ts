@@ -76,6 +76,13 @@ describe('readYaml', () => {
     ['script: |\n  ```\nexec: a: b', 3, 'a colon followed by a space'],
     ['a: 1\nb:\u00a02\nc: 3', 2, 'an ordinary space'],
     ['a: 1\nexec: ! grep -q error log', 2, "can't start with !"],
+    ['a: 1\nexec: ! [ -f lock ]', 2, "can't start with !"],
+    ['a: 1\nexec: ! { grep -q a log; }', 2, "can't start with !"],
+    ['a: 1\nexec: && ls', 2, "can't start with \\* or &"],
+    ['exec: && [ -f lock ]', 1, 'put the value in quotes'],
+    ['exec: &>log make', 1, 'put the value in quotes'],
+    ['exec:\n  - test\n  - &&\n  - ls', 3, 'put the value in quotes'],
+    ['env:\n  PASSWORD: &x7Fq\n  USER: ann', 2, 'put the value in quotes'],
     ['name: a\nexec:ls', 2, 'write "key: value"'],
     ['jobs:\n  - name: a\n   exec: ls', 3, "isn't lined up"],
     ['a: 1\nname: "a\nexec: ls\nqueue: b\n', 2, 'quote is not closed'],
@@ -93,6 +100,29 @@ describe('readYaml', () => {
     expect(() => readYaml('["a",\n // "b",\n "c"]', 'x.json')).toThrow(/^x\.json:2: .*doesn't allow comments/);
     expect(readYaml('["\\" // a", "ls /*"]', 'x.json')[0]?.value).toEqual(['" // a', 'ls /*']);
     expect(valueOf('[bazel, build, //app]')).toEqual(['bazel', 'build', '//app']);
+  });
+
+  it.each([
+    ['{"exec": ["rm",\n // "-r",\n "a"]}', 2],
+    ['{"env": {\n  /* "A": "1", */ "B": "2"\n}}', 2],
+    ['{"payload": {"n": 3// three\n}}', 1],
+    ['{"payload": {"url": "http://a",\n "n": 3 /* don\'t\n change */,\n}}', 2],
+    ["{exec: ['rm',\r\n // '-r',\r\n 'a']}", 2],
+  ])('refuses the comment in %j, whatever the name of the input', (text, line) => {
+    expect(() => readYaml(text, 'input')).toThrow(new RegExp(`^input:${line}: .*doesn't allow comments`));
+  });
+
+  it.each([
+    ['{\n  http: http://a/b\n}', { http: 'http://a/b' }],
+    ['{\n  cwd: //server/share\n}', { cwd: '//server/share' }],
+    ['["bazel", "build", //app]', ['bazel', 'build', '//app']],
+    ['{ exec: ls /* }', { exec: 'ls /*' }],
+    ['{"exec": "ls"} # see http://a', { exec: 'ls' }],
+    ['a: !!seq [b]\nc: !!map\n  d: e', { a: ['b'], c: { d: 'e' } }],
+    ['a: &unused b\nc: &a/b\n  d: e', { a: 'b', c: { d: 'e' } }],
+    ['a: &a/b c\nd: *a/b\ne: &none\nf: *none', { a: 'c', d: 'c', e: null, f: null }],
+  ])('reads the valid YAML %j, although it has the signs of comments, tags or anchors', (text, value) => {
+    expect(valueOf(text)).toEqual(value);
   });
 
   it.each([

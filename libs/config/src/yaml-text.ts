@@ -1,7 +1,7 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
-import type { Alias, Document, Pair, YAMLMap, YAMLSeq } from 'yaml';
+import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml';
 import { UsageError } from './usage-error.js';
-import { faultOf, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
+import { ALIAS, commentOfWholeJson, faultOf, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
 
 /**
@@ -58,13 +58,13 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
     throw error instanceof RangeError ? refuse({ offset: lines.lineStarts.at(-1) ?? 0, advice: TOO_DEEP }) : error;
   }
   // The YAML parser would often read a comment as part of the next key or value.
-  const comment = /\.json$/i.test(name) ? jsonCommentIn(text) : undefined;
+  const comment = commentOfWholeJson(text) ?? (/\.json$/i.test(name) ? jsonCommentIn(text) : undefined);
   if (comment !== undefined) throw refuse(comment);
   return documents.map((document) => {
     const [broken = document.warnings[0]] = document.errors;
     if (broken !== undefined) throw refuse(faultOf(text, broken));
     return {
-      value: new ValueReader(refuse).read(document.contents).value,
+      value: new ValueReader(text, refuse).readDocument(document),
       lineAt: (path) => lineOf(offsetAt(document, path)),
     };
   });
@@ -100,22 +100,44 @@ interface Sized {
  */
 class ValueReader {
   private readonly anchored = new Map<string, Sized>();
+  /** The offsets of the anchors that look like the start of a value, by name, until an alias uses them. */
+  private readonly doubtfulAnchors = new Map<string, number>();
   private aliasedValues = 0;
 
-  constructor(private readonly refuse: Refuse) {}
+  constructor(
+    private readonly text: string,
+    private readonly refuse: Refuse,
+  ) {}
 
-  read(node: unknown): Sized {
+  readDocument({ contents }: Document.Parsed): unknown {
+    const { value } = this.read(contents);
+    const [offset] = this.doubtfulAnchors.values();
+    if (offset !== undefined) throw this.refuse({ offset, advice: ALIAS });
+    return value;
+  }
+
+  private read(node: unknown): Sized {
     if (isAlias(node)) return this.aliased(node);
     // YAML drops a lone !, which would reverse the meaning of a command such as `! grep -q error log`.
-    if (isNode(node) && node.tag === '!') throw this.refuse({ offset: offsetOf(node), advice: UNKNOWN_TAG });
+    if (isNode(node) && this.hasLoneTag(node)) throw this.refuse({ offset: offsetOf(node), advice: UNKNOWN_TAG });
     const sized = isMap(node) ? this.mapping(node) : isSeq(node) ? this.list(node) : { value: scalarOf(node), size: 1 };
-    if (isNode(node) && node.anchor !== undefined) this.anchored.set(node.anchor, sized);
+    if (isNode(node) && node.anchor !== undefined) {
+      this.anchored.set(node.anchor, sized);
+      if (isDoubtfulAnchor(node.anchor, node)) this.doubtfulAnchors.set(node.anchor, offsetOf(node));
+    }
     return sized;
+  }
+
+  private hasLoneTag(node: Node): boolean {
+    if (node.tag === undefined || !isCollection(node)) return node.tag === '!';
+    // The parser gives `! [ -f lock ]` the same tag as `!!seq [ -f lock ]`, so only the text tells them apart.
+    return /\s/.test(this.text.charAt(this.text.lastIndexOf('!', offsetOf(node) - 1) + 1));
   }
 
   private aliased(alias: Alias): Sized {
     const sized = this.anchored.get(alias.source);
     const { source } = alias;
+    this.doubtfulAnchors.delete(source);
     this.aliasedValues += sized?.size ?? 0;
     if (sized !== undefined && this.aliasedValues <= MAX_ALIASED) return sized;
     const advice =
@@ -155,6 +177,16 @@ class ValueReader {
       throw this.refuse({ offset: offsetOf(node), advice: '<< can merge only mappings' });
     });
   }
+}
+
+/**
+ * Whether an anchor is probably the start of an unquoted value, which YAML would drop. Its name is then no word, as in
+ * `&& ls` or `&>log make`, or no value follows it, as in `password: &x7Fq`.
+ */
+function isDoubtfulAnchor(name: string, node: Node): boolean {
+  if (isCollection(node) && node.flow !== true) return false;
+  const isEmpty = isScalar(node) && node.value === null && node.source === '';
+  return isEmpty || !/^[\p{L}\p{N}_.-]+$/u.test(name);
 }
 
 function isMapping(value: unknown): value is object {

@@ -1,5 +1,5 @@
 import { dirname, resolve, sep } from 'node:path';
-import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml } from '@synod/config';
+import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml, withoutJsonComments } from '@synod/config';
 import {
   bundlesOf,
   handlersOf,
@@ -36,8 +36,8 @@ function isMeantAsJobFile(path: string): boolean {
   if (!MENTIONS_KEY.test(text)) return false;
   let keys: string[];
   try {
-    // A document may be a list of jobs. The file's name isn't passed on, because JSON data may have comments.
-    const mappings = readYaml(text, 'data', ['binary']).flatMap(({ value }) => value);
+    // A document may be a list of jobs. The file's name isn't passed on, because data needn't be strict JSON.
+    const mappings = readYaml(withoutJsonComments(text), 'data', ['binary']).flatMap(({ value }) => value);
     keys = mappings.filter(isFields).flatMap((fields) => Object.keys(fields));
   } catch {
     return KEY_IN_BROKEN_TEXT.test(text);
