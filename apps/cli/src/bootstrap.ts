@@ -35,6 +35,7 @@ import { addWorkflowCommand } from './commands/jobs/workflow.js';
 import { isUnreachable, unreachableLine } from './connection/advice.js';
 import { splitRetryAdvice, describeFailure, EXIT } from './errors/failure.js';
 import { ignoreChoiceCase, trimIds } from './flags/flags.js';
+import { warnOfRepeatedFlags } from './flags/repeated-flags.js';
 import { USUAL_FLAGS } from './flags/usual-flags.js';
 import { writeOut, type CliIo } from './io/io.js';
 import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
@@ -70,7 +71,7 @@ export function buildCommands(
     .addHelpText('after', EXIT_STATUSES);
   addFlags(root, GLOBAL_OPTIONS);
   addCommands(root, session, dev);
-  configureCommandTree(root, io);
+  configureCommandTree(root, session);
   return { root, session };
 }
 
@@ -160,15 +161,18 @@ function subcommandTerm(command: Command): string {
 
 /**
  * Applies the settings that all CLI commands share to `command` and its subcommands. The help lists the global flags,
- * short flags are accepted, whitespace around ids is trimmed, and choices are case-insensitive.
+ * short flags are accepted, whitespace around ids is trimmed, choices are case-insensitive, and a repeated flag gets a
+ * warning.
  */
-function configureCommandTree(command: UsageCommand, io: CliIo): void {
-  const helpWidth = Math.min(120, io.stdout.columns ?? 100);
+function configureCommandTree(command: UsageCommand, session: CliSession): void {
+  const helpWidth = Math.min(120, session.io.stdout.columns ?? 100);
   command.configureHelp({ showGlobalOptions: true, sortSubcommands: false, helpWidth, subcommandTerm });
   const usualFlags = USUAL_FLAGS[command.path()];
   if (usualFlags !== undefined) command.usualFlags(usualFlags);
   addShortFlags(command);
   trimIds(command);
   ignoreChoiceCase(command);
-  for (const child of command.commands) if (child instanceof UsageCommand) configureCommandTree(child, io);
+  // The global flags refuse a second value themselves.
+  if (command.parent !== null) warnOfRepeatedFlags(command, (line) => session.note(line));
+  for (const child of command.commands) if (child instanceof UsageCommand) configureCommandTree(child, session);
 }

@@ -65,3 +65,9 @@ def test_the_cluster_sees_the_options(harness: Harness) -> None:
     harness.start("--processes=2", "--concurrency=3", "--queues=texts", "--labels=zone=a")
     [worker] = [worker for worker in harness.client.workers() if worker.labels.get("zone") == "a"]
     assert (worker.capacity, worker.handlers) == (6, ["length"])
+
+
+def test_a_flag_with_one_value_that_is_given_twice_gets_a_warning(capsys: pytest.CaptureFixture[str]) -> None:
+    arguments = "worker tasks --token=first --token=second --queues a --queues b --processes 1"
+    assert parse_options(arguments.split(), {}).token == "second"
+    assert capsys.readouterr().err == "warning: --token is given more than once, and only the last one counts\n"

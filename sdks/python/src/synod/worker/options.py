@@ -15,6 +15,7 @@ from typing import Any
 from synod.worker.core.options import WorkerOptions
 from synod.worker.core.system import host
 from synod.worker.safeguards import safeguard_names  # noqa: TID251 (imports no safeguard)
+from synod.worker.single_value import SingleValue
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000
@@ -55,6 +56,7 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
 
 def add_flags(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -> None:
     """Adds all of the worker's flags to a parser, which may be that of another command, such as `manage.py`."""
+    parser.register("action", None, SingleValue)
     _add_worker_options(parser)
     _add_connection_options(parser, environment)
 
