@@ -2,6 +2,7 @@ import { SynodClientError, type AppliedDefinition, type JobSpec } from '@synod/c
 import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
 import { webhookKeyText } from '../output/webhook-text.js';
+import { noteNextTimes } from '../schedule-options/next-times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { lineAbout, problemLines, titleOf, type Plan, type PlannedChange } from './plan.js';
@@ -37,10 +38,13 @@ export async function carryOut(session: CliSession, plan: Plan, set = ''): Promi
       throw explained(error, change);
     });
     if (change.action !== 'adopt') session.note(doneText(change));
-    if (generatedKey === undefined) continue;
-    generatedKeys.set(titleOf(change), generatedKey);
-    // The key is noted even with --output json, because a later failure would leave no other output.
-    session.note(keyText(change, generatedKey));
+    if (generatedKey !== undefined) {
+      generatedKeys.set(titleOf(change), generatedKey);
+      // The key is noted even with --output json, because a later failure would leave no other output.
+      session.note(keyText(change, generatedKey));
+    }
+    const isSet = change.action === 'create' || change.action === 'update';
+    if (change.kind === 'schedule' && isSet) await noteNextTimes(session, change.name);
   }
   return generatedKeys;
 }

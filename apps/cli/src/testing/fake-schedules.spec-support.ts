@@ -21,6 +21,9 @@ export class FakeSchedules {
   readonly values = new FakeValues();
   /** The calls received, in order, each with its method and request. */
   readonly asked: unknown[] = [];
+  /** The requests for a preview. They are not in `asked`, because one follows every change of a schedule. */
+  readonly previews: unknown[] = [];
+  refusesPreviews = false;
   readonly known = new Map<string, WireSetScheduleRequest>();
   readonly workdays = new Map<string, WireWorkdaySet>();
   readonly notifications: WireNotificationInput[] = [];
@@ -98,7 +101,8 @@ export class FakeSchedules {
         return {};
       }),
       previewSchedule: unary(async (request) => {
-        this.asked.push(['preview', request]);
+        this.previews.push(request);
+        if (this.refusesPreviews) throw rpcError('INTERNAL', 'INTERNAL', 'no preview');
         return { nominalMs: [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 2, 30, 0, 30)] };
       }),
     });

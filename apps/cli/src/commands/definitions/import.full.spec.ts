@@ -63,6 +63,7 @@ describe('import crontab', () => {
       exec: { user: userInfo().username },
     });
     expect(io.stderr.text).toContain(`host=${hostname()}`);
+    expect(io.stderr.text).toContain('synod: next times of ');
   });
 
   it('says where it may run, or is refused; --user is for a file without users', async () => {

@@ -16,6 +16,7 @@ import { ownTimeZone } from '../../flags/time-text.js';
 import { readText, sourceText } from '../../io/text-file.js';
 import { timingText } from '../../output/schedule-text.js';
 import { localTime } from '../../output/times.js';
+import { noteNextTimes } from '../../schedule-options/next-times.js';
 import type { CliSession } from '../../session/session.js';
 import { noteWarnings } from '../../session/warnings.js';
 import { counted } from '../../text/counted.js';
@@ -190,6 +191,7 @@ async function importSchedule(
     return { ...about, change: 'kept', detail: `recreated since the import, and left as it is: ${about.detail}` };
   if (dryRun) return { ...about, change: 'planned' };
   const { change } = await session.client.schedules.set(scheduleId, spec, { file });
+  if (change !== 'unchanged') await noteNextTimes(session, scheduleId);
   return { ...about, change };
 }
 

@@ -5,6 +5,7 @@ import { checked } from '../../flags/flags.js';
 import { addHttpFlags } from '../../job-options/http-options.js';
 import { addJobFlags } from '../../job-options/job-options.js';
 import { webhookKeyText } from '../../output/webhook-text.js';
+import { noteNextTimes } from '../../schedule-options/next-times.js';
 import { removedSettings } from '../../schedule-options/removed-settings.js';
 import type { DefinitionFlags } from '../../schedule-options/schedule-edits.js';
 import { addRulesFlags, addTimingFlags } from '../../schedule-options/schedule-options.js';
@@ -35,7 +36,7 @@ export function addDefinitionFlags(command: UsageCommand, ifRevision: string): v
 }
 
 /**
- * Prints the result of creating or updating a schedule. Warns if the update removed settings that the user didn't
+ * Prints the result of creating or updating a schedule, and its next times. Warns if the update removed settings that the user didn't
  * mention, and appends `advice` to that warning.
  */
 export async function reportScheduleChange(
@@ -49,6 +50,7 @@ export async function reportScheduleChange(
   const keyLine = set.webhookKey === undefined ? '' : `${webhookKeyText(id, set.webhookKey)}\n`;
   await session.show({ scheduleId: id, ...set }, () => `${id} is ${set.change} (revision ${set.revision})\n${keyLine}`);
   noteWarnings(session, set);
+  if (set.change !== 'unchanged') await noteNextTimes(session, id);
   if (before === undefined || set.change !== 'updated') return;
   const gone = removedSettings(before, spec, (await session.client.schedules.get(id)).spec);
   if (gone.length > 0) session.note(`${id} no longer has ${gone.join(', ')}${advice}`);

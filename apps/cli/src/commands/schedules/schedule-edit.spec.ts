@@ -20,6 +20,8 @@ function run(...argv: string[]): Promise<number> {
   return runCli(['schedule', ...argv], io);
 }
 
+/** Returns stderr without the line on the next times, which follows every change. */
+const warnings = () => io.stderr.text.replace(/^synod: next times of .*\n/m, '');
 const specOf = (id = 'x') => cluster.known.get(id)?.spec;
 const NIGHTLY = ['--cron', '30 2 * * *', '--time-zone', 'Europe/Berlin', '--dst', 'once'];
 const RICH = [
@@ -105,7 +107,7 @@ describe('edit', () => {
     const before = specOf();
     await expect(run('edit', 'x', ...flags)).resolves.toBe(0);
     expect(io.stdout.text).toBe('x is updated (revision 2)\n');
-    expect(io.stderr.text).toBe(gone === undefined ? '' : `synod: x no longer has ${gone}\n`);
+    expect(warnings()).toBe(gone === undefined ? '' : `synod: x no longer has ${gone}\n`);
     expect(specOf()).toMatchObject(changed);
     const same = (part: object | null | undefined, others: object | null | undefined, told: object) =>
       Object.entries(part ?? {}).filter(
@@ -137,7 +139,7 @@ describe('edit', () => {
   it('to another kind of task lists the settings that were removed, without secrets', async () => {
     await expect(run('edit', 'x', '--http', 'http://h/', '--body', 'hi')).resolves.toBe(0);
     expect(specOf()?.job).toMatchObject({ http: { url: 'http://h/', method: 'POST' }, queue: 'reports' });
-    expect(io.stderr.text).toBe('synod: x no longer has env, memory\n');
+    expect(warnings()).toBe('synod: x no longer has env, memory\n');
     await run('edit', 'x', '--http', 'http://other/');
     expect(specOf()?.job).toMatchObject({ http: { url: 'http://other/', method: 'POST', body: Buffer.from('hi') } });
   });
@@ -186,7 +188,7 @@ describe('create with an existing id', () => {
     await run('create', 'x', ...NIGHTLY, ...RICH, '--', 'tar', '-c');
     await expect(run('create', 'x', ...NIGHTLY, '--label', 'zone=1', '--', 'zip')).resolves.toBe(0);
     expect(io.stdout.text).toBe('x is updated (revision 2)\n');
-    expect(io.stderr.text).toBe(
+    expect(warnings()).toBe(
       'synod: x no longer has overlap bufferOne, catchUp window, queue reports, labels.team, placement spread, placementOptions.spreadLabel zone, ' +
         'timeout 5m, retry, env, memory, window 1h, until 2099-01-01T00:00:00.000Z; to change single things: synod schedule edit\n',
     );
@@ -202,12 +204,12 @@ describe('create with an existing id', () => {
   it('leaves it paused or active, and says so', async () => {
     const paused = ['create', 'x', '--every', '1m', '--paused', '--', 'true'];
     await run(...paused);
-    expect(io.stderr.text).toBe('');
+    expect(warnings()).toBe('');
     await run('create', 'x', '--every', '2m', '--', 'true');
-    expect(io.stderr.text).toBe('synod: x is still paused: synod schedule resume x\n');
+    expect(warnings()).toBe('synod: x is still paused: synod schedule resume x\n');
     await run('create', 'y', '--every', '1m', '--', 'true');
     await run('create', 'y', ...paused.slice(2));
-    expect(io.stderr.text).toBe('synod: y was there, and goes on: synod schedule pause y\n');
+    expect(warnings()).toBe('synod: y was there, and goes on: synod schedule pause y\n');
   });
 });
 

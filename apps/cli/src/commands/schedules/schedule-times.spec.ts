@@ -124,7 +124,7 @@ describe('schedule preview', () => {
   it('reads --after in the zone of the schedule', async () => {
     await create('Pacific/Auckland');
     await schedule('preview s --after 2026-12-20');
-    expect(cluster.asked).toMatchObject([['preview', { afterMs: ms('2026-12-19T11:00Z') }]]);
+    expect(cluster.previews.at(-1)).toMatchObject({ afterMs: ms('2026-12-19T11:00Z') });
     await expect(schedule('preview --cron @daily --time-zone Mars/Base --after 2026-12-20')).resolves.toBe(2);
   });
 });
@@ -133,4 +133,36 @@ it('schedule edit warns if a bound would be another time in the zone that the sc
   await create('+13:47');
   await expect(schedule('edit s --until 2099-12-20')).resolves.toBe(0);
   expect(io.stderr.text).toContain('for +13:47 give the time with its offset');
+});
+
+describe('the next times after a change', () => {
+  it('are printed on stderr in the zone of the schedule, by create and by edit', async () => {
+    await create('Europe/Berlin');
+    expect(cluster.previews).toMatchObject([{ scheduleId: 's', count: 3 }]);
+    expect([io.stdout.text, io.stderr.text]).toEqual([
+      's is created (revision 1)\n',
+      'synod: next times of s (Europe/Berlin): 2026-03-29 03:00:00 GMT+02:00, 2026-03-30 02:30:00 GMT+02:00\n',
+    ]);
+    await schedule('edit s --time-zone Asia/Tokyo --output json');
+    expect(io.stderr.text).toContain('next times of s (Asia/Tokyo): 2026-03-29 10:00:00 GMT+09:00');
+  });
+
+  it('say so if the schedule is paused', async () => {
+    await schedule('create s --every 1h --paused -- true');
+    expect(io.stderr.text).toContain('next times of s (UTC), once it is resumed: ');
+  });
+
+  it('are left out for a schedule that is unchanged, or runs only on request', async () => {
+    await create('UTC');
+    await create('UTC');
+    expect(io.stderr.text).toBe('');
+    await schedule('create stored -- true');
+    expect(io.stderr.text).not.toContain('next times');
+  });
+
+  it('fail no command if they cannot be read', async () => {
+    cluster.refusesPreviews = true;
+    await expect(create('UTC')).resolves.toBe(0);
+    expect(io.stderr.text).toContain('could not be read; see: synod schedule preview s');
+  });
 });

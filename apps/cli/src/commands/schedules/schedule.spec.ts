@@ -84,7 +84,7 @@ describe('schedule', () => {
       'true',
     );
     expect(cluster.known.get('x')?.spec).toMatchObject({ endAtMs: '4102444800000' });
-    expect(io.stderr.text).toBe('');
+    expect(io.stderr.text).toMatch(/^synod: next times of x .*\n$/);
   });
 
   it('list and show say when it is due, and what became of its times', async () => {
@@ -188,7 +188,7 @@ describe('a file with schedules', () => {
       ].join('\n'),
     );
     await expect(run('submit', path)).resolves.toBe(0);
-    expect(io.stderr.text).toContain('schedule nightly is created');
+    expect(io.stderr.text).toContain('schedule nightly is created\nsynod: next times of nightly (Europe/Berlin): ');
     expect(cluster.known.get('nightly')?.spec).toMatchObject({
       timing: { cron: { expression: '30 2 * * *', timeZone: 'Europe/Berlin', dst: 'DST_RULE_BOTH' } },
       catchUp: 'CATCH_UP_POLICY_ALL',

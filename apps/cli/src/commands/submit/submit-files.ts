@@ -17,6 +17,7 @@ import { sourceText } from '../../io/text-file.js';
 import { keyOptions } from '../../job-options/job-options.js';
 import { toJson } from '../../output/json.js';
 import { webhookKeyText } from '../../output/webhook-text.js';
+import { noteNextTimes } from '../../schedule-options/next-times.js';
 import type { CliSession } from '../../session/session.js';
 import { noteWarnings } from '../../session/warnings.js';
 import { violationsText } from '../../text/field-names.js';
@@ -137,6 +138,7 @@ async function setSchedules(
     session.note(`schedule ${scheduleId} is ${change}`);
     noteWarnings(session, set);
     noteWarnings(session, pause);
+    if (change !== 'unchanged') await noteNextTimes(session, scheduleId);
     if (change === 'updated') updatedIds.push(scheduleId);
   }
   return updatedIds;

@@ -1,0 +1,28 @@
+import { SynodClientError } from '@synod/client';
+import { timeInZone } from '../output/schedule-text.js';
+import type { CliSession } from '../session/session.js';
+import { zoneOf } from './schedule-options.js';
+
+const SHOWN_TIMES = 3;
+/** The change has been made by now, so an outage must not hold the command up for long. */
+const DEADLINE_MS = 5_000;
+
+/**
+ * Prints on stderr when a schedule that was just created or changed is due next. That reveals a timing which means
+ * something else than its author thinks, such as a cron expression with six fields.
+ */
+export async function noteNextTimes(session: CliSession, scheduleId: string): Promise<void> {
+  const { schedules } = session.client;
+  try {
+    const { spec, paused } = await schedules.get(scheduleId, { deadlineMs: DEADLINE_MS });
+    if ('onRequest' in spec.timing) return;
+    const zone = zoneOf(spec.timing);
+    const timesMs = await schedules.preview(scheduleId, { count: SHOWN_TIMES, deadlineMs: DEADLINE_MS });
+    const times = timesMs.map((timeMs) => timeInZone(timeMs, zone)).join(', ') || 'none';
+    session.note(`next times of ${scheduleId} (${zone})${paused ? ', once it is resumed' : ''}: ${times}`);
+  } catch (error) {
+    // A script would take a failure of the command to mean that the schedule is unchanged.
+    if (!(error instanceof SynodClientError)) throw error;
+    session.note(`the next times of ${scheduleId} could not be read; see: synod schedule preview ${scheduleId}`);
+  }
+}
