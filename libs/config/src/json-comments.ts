@@ -20,7 +20,10 @@ export function withoutJsonComments(text: string): string {
 }
 
 function hasShapeOfJson(text: string): boolean {
-  const strict = text.replaceAll(STRING_OR_COMMENT, '""').replaceAll(UNQUOTED_KEY, '$1""').replaceAll(TRAILING_COMMA, '');
+  const strict = text
+    .replaceAll(STRING_OR_COMMENT, '""')
+    .replaceAll(UNQUOTED_KEY, '$1""')
+    .replaceAll(TRAILING_COMMA, '');
   try {
     JSON.parse(strict);
     return true;

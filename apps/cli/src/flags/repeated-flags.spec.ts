@@ -8,7 +8,7 @@ it.each([
   ['--queue', '--queue a --queue=b'],
   ['--timeout', '--timeout 1m --retries 1 --timeout 1m'],
   ['--mode', '--mode atMostOnce --mode atLeastOnce'],
-  ['--array', '--array 1-3 --array 5-9'],
+  ['--array', '--array 3 --array 5'],
   ['--env', '--env A=1 --env A=2'],
 ])('%s gets a warning if only the last of its values counts', async (flag, flags) => {
   await expect(submit(flags)).resolves.toBe(0);

@@ -10,7 +10,8 @@ export function warnOfRepeatedFlags(command: Command, note: (line: string) => vo
     const texts: (string | null)[] = [];
     command.on(`option:${option.name()}`, (text: string | null) => texts.push(text));
     command.hook('preAction', () => {
-      if (texts.length < 2 || !isLastAlone(option, command.getOptionValue(option.attributeName()), texts.at(-1))) return;
+      if (texts.length < 2 || !isLastAlone(option, command.getOptionValue(option.attributeName()), texts.at(-1)))
+        return;
       note(`warning: --${option.name()} is given ${texts.length} times, and only the last one counts`);
     });
   }

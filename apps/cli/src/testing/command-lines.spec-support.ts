@@ -60,7 +60,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster invite': [],
   'cluster remove': ['c3'],
   'cluster restart': ['--dry-run', '--', 'echo', '{id}'],
-  'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`)],
+  'cluster backup': [join(tmpdir(), `synod-cli-${process.pid}.backup`), '--force'],
   'cluster export': [],
   'cluster backlog': ['--budget', '4Gi'],
   'cluster release': [],

@@ -7,7 +7,15 @@ import type { OwnStatus } from './member-status.js';
 export type FeatureStatus = Partial<
   Pick<
     OwnStatus,
-    'outdated' | 'outputGap' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes' | 'secretsKeys' | 'valueStore' | 'warnings'
+    | 'outdated'
+    | 'outputGap'
+    | 'stores'
+    | 'backup'
+    | 'memoryBytes'
+    | 'heapLimitBytes'
+    | 'secretsKeys'
+    | 'valueStore'
+    | 'warnings'
   >
 >;
 

@@ -474,6 +474,11 @@ export interface ClusterMember {
   readonly clockMs?: number | undefined;
   /** The time by which the cluster decides what is due, in Unix milliseconds. Only the leader reports it. */
   readonly clusterTimeMs?: number | undefined;
+  /**
+   * A sentence for each of the member's flags that has no effect, such as an `--access` that differs from the
+   * cluster's mode.
+   */
+  readonly warnings?: readonly string[];
   /** What the member sees of its value store. Unset if it has no `--value-store`. */
   readonly valueStore?:
     | {

@@ -524,6 +524,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Member.memoryBytes",
   "Member.secretsKeys",
   "Member.valueStore",
+  "Member.warnings",
   "MemberValueStore.location",
   "MemberValueStore.lostObjects",
   "MemberValueStore.markers",

@@ -1376,6 +1376,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Member.secretsKeys": "The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named secrets.",
   "Member.clockMs": "The time on the clock of the member's host, in Unix milliseconds. Unset if unknown.",
   "Member.clusterTimeMs": "The time by which the cluster decides what is due, in Unix milliseconds. Only the leader reports it.",
+  "Member.warnings": "A sentence for each of the member's flags that has no effect, such as an `--access` that differs from the cluster's mode.",
   "Member.valueStore": "What the member sees of its value store. Unset if it has no `--value-store`.",
   "MemberValueStore": "What one coordinator sees of the store for large values.",
   "MemberValueStore.markers": "The cluster's marker objects in the store. Coordinators that report the same marker see the same store.",

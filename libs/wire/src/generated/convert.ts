@@ -2327,6 +2327,7 @@ export interface ReadMember {
   readonly secretsKeys: readonly (string)[];
   readonly clockMs: number | undefined;
   readonly clusterTimeMs: number | undefined;
+  readonly warnings: readonly (string)[];
   readonly valueStore: ReadMemberValueStore | undefined;
 }
 
@@ -2366,6 +2367,7 @@ export function readMember(wire: WireMember): ReadMember {
     secretsKeys: wire.secretsKeys,
     clockMs: wire.clockMs === undefined ? undefined : Number(wire.clockMs),
     clusterTimeMs: wire.clusterTimeMs === undefined ? undefined : Number(wire.clusterTimeMs),
+    warnings: wire.warnings,
     valueStore: wire.valueStore ? readMemberValueStore(wire.valueStore) : undefined,
   };
 }

@@ -10033,6 +10033,11 @@ const schema: unknown = {
                     "proto3_optional": true
                   }
                 },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 42
+                },
                 "valueStore": {
                   "type": "MemberValueStore",
                   "id": 180

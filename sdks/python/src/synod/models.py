@@ -3228,6 +3228,9 @@ class Member:
     """The time on the clock of the member's host. Unset if unknown."""
     cluster_time: dt.datetime | None = None
     """The time by which the cluster decides what is due. Only the leader reports it."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """A sentence for each of the member's flags that has no effect, such as an `--access` that differs from
+    the cluster's mode."""
     value_store: MemberValueStore | None = None
     """What the member sees of its value store. Unset if it has no `--value-store`."""
 

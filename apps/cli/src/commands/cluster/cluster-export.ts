@@ -5,7 +5,13 @@ import { exportedFile, isFields, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
 import { withExamples } from '../../flags/flags.js';
 import { writeOut } from '../../io/io.js';
-import { isStandardOutput, isStream, refuseUnrelatedFile, writeOutputFile, type OutputKind } from '../../io/output-file.js';
+import {
+  isStandardOutput,
+  isStream,
+  refuseUnrelatedFile,
+  writeOutputFile,
+  type OutputKind,
+} from '../../io/output-file.js';
 import { secretFieldNames } from '../../output/secret-text.js';
 import type { CliSession } from '../../session/session.js';
 import { exportPayloads } from '../../values/export-payloads.js';

@@ -307,7 +307,10 @@ it('below feature level 14, a repair is refused and a dry run fires nothing', as
 
 describe('a repair behind which a keep policy has removed the runs', () => {
   beforeEach(async () => {
-    const job = { ...workingIn('twice', afterWaits({ schedule: 'hours' })), keep: { succeeded: { forMs: 0 }, failed: { forMs: 0 } } };
+    const job = {
+      ...workingIn('twice', afterWaits({ schedule: 'hours' })),
+      keep: { succeeded: { forMs: 0 }, failed: { forMs: 0 } },
+    };
     await repairs.define('twice', { cron: '0 4,16 * * *', job });
     await repairs.complete('hours', 3);
     await repairs.backfill('twice', march(3), march(3));

@@ -1237,6 +1237,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "secrets_keys": Field("secretsKeys", "string", is_list=True),
         "clock": Field("clockMs", "time", has_presence=True),
         "cluster_time": Field("clusterTimeMs", "time", has_presence=True),
+        "warnings": Field("warnings", "string", is_list=True),
         "value_store": Field("valueStore", "MemberValueStore", has_presence=True),
     },
     "Ballot": {

@@ -1,5 +1,15 @@
 import { upstreamsOf } from '@synod/jobs';
-import type { Command, DefinitionId, JobId, JobRecord, JobsView, QueueRecord, ScheduleDay, ScheduleRecord, WorkdaySet } from '@synod/jobs';
+import type {
+  Command,
+  DefinitionId,
+  JobId,
+  JobRecord,
+  JobsView,
+  QueueRecord,
+  ScheduleDay,
+  ScheduleRecord,
+  WorkdaySet,
+} from '@synod/jobs';
 import type { SlicedWork } from '../../../kernel/slices.js';
 import type { OutlookView } from './day-outlook.js';
 

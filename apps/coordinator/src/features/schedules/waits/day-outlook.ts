@@ -49,7 +49,10 @@ export interface DayOutlook {
   readonly needed: readonly NeededRun[];
 }
 
-export type OutlookView = Pick<JobsView, 'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'featureLevel' | 'job' | 'queue'>;
+export type OutlookView = Pick<
+  JobsView,
+  'schedule' | 'workdaySet' | 'scheduleDay' | 'needsDayTimes' | 'featureLevel' | 'job' | 'queue'
+>;
 
 /** Judges days by the schedules and working days of `view`, which may be those that a change would leave. */
 export class DayOutlooks {

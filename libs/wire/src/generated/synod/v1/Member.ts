@@ -44,6 +44,7 @@ export interface Member {
   'secretsKeys'?: readonly (string)[] | undefined;
   'clockMs'?: (number | string | Long) | undefined;
   'clusterTimeMs'?: (number | string | Long) | undefined;
+  'warnings'?: readonly (string)[] | undefined;
   'valueStore'?: (_synod_v1_MemberValueStore | null) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
@@ -89,6 +90,7 @@ export interface Member__Output {
   'secretsKeys': (string)[];
   'clockMs'?: (string);
   'clusterTimeMs'?: (string);
+  'warnings': (string)[];
   'valueStore': (_synod_v1_MemberValueStore__Output | null);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
