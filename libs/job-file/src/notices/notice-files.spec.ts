@@ -64,6 +64,8 @@ it.each([
   ['exec: [grep, "${SYNOD_DATE}", log]', '${SYNOD_DATE} in exec'],
   ['script: "#!/usr/bin/python3\\nprint(\'${SYNOD_DATE}\')"', 'os.environ'],
   ['{exec: a, env: {FILE_PATTERN: "a-${SYNOD_DATE}*"}}', 'in env.FILE_PATTERN'],
+  ['exec: [ -f /tmp/lock ]', 'runs a program named "-f /tmp/lock"'],
+  ['exec: [ a != b ]', 'put the whole command in quotes'],
   ['exec: [$HOME/run]', '$HOME in command'],
   ['exec: [dump, shop, ">", out.sql]', '> in args'],
   ['{script: a, args: ["{{ ds }}"]}', '{{ ds }} in args'],
