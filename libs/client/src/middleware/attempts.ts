@@ -105,7 +105,7 @@ async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResul
   await handlerEnded(attempt);
   // A handler that returns after a cancellation has succeeded.
   const isSuccess =
-    attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest ?? attempt.misuse) === undefined;
+    attempt.endCause === 'cancelled' && (attempt.deferral ?? attempt.retryRequest ?? attempt.misuse) === undefined;
   const late = isSuccess ? undefined : overridingError(attempt);
   if (late !== undefined) throw late;
   return result;

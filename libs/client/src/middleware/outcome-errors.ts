@@ -1,6 +1,6 @@
 import { REASONS, type HeldAttempt } from '../worker/core/attempt.js';
 import { JobCancelled } from '../worker/durable/errors.js';
-import { Snoozed } from '../worker/handlers/snooze.js';
+import { delayMsOf, Snoozed } from '../worker/handlers/snooze.js';
 
 /**
  * What a middleware's `next` rejects with if the attempt was told to stop. `cause` is what the handler has thrown, if
@@ -30,11 +30,11 @@ export function isFailure(error: unknown): boolean {
 
 /** @internal Returns an error if the attempt's outcome doesn't depend on what its handler returns or throws. */
 export function overridingError(attempt: HeldAttempt, cause?: unknown): Error | undefined {
-  const { endCause, snoozeMs, suspendedOn, misuse } = attempt;
+  const { endCause, deferral, misuse } = attempt;
   if (endCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[endCause]);
   if (misuse !== undefined && endCause === undefined) return misuse;
-  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted'))
-    return new Snoozed(snoozeMs, suspendedOn);
+  if (deferral !== undefined && (endCause === undefined || endCause === 'evicted'))
+    return new Snoozed(delayMsOf(deferral), deferral.kind === 'suspended' ? deferral.waitName : undefined);
   if (endCause === undefined) return attempt.retryRequest;
   const outcome = endCause === 'cancelled' || endCause === 'timedOut' ? endCause : 'lost';
   if (cause instanceof AttemptStopped) return cause;

@@ -15,6 +15,7 @@ import type { GuardedAttempt, Safeguard } from './safeguard.js';
 import type { AbortReason, HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
 import { JobCancelled } from '../durable/errors.js';
+import type { Exit } from '../durable/host.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
 import { parseEarlierResults } from '../handlers/earlier-results.js';
@@ -22,7 +23,7 @@ import type { LogOutput } from './log-output.js';
 import { maskSecrets } from './mask-secrets.js';
 import { typedValue } from '../handlers/parameters.js';
 import { AttemptRetries, type Retry } from '../handlers/retries.js';
-import { checkedSnoozeMs, Snoozed } from '../handlers/snooze.js';
+import { checkedSnoozeMs, delayMsOf, Snoozed, type Deferral } from '../handlers/snooze.js';
 import { logText } from '../handlers/thrown.js';
 import type { AttemptStore } from '../stored-values/attempt-store.js';
 import { loadInputs } from '../stored-values/stored-inputs.js';
@@ -126,14 +127,8 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   error: unknown;
   /** The last value that the handler has reported with its progress, as JSON text. */
   progressValue: string | undefined;
-  /** Set once the handler has called `snooze`, or was suspended. */
-  snoozeMs: number | undefined;
-  /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
-  suspendedOn: string | undefined;
-  /** The payload with which the handler has asked to restart. Set together with {@link snoozeMs}. */
-  restartPayload: Uint8Array | undefined;
-  /** Why the job must wait for the value store. Set together with {@link snoozeMs}. */
-  storeWaitCause: string | undefined;
+  /** Set once the handler has snoozed, restarted or been suspended, or must wait for the value store. */
+  deferral: Deferral | undefined;
   /** Whether the attempt was cancelled without a grace period. */
   isForced = false;
   /** What fails the job for good: a misuse of durable steps, or the loss of a stored value. */
@@ -343,9 +338,9 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       const request = stepTry?.request ?? this.retryRequest;
       if (request !== undefined) throw request;
       // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
-      this.snoozeMs ??= checkedSnoozeMs(delayMs);
+      this.deferral ??= { kind: 'snoozed', delayMs: checkedSnoozeMs(delayMs) };
       if (stepTry !== undefined) stepTry.hasSnoozed = true;
-      throw new Snoozed(this.snoozeMs);
+      throw new Snoozed(delayMsOf(this.deferral));
     };
   }
 
@@ -354,7 +349,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       const stepTry = this.durableRun?.openTries.current;
       if (stepTry !== undefined && !stepTry.hasSnoozed) throw stepTry.ask(delayMs, error);
       // A `catch` block that retries after any error must not turn a snooze into a failure.
-      if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
+      if (this.deferral !== undefined) throw new Snoozed(delayMsOf(this.deferral));
       throw this.retries.ask(delayMs, error);
     };
   }
@@ -368,7 +363,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
       if (endCause === 'cancelled') return false;
       if (endCause === undefined && this.misuse !== undefined) return false;
-      if (endCause !== undefined || this.snoozeMs !== undefined) return !this.isAtMostOnce;
+      if (endCause !== undefined || this.deferral !== undefined) return !this.isAtMostOnce;
       if (this.cleansUp && error instanceof JobCancelled) return false;
       return retries.willRetry(error);
     };
@@ -501,6 +496,18 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   failWithUncaught(error: unknown): boolean {
     return this.modules.failWithUncaught(this, error);
+  }
+
+  /** Ends the attempt without waiting for its handler. The first deferral or retry counts, and a failure overrides both. */
+  leave(exit: Exit): void {
+    if (exit.kind === 'failed') {
+      this.misuse = exit.error;
+    } else if (exit.kind !== 'stopped' && (this.deferral ?? this.retryRequest) === undefined) {
+      this.deferral = exit;
+      if (exit.kind === 'snoozed' && exit.reason !== undefined) this.log(exit.reason);
+    }
+    // Middleware gets to finish, and then ends the attempt.
+    (this.leaveMiddleware ?? this.stopWaiting)?.();
   }
 
   /** Stops waiting for the handler and its steps, which may still be running. */

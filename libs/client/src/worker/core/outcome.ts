@@ -7,7 +7,7 @@ import { replayAdvice } from '../durable/step-errors.js';
 import { resultBytes } from './result-bytes.js';
 import type { HandlerResult } from '../handlers/context.js';
 import { addNote } from '../handlers/retries.js';
-import { endOfSnooze, endOfSuspension } from '../handlers/snooze.js';
+import { endOfSnooze, endOfSuspension, type Deferral } from '../handlers/snooze.js';
 import { describeThrown } from '../handlers/thrown.js';
 import type { StoreProblem } from '../stored-values/attempt-store.js';
 import { endOfStoreWait } from '../stored-values/stored-ends.js';
@@ -26,7 +26,7 @@ function failed(message: string): WireAttemptEndInput {
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.misuse !== undefined) return endOfError(attempt, attempt.misuse);
-  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
+  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, attempt.endCause);
   if (attempt.retryRequest !== undefined) return endOfError(attempt, attempt.retryRequest);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
@@ -47,7 +47,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.misuse !== undefined && attempt.endCause === undefined) return endOfMisuse(attempt, attempt.misuse);
-  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
+  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, attempt.endCause);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   const { retryRequest } = attempt;
   if (attempt.cleansUp && retryRequest === undefined && isJobCancelled(attempt, error))
@@ -66,7 +66,7 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
  */
 export function endOfUncaughtError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   const end = endOfError(attempt, error);
-  if (attempt.snoozeMs !== undefined || !attempt.wouldCleanUpAfter(end)) return end;
+  if (attempt.deferral !== undefined || !attempt.wouldCleanUpAfter(end)) return end;
   return {
     ...end,
     ...failed(`uncaught ${end.errorType ?? 'error'}: ${end.message}`),
@@ -107,13 +107,19 @@ function endOfThrown(thrown: unknown): WireAttemptEndInput {
   return end;
 }
 
-/** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
-function endAfterSnooze(attempt: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
-  const { endCause, suspendedOn, restartPayload, storeWaitCause } = attempt;
-  if (endCause !== undefined && endCause !== 'evicted') return endOfCause(endCause);
-  if (storeWaitCause !== undefined) return endOfStoreWait(storeWaitCause);
-  if (restartPayload !== undefined) return { outcome: 'ATTEMPT_STATE_FAILED', restart: { payload: restartPayload } };
-  return suspendedOn === undefined ? endOfSnooze(snoozeMs) : endOfSuspension(suspendedOn);
+/** A request to stop takes precedence over a deferral. A drain is the exception, since a deferral frees the worker too. */
+function endOfDeferral(deferral: Deferral, cause: EndCause | undefined): WireAttemptEndInput {
+  if (cause !== undefined && cause !== 'evicted') return endOfCause(cause);
+  switch (deferral.kind) {
+    case 'snoozed':
+      return endOfSnooze(deferral.delayMs);
+    case 'suspended':
+      return endOfSuspension(deferral.waitName);
+    case 'restarted':
+      return { outcome: 'ATTEMPT_STATE_FAILED', restart: { payload: deferral.payload } };
+    case 'waitsForStore':
+      return endOfStoreWait(deferral.cause);
+  }
 }
 
 /** Builds the outcome of an attempt that was asked to stop. */

@@ -5,7 +5,7 @@ import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { systemTime } from '../../system-time.js';
 import type { HeldAttempt } from '../core/attempt.js';
 import { DurableRun } from './durable-run.js';
-import type { EntryWrite, Exit } from './host.js';
+import type { EntryWrite } from './host.js';
 
 /** Where a worker's journal writes go: to a coordinator, or to a test client. */
 export interface JournalWriter {
@@ -65,7 +65,7 @@ export class AttemptRuns {
       submitMiddleware: journal?.submitMiddleware,
       signal: () => attempt.signal,
       hasHandlerEnded: () => attempt.hasHandlerEnded,
-      isStopping: () => (attempt.abortReason ?? attempt.snoozeMs ?? attempt.retryRequest) !== undefined,
+      isStopping: () => (attempt.abortReason ?? attempt.deferral ?? attempt.retryRequest) !== undefined,
       // A handler that returns after a cancellation still succeeds.
       isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
@@ -79,7 +79,7 @@ export class AttemptRuns {
       transfer: (start) => workerContext.runInAsyncScope(() => attempt.withoutTimeout(start(attempt.store()))),
       monotonicMs: () => clock.monotonicMs(),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
-      leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
+      leave: (exit) => workerContext.runInAsyncScope(() => attempt.leave(exit)),
     });
   }
 
@@ -94,26 +94,5 @@ export class AttemptRuns {
       onAnswer(answer);
       if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && !attempt.ended) this.modules.onStale(attempt);
     });
-  }
-
-  private leave(attempt: HeldAttempt, exit: Exit): void {
-    const isUndecided = (attempt.snoozeMs ?? attempt.retryRequest) === undefined;
-    if (exit.kind === 'failed') {
-      attempt.misuse = exit.error;
-    } else if (exit.kind === 'suspended' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.suspendedOn = exit.waitName;
-    } else if (exit.kind === 'restarted' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.restartPayload = exit.payload;
-    } else if (exit.kind === 'waitsForStore' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.storeWaitCause = exit.cause;
-    } else if (exit.kind === 'snoozed' && isUndecided) {
-      attempt.snoozeMs = exit.delayMs;
-      if (exit.reason !== undefined) attempt.log(exit.reason);
-    }
-    // Middleware gets to finish, and then ends the attempt.
-    (attempt.leaveMiddleware ?? attempt.stopWaiting)?.();
   }
 }

@@ -2,6 +2,7 @@ import type { Timers } from '@synod/base';
 import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import type { Safeguard } from '../core/safeguard.js';
+import type { Deferral } from '../handlers/snooze.js';
 import type { AttemptStore } from '../stored-values/attempt-store.js';
 import type { ReplayLog } from './replay-log.js';
 import type { StepOwner } from './step-values.js';
@@ -11,10 +12,7 @@ export type EntryWrite = Omit<WireJournalWriteInput, 'sequence' | 'attempt'>;
 
 /** Why an attempt ends without waiting for its handler to return or throw. */
 export type Exit =
-  | { readonly kind: 'suspended'; readonly waitName: string }
-  | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
-  | { readonly kind: 'waitsForStore'; readonly cause: string }
-  | { readonly kind: 'restarted'; readonly payload: Uint8Array }
+  | Deferral
   | { readonly kind: 'failed'; readonly error: Error }
   /** The attempt's outcome was decided elsewhere: it was told to stop, or has asked for a snooze or a retry. */
   | { readonly kind: 'stopped' };
