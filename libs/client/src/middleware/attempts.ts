@@ -104,8 +104,8 @@ async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResul
   }
   await handlerEnded(attempt);
   // A handler that returns after a cancellation has succeeded.
-  const isSuccess =
-    attempt.endCause === 'cancelled' && (attempt.deferral ?? attempt.retryRequest ?? attempt.misuse) === undefined;
+  const isCancelled = attempt.state.stop?.cause === 'cancelled';
+  const isSuccess = isCancelled && (attempt.deferral ?? attempt.retryRequest ?? attempt.misuse) === undefined;
   const late = isSuccess ? undefined : overridingError(attempt);
   if (late !== undefined) throw late;
   return result;
@@ -113,6 +113,6 @@ async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResul
 
 /** Lets the handler's running steps end, because they can still change the attempt's outcome. */
 function handlerEnded(attempt: HeldAttempt): Promise<void> | undefined {
-  attempt.hasHandlerEnded = true;
+  attempt.markHandlerEnded();
   return attempt.durableRun?.state.settle();
 }

@@ -9,7 +9,7 @@ import type { DurableMethods, LoopMethods } from '../worker/durable/methods.js';
  */
 export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): DurableMethods & LoopMethods {
   function raced<Value>(start: () => Promise<Value>): Promise<Value> {
-    if (!attempt.hasHandlerEnded) return leaving.race(start());
+    if (!attempt.state.hasHandlerEnded) return leaving.race(start());
     const message = 'no step or wait can start after the handler has ended: a middleware must start it before next()';
     return Promise.reject(new DurableStepError(message));
   }
@@ -22,7 +22,7 @@ export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): Durabl
     restart: (payload) => {
       const left = raced(() => attempt.restart(payload));
       // A restart need not be awaited.
-      if (!attempt.hasHandlerEnded) left.catch(() => undefined);
+      if (!attempt.state.hasHandlerEnded) left.catch(() => undefined);
       return left;
     },
     call: (name, job) => raced(() => attempt.call(name, job)),

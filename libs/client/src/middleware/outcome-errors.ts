@@ -30,13 +30,14 @@ export function isFailure(error: unknown): boolean {
 
 /** @internal Returns an error if the attempt's outcome doesn't depend on what its handler returns or throws. */
 export function overridingError(attempt: HeldAttempt, cause?: unknown): Error | undefined {
-  const { endCause, deferral, misuse } = attempt;
-  if (endCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[endCause]);
-  if (misuse !== undefined && endCause === undefined) return misuse;
-  if (deferral !== undefined && (endCause === undefined || endCause === 'evicted'))
+  const { state, deferral, misuse } = attempt;
+  const stopCause = state.stop?.cause;
+  if (stopCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[stopCause]);
+  if (misuse !== undefined && stopCause === undefined) return misuse;
+  if (deferral !== undefined && (stopCause === undefined || stopCause === 'evicted'))
     return new Snoozed(delayMsOf(deferral), deferral.kind === 'suspended' ? deferral.waitName : undefined);
-  if (endCause === undefined) return attempt.retryRequest;
-  const outcome = endCause === 'cancelled' || endCause === 'timedOut' ? endCause : 'lost';
+  if (stopCause === undefined) return attempt.retryRequest;
+  const outcome = stopCause === 'cancelled' || stopCause === 'timedOut' ? stopCause : 'lost';
   if (cause instanceof AttemptStopped) return cause;
-  return new AttemptStopped(outcome, REASONS[endCause], cause === undefined ? undefined : { cause });
+  return new AttemptStopped(outcome, REASONS[stopCause], cause === undefined ? undefined : { cause });
 }

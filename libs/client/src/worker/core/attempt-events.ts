@@ -87,7 +87,8 @@ export class AttemptEvents {
 
   /** Announces an attempt's outcome, unless that has been done or its handler was never called. */
   emit(attempt: HeldAttempt, end: WireAttemptEndInput): void {
-    if (this.listeners.length === 0 || attempt.handlerState === 'waiting' || this.announced.has(attempt)) return;
+    const { start } = attempt.state;
+    if (this.listeners.length === 0 || start === undefined || this.announced.has(attempt)) return;
     this.announced.add(attempt);
     const outcome = outcomeOf(attempt, end);
     const ownName = outcome === 'timedOut' ? 'failed' : outcome;
@@ -95,7 +96,7 @@ export class AttemptEvents {
     for (const { name, listener } of this.listeners) {
       if (name === 'recorded') this.unrecorded.set(attempt.fencingToken, attempt);
       if (name !== ownName && name !== 'finished') continue;
-      event ??= eventOf(attempt, end, outcome, this.clock.monotonicMs());
+      event ??= eventOf(attempt, end, outcome, this.clock.monotonicMs() - start.monotonicMs);
       callGuarded(`a listener for ${name}`, () => listener(event as never));
     }
   }
@@ -131,7 +132,12 @@ function outcomeOf(attempt: HeldAttempt, end: WireAttemptEndInput): AttemptOutco
   return outcome === 'ATTEMPT_STATE_LOST' ? 'lost' : 'failed';
 }
 
-function eventOf(attempt: HeldAttempt, end: WireAttemptEndInput, outcome: AttemptOutcome, nowMs: number): AttemptEvent {
+function eventOf(
+  attempt: HeldAttempt,
+  end: WireAttemptEndInput,
+  outcome: AttemptOutcome,
+  durationMs: number,
+): AttemptEvent {
   // The report of a snooze carries a failure that only an old cluster records.
   const { errorType = '', message = '' } = end.snoozeMs === undefined ? end : {};
   const isFailure = outcome === 'failed' || outcome === 'timedOut';
@@ -150,6 +156,6 @@ function eventOf(attempt: HeldAttempt, end: WireAttemptEndInput, outcome: Attemp
     errorType,
     message,
     isLastTry: isFailure && attempt.isLastTry !== undefined ? !attempt.retries.isRetriedAfter(end) : attempt.isLastTry,
-    durationMs: nowMs - attempt.startedMonotonicMs,
+    durationMs,
   };
 }

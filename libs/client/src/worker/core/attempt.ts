@@ -11,6 +11,7 @@ import { textOf, unlessThrown } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
+import { WAITING, type AttemptStart, type AttemptState, type StopCause, type StopRequest } from './attempt-state.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
 import type { AbortReason, HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
@@ -28,19 +29,8 @@ import { logText } from '../handlers/thrown.js';
 import type { AttemptStore } from '../stored-values/attempt-store.js';
 import { loadInputs } from '../stored-values/stored-inputs.js';
 
-/** Why an attempt is asked to stop before its handler has returned. */
-export type EndCause =
-  | 'cancelled'
-  | 'timedOut'
-  | 'leaseLapsed'
-  | 'outdated'
-  | 'notHeld'
-  | 'evicted'
-  | 'stopped'
-  | 'uncaughtError';
-
 /** Each cause in words, for the signal's `reason` and for warnings. */
-export const REASONS: Readonly<Record<EndCause, string>> = {
+export const REASONS: Readonly<Record<StopCause, string>> = {
   cancelled: 'the job was cancelled',
   timedOut: 'the attempt ran out of its time',
   leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
@@ -51,7 +41,7 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
 };
 
-const ABORT_CODES: Readonly<Record<EndCause, AbortReason['code']>> = {
+const ABORT_CODES: Readonly<Record<StopCause, AbortReason['code']>> = {
   cancelled: 'cancelled',
   timedOut: 'timedOut',
   leaseLapsed: 'leaseLapsed',
@@ -79,6 +69,7 @@ export function overtakingKey(jobId: string): string {
 }
 
 const NO_PAYLOAD = new Uint8Array(0);
+const TIMED_OUT: WireAttemptEndInput = { outcome: 'ATTEMPT_STATE_TIMED_OUT' };
 
 /**
  * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
@@ -107,43 +98,25 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
   timeoutMs: number;
   readonly killGraceMs: number;
-  /** Why the attempt was asked to stop. Undefined if it was not. */
-  endCause: EndCause | undefined;
-  /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
-  endAskedAtMs: number | undefined;
+  state = WAITING;
   /** Why the attempt's signal is aborted. Undefined if it is not. */
   abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
-  /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
-  handlerState: 'waiting' | 'running' | 'overdue' | 'returned' = 'waiting';
-  /** Whether the worker was in contact with the cluster when the handler started. An at-least-once job needs none. */
-  startedInContact = false;
-  /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
-  ended = false;
   /** Makes the worker go on as if the handler's promise had rejected. Set while that promise is awaited. */
   stopWaiting: (() => void) | undefined;
-  /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
-  uncaughtErrorEnd: WireAttemptEndInput | undefined;
   /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
   error: unknown;
   /** The last value that the handler has reported with its progress, as JSON text. */
   progressValue: string | undefined;
   /** Set once the handler has snoozed, restarted or been suspended, or must wait for the value store. */
   deferral: Deferral | undefined;
-  /** Whether the attempt was cancelled without a grace period. */
-  isForced = false;
   /** What fails the job for good: a misuse of durable steps, or the loss of a stored value. */
   misuse: Error | undefined;
   /** Set once the handler has used a durable step or wait. */
   durableRun: DurableRun | undefined;
   /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
   leaveMiddleware: (() => void) | undefined;
-  /** Whether the handler itself has returned or thrown. Its middleware and its durable steps may still run. */
-  hasHandlerEnded = false;
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
-  /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
-  startedAtMs = 0;
-  startedMonotonicMs = 0;
   private controller: AbortController | undefined;
   private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
@@ -356,14 +329,15 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   get willRetry(): RetryMethods['willRetry'] {
     return (error) => {
-      const { endCause, uncaughtErrorEnd, retries } = this;
+      const { retries } = this;
+      const { stop } = this.state;
       if (this.durableRun?.openTries.takesFailureOf(this)) return true;
       // Once the attempt has been told to stop, it no longer matters what the handler throws or asks for.
-      if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
-      if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
-      if (endCause === 'cancelled') return false;
-      if (endCause === undefined && this.misuse !== undefined) return false;
-      if (endCause !== undefined || this.deferral !== undefined) return !this.isAtMostOnce;
+      if (stop?.cause === 'uncaughtError') return retries.isRetriedAfter(stop.end);
+      if (stop?.cause === 'timedOut') return retries.isRetriedAfter(TIMED_OUT);
+      if (stop?.cause === 'cancelled') return false;
+      if (stop === undefined && this.misuse !== undefined) return false;
+      if (stop !== undefined || this.deferral !== undefined) return !this.isAtMostOnce;
       if (this.cleansUp && error instanceof JobCancelled) return false;
       return retries.willRetry(error);
     };
@@ -419,11 +393,14 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
    * Stops the transfers that the attempt's state no longer allows. The results of a cancelled attempt, and the outcome
    * of one that was decided before a drain, still count if the store takes them at once.
    */
-  stopTransfers(): void {
-    const { knownStore, endCause } = this;
-    if (knownStore === undefined || (endCause === undefined && !this.ended)) return;
-    const mayFinish = endCause === 'cancelled' || (endCause === 'evicted' && this.handlerState === 'returned');
-    if (mayFinish && !this.ended && !this.isForced) knownStore.stopWaiting();
+  private stopTransfers(): void {
+    const { knownStore, state } = this;
+    if (knownStore === undefined) return;
+    if (state.kind === 'ended') return knownStore.stop();
+    if (state.stop === undefined) return;
+    const { cause, isForced } = state.stop;
+    const mayFinish = cause === 'cancelled' || (cause === 'evicted' && state.kind === 'returned');
+    if (mayFinish && !isForced) knownStore.stopWaiting();
     else knownStore.stop();
   }
 
@@ -463,9 +440,10 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   /** Whether this attempt has timed out or crashed, and the job's next attempt is a clean-up instead of another try. */
   get isFollowedByCleanUp(): boolean {
-    const end =
-      this.endCause === 'timedOut' ? ({ outcome: 'ATTEMPT_STATE_TIMED_OUT' } as const) : this.uncaughtErrorEnd;
-    return end !== undefined && this.wouldCleanUpAfter(end) && !this.durableRun?.openTries.takesFailureOf(this);
+    const { stop } = this.state;
+    if (stop?.cause !== 'timedOut' && stop?.cause !== 'uncaughtError') return false;
+    const end = stop.cause === 'uncaughtError' ? stop.end : TIMED_OUT;
+    return this.wouldCleanUpAfter(end) && !this.durableRun?.openTries.takesFailureOf(this);
   }
 
   /** Whether the job cleans up if this attempt reports the given timeout or crash. */
@@ -517,21 +495,61 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.stopWaiting?.();
   }
 
-  /** Call this just before the handler. The attempt's timeout counts from here. */
-  begin(): void {
-    this.handlerState = 'running';
-    this.startedAtMs = this.modules.clock.wallMs();
-    this.startedMonotonicMs = this.modules.clock.monotonicMs();
+  /** Moves a waiting attempt to `running`. Call this just before the handler. */
+  markRunning(start: AttemptStart): void {
+    if (this.state.kind !== 'waiting') return;
+    this.state = { kind: 'running', start, stop: undefined, hasHandlerEnded: false };
   }
 
-  /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
-  askToEnd(cause: EndCause, nowMs: number): void {
-    if (this.endCause !== undefined || this.ended) return;
-    this.endCause = cause;
-    this.endAskedAtMs = nowMs;
-    if (cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
-    this.abort(REASONS[cause], ABORT_CODES[cause]);
+  /**
+   * Aborts the handler's signal, and moves a running attempt to `stopping`. A returned attempt stays `returned`, and only
+   * its transfers stop. Returns false, and does nothing, in any other state or after an earlier request.
+   */
+  askToStop(stop: StopRequest): boolean {
+    const { state } = this;
+    if (state.kind === 'running') this.state = { ...state, kind: 'stopping', stop };
+    else if (state.kind === 'returned' && state.stop === undefined) this.state = { ...state, stop };
+    else return false;
+    if (stop.cause === 'uncaughtError') this.error = stop.error;
+    if (stop.cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
+    this.abort(REASONS[stop.cause], ABORT_CODES[stop.cause]);
     this.stopTransfers();
+    return true;
+  }
+
+  /** Takes the grace period away from an attempt that was already asked to stop. */
+  forceStop(): void {
+    const { state } = this;
+    if (state.stop === undefined) return;
+    this.state = { ...state, stop: { ...state.stop, isForced: true } };
+    this.stopTransfers();
+  }
+
+  /** Moves a stopping attempt to `overdue`. */
+  markOverdue(): void {
+    if (this.state.kind === 'stopping') this.state = { ...this.state, kind: 'overdue' };
+  }
+
+  /** Notes that the handler itself has returned or thrown, so that no durable step starts any more. */
+  markHandlerEnded(): void {
+    if (this.state.kind !== 'waiting') this.state = { ...this.state, hasHandlerEnded: true };
+  }
+
+  /** Notes that the handler's middleware and steps are done too. An attempt that was reported as overdue stays `ended`. */
+  markReturned(): void {
+    const { state } = this;
+    if (state.kind === 'waiting') return;
+    if (state.kind === 'ended') this.state = { ...state, isOverdue: false };
+    else this.state = { kind: 'returned', start: state.start, stop: state.stop, hasHandlerEnded: true };
+  }
+
+  /** Moves the attempt to `ended`, and stops its transfers. */
+  markEnded(): void {
+    const { kind, start, stop, hasHandlerEnded } = this.state;
+    if (kind === 'ended') return;
+    this.state = { kind: 'ended', start, stop, hasHandlerEnded, isOverdue: kind === 'overdue' };
+    this.stopTransfers();
+    this.durableRun?.state.wake();
   }
 
   /** Aborts the attempt's signal. Only the first reason is kept. */

@@ -1,7 +1,8 @@
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
 import { validStart } from '../../values/text-of.js';
-import type { EndCause, HeldAttempt } from './attempt.js';
+import type { HeldAttempt } from './attempt.js';
+import type { StopCause } from './attempt-state.js';
 import { JobCancelled } from '../durable/errors.js';
 import { replayAdvice } from '../durable/step-errors.js';
 import { resultBytes } from './result-bytes.js';
@@ -24,13 +25,14 @@ function failed(message: string): WireAttemptEndInput {
 
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
-  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
+  const { stop } = attempt.state;
+  if (stop?.cause === 'uncaughtError') return stop.end;
   if (attempt.misuse !== undefined) return endOfError(attempt, attempt.misuse);
-  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, attempt.endCause);
+  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, stop?.cause);
   if (attempt.retryRequest !== undefined) return endOfError(attempt, attempt.retryRequest);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
-  if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
+  if (stop !== undefined && stop.cause !== 'cancelled') return endOfCause(stop.cause);
   if (attempt.durableRun?.cancellation.hasHitSteps) return endOfCause('cancelled');
   try {
     const bytes = resultBytes(result, attempt.handlerName);
@@ -45,10 +47,11 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 
 /** Builds the outcome of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
-  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
-  if (attempt.misuse !== undefined && attempt.endCause === undefined) return endOfMisuse(attempt, attempt.misuse);
-  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, attempt.endCause);
-  if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
+  const { stop } = attempt.state;
+  if (stop?.cause === 'uncaughtError') return stop.end;
+  if (attempt.misuse !== undefined && stop === undefined) return endOfMisuse(attempt, attempt.misuse);
+  if (attempt.deferral !== undefined) return endOfDeferral(attempt.deferral, stop?.cause);
+  if (stop !== undefined) return endOfCause(stop.cause);
   const { retryRequest } = attempt;
   if (attempt.cleansUp && retryRequest === undefined && isJobCancelled(attempt, error))
     return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
@@ -78,15 +81,15 @@ export function endOfUncaughtError(attempt: HeldAttempt, error: unknown): WireAt
 
 /** Builds the outcome of an attempt whose inputs could not be read, or whose outcome could not be stored. */
 export function endOfStoreProblem(attempt: HeldAttempt, problem: StoreProblem): WireAttemptEndInput {
-  if (problem.kind === 'stopped') return endOfCause(attempt.endCause ?? 'stopped');
+  if (problem.kind === 'stopped') return endOfCause(attempt.state.stop?.cause ?? 'stopped');
   if (problem.kind === 'unavailable') return endOfStoreWait(problem.message);
   attempt.misuse = problem;
   return endOfMisuse(attempt, problem);
 }
 
 /** Whether the handler has ended by throwing its cancellation again, which finishes the clean-up. */
-function isJobCancelled({ hasHandlerEnded, durableRun }: HeldAttempt, error: unknown): boolean {
-  return hasHandlerEnded && durableRun?.cancellation.wasThrown === true && error instanceof JobCancelled;
+function isJobCancelled({ state, durableRun }: HeldAttempt, error: unknown): boolean {
+  return state.hasHandlerEnded && durableRun?.cancellation.wasThrown === true && error instanceof JobCancelled;
 }
 
 /** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
@@ -108,7 +111,7 @@ function endOfThrown(thrown: unknown): WireAttemptEndInput {
 }
 
 /** A request to stop takes precedence over a deferral. A drain is the exception, since a deferral frees the worker too. */
-function endOfDeferral(deferral: Deferral, cause: EndCause | undefined): WireAttemptEndInput {
+function endOfDeferral(deferral: Deferral, cause: StopCause | undefined): WireAttemptEndInput {
   if (cause !== undefined && cause !== 'evicted') return endOfCause(cause);
   switch (deferral.kind) {
     case 'snoozed':
@@ -123,7 +126,7 @@ function endOfDeferral(deferral: Deferral, cause: EndCause | undefined): WireAtt
 }
 
 /** Builds the outcome of an attempt that was asked to stop. */
-export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
+export function endOfCause(cause: StopCause, detail = ''): WireAttemptEndInput {
   switch (cause) {
     case 'cancelled':
       return { outcome: 'ATTEMPT_STATE_CANCELLED', message: detail };
@@ -144,8 +147,8 @@ export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
 
 /** Builds the report that an attempt has started. */
 export function startReport(attempt: HeldAttempt): WireAttemptReportInput {
-  const { jobId, attempt: number, fencingToken, startedAtMs } = attempt;
-  return { jobId, attempt: number, fencingToken, startedAtMs };
+  const { jobId, attempt: number, fencingToken, state } = attempt;
+  return { jobId, attempt: number, fencingToken, startedAtMs: state.start?.wallMs };
 }
 
 /**
@@ -159,7 +162,7 @@ export function endReport(
 ): WireAttemptReportInput {
   // The fields are listed explicitly, because spreading an object would dominate the cost of this hot path.
   const { jobId, attempt: number, fencingToken, writtenLog } = attempt;
-  const startedAtMs = attempt.handlerState === 'waiting' ? undefined : attempt.startedAtMs;
+  const startedAtMs = attempt.state.start?.wallMs;
   if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
   if (attempt.progressValue !== undefined) end.progressValue = attempt.progressValue;
   // A step or an item keeps a result that it has stored only for its workflow.

@@ -10,10 +10,11 @@ import { contextOf, type Handler, type HandlerResult } from '../handlers/context
 import { createsOwnContext } from '../handlers/typed-handler.js';
 import { AttemptStore, NO_TRANSFERS, type StoreProblem, type ValueTransfers } from '../stored-values/attempt-store.js';
 import { storeEnd } from '../stored-values/stored-ends.js';
-import { HeldAttempt, REASONS, type AttemptModules, type EndCause } from './attempt.js';
+import { HeldAttempt, REASONS, type AttemptModules } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
 import { runInAttempt, runOutsideAttempts } from './attempt-scope.js';
+import { occupiesSlot, type AttemptStart, type StopCause, type StopRequest } from './attempt-state.js';
 import type { AttemptWarnings } from './attempt-warnings.js';
 import type { LogOutput } from './log-output.js';
 import {
@@ -56,13 +57,19 @@ export interface RunnerModules {
   readonly values?: ValueTransfers;
 }
 
+/** The causes of a stop that don't come from the attempt's own work. */
+type OutsideCause = Exclude<StopCause, 'uncaughtError'>;
+
 /** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
 export const NOT_STARTED = 'notStarted';
 
 /** A handler starts only if less than this share of its lease has passed since the last acknowledged heartbeat. */
 const FRESH_LEASE_SHARE = 0.6;
 
-/** Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. */
+/**
+ * Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. The runner
+ * decides when an attempt moves to another of the states in `attempt-state.ts`.
+ */
 export class AttemptRunner {
   /** Set once all handlers were asked to stop. No handler starts after that. */
   isStopped = false;
@@ -93,7 +100,7 @@ export class AttemptRunner {
       clock,
       journal,
       confirmOwnership: (attempt) => this.confirmOwnership(attempt),
-      onStale: (attempt) => this.askToEnd(attempt, 'outdated'),
+      onStale: (attempt) => this.askToStop(attempt, 'outdated'),
     });
     this.safeguards = safeguards;
     this.attemptModules = {
@@ -110,7 +117,7 @@ export class AttemptRunner {
     return new AttemptStore(this.modules.values ?? NO_TRANSFERS, {
       ref: { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken },
       warn: (message) => attempt.warn(message),
-      onNotHeld: () => runOutsideAttempts(() => this.askToEnd(attempt, 'notHeld')),
+      onNotHeld: () => runOutsideAttempts(() => this.askToStop(attempt, 'notHeld')),
     });
   }
 
@@ -124,8 +131,8 @@ export class AttemptRunner {
    */
   get shortestLeaseMs(): number {
     let shortestMs = Infinity;
-    for (const { ended, leaseMs } of this.held.values()) {
-      if (!ended) shortestMs = Math.min(shortestMs, leaseMs === Infinity ? 0 : leaseMs);
+    for (const { state, leaseMs } of this.held.values()) {
+      if (state.kind !== 'ended') shortestMs = Math.min(shortestMs, leaseMs === Infinity ? 0 : leaseMs);
     }
     return shortestMs;
   }
@@ -149,7 +156,7 @@ export class AttemptRunner {
     if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) return this.doubt();
     this.highestToken = assignment.fencingToken;
     this.held.set(attempt.fencingToken, attempt);
-    if (this.isStopped) this.askToEnd(attempt, 'stopped');
+    if (this.isStopped) this.askToStop(attempt, 'stopped');
     else void this.run(attempt, assignment);
   }
 
@@ -164,10 +171,11 @@ export class AttemptRunner {
       await attempt
         .loadInputs()
         .catch((problem: StoreProblem) => this.end(attempt, endOfStoreProblem(attempt, problem)));
-      if (attempt.ended) return;
+      if (attempt.state.kind === 'ended') return;
     }
     if (queue?.takeFreeSlot(attempt) === false) await queue.turnOf(attempt);
-    if (!this.begin(attempt)) return queue?.release(attempt);
+    const start = this.begin(attempt);
+    if (start === undefined) return queue?.release(attempt);
 
     let result: HandlerResult;
     let thrown: { readonly error: unknown } | undefined;
@@ -181,18 +189,18 @@ export class AttemptRunner {
     }
 
     // The handler's running steps can still change the outcome.
-    attempt.hasHandlerEnded = true;
+    attempt.markHandlerEnded();
     attempt.stopWaiting = undefined;
     if (attempt.durableRun !== undefined) await attempt.durableRun.state.settle();
     let end = thrown === undefined ? endOfResult(attempt, result) : endOfError(attempt, thrown.error);
 
-    attempt.handlerState = 'returned';
+    attempt.markReturned();
     this.abandonAtMs.delete(attempt);
     if (end.outcome !== 'ATTEMPT_STATE_SUCCEEDED') attempt.abort('the attempt has ended without success');
     queue?.release(attempt);
 
     for (const safeguard of this.safeguards) {
-      const reviewed = safeguard.attemptEnded?.(attempt, end);
+      const reviewed = safeguard.attemptEnded?.(attempt, end, start);
       if (reviewed !== undefined) end = await reviewed;
     }
     // The handler has returned, so the job's timeout doesn't apply to this upload.
@@ -205,20 +213,22 @@ export class AttemptRunner {
     this.endWithOpenTries(attempt, end);
   }
 
-  /** Marks the attempt as started. Returns false if it has ended, or if a safeguard has had it given back. */
-  private begin(attempt: HeldAttempt): boolean {
-    if (attempt.ended) return false;
-    attempt.begin();
+  /** Moves the attempt to `running`. Returns undefined if it has ended, or if a safeguard has had it given back. */
+  private begin(attempt: HeldAttempt): AttemptStart | undefined {
+    if (attempt.state.kind !== 'waiting') return undefined;
+    const { clock, lease } = this.modules;
+    const monotonicMs = clock.monotonicMs();
+    const wasInContact = lease.isSure(attempt.nominalLeaseMs, monotonicMs);
+    const start = { wallMs: clock.wallMs(), monotonicMs, wasInContact };
     for (const safeguard of this.safeguards) {
-      const refusal = safeguard.attemptStarting?.(attempt);
+      const refusal = safeguard.attemptStarting?.(attempt, start);
       if (refusal === undefined) continue;
-      attempt.handlerState = 'waiting';
       this.giveBack(attempt, refusal);
-      return false;
+      return undefined;
     }
-    attempt.startedInContact = this.modules.lease.isSure(attempt.nominalLeaseMs, attempt.startedMonotonicMs);
+    attempt.markRunning(start);
     this.recent.push(attempt);
-    return true;
+    return start;
   }
 
   /** Lets the safeguards pass on what they know of the lease and the session. Call this before acting on either. */
@@ -236,7 +246,7 @@ export class AttemptRunner {
   mayStart(attempt: HeldAttempt): boolean {
     const { clock, lease } = this.modules;
     this.catchUp();
-    if (this.inDoubt || attempt.ended) return false;
+    if (this.inDoubt || attempt.state.kind !== 'waiting') return false;
     const nowMs = clock.monotonicMs();
     if (lease.isSure(attempt.leaseMs, nowMs)) return !lease.hasLapsed(FRESH_LEASE_SHARE * attempt.leaseMs, nowMs);
     this.doubt();
@@ -258,19 +268,18 @@ export class AttemptRunner {
     return false;
   }
 
-  /** Returns an attempt that has not started to the cluster. */
+  /** Returns a waiting attempt to the cluster. */
   giveBack(attempt: HeldAttempt, message: string): void {
-    this.end(attempt, { outcome: 'ATTEMPT_STATE_LOST', errorType: NOT_STARTED, message });
+    this.end(attempt, endOfGivingBack(message));
   }
 
   private failWithUncaught(attempt: HeldAttempt, error: unknown): boolean {
-    if (attempt.handlerState === 'returned' || this.abandonAtMs.has(attempt)) return false;
-    this.abandonAtMs.set(attempt, this.modules.clock.monotonicMs() + attempt.killGraceMs);
-    if (attempt.endCause !== undefined) return false;
-    attempt.error = error;
-    attempt.uncaughtErrorEnd = endOfUncaughtError(attempt, error);
-    this.askToEnd(attempt, 'uncaughtError');
-    return true;
+    if (!occupiesSlot(attempt.state) || this.abandonAtMs.has(attempt)) return false;
+    const askedAtMs = this.modules.clock.monotonicMs();
+    this.abandonAtMs.set(attempt, askedAtMs + attempt.killGraceMs);
+    if (attempt.state.kind !== 'running') return false;
+    const end = endOfUncaughtError(attempt, error);
+    return attempt.askToStop({ cause: 'uncaughtError', error, end, askedAtMs, isForced: false });
   }
 
   /** Ends an attempt whose failure may belong to a running step with a retry policy. */
@@ -280,16 +289,15 @@ export class AttemptRunner {
     else void replaced.then((outcome) => this.end(attempt, outcome));
   }
 
-  private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
-    if (attempt.ended) return;
+  /** Decides the attempt's outcome and reports it, unless that has been done. `cause` is why it had to stop, if it had to. */
+  private end(attempt: HeldAttempt, end: WireAttemptEndInput, cause = attempt.state.stop?.cause): void {
+    if (attempt.state.kind === 'ended') return;
     attempt.replayLog?.endReplay();
     if (attempt.durableRun !== undefined || attempt.replayLog !== undefined) {
       // A handler that ends its clean-up by throwing `JobCancelled` is reported as a success, but has caught nothing.
       attempt.durable().finish(end.outcome === 'ATTEMPT_STATE_SUCCEEDED' && attempt.error === undefined);
     }
-    attempt.ended = true;
-    attempt.stopTransfers();
-    attempt.durableRun?.state.wake();
+    attempt.markEnded();
     if (end.outcome === 'ATTEMPT_STATE_LOST') this.warnOfLoss(attempt, end.message ?? '');
     else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
@@ -297,8 +305,7 @@ export class AttemptRunner {
     // The event comes first, because a test client starts the job's next attempt as soon as it has the report.
     this.modules.events?.emit(attempt, end);
     // The cluster refuses the report on an outdated attempt, but its answer says what it has recorded instead.
-    if (attempt.endCause === 'outdated' && !this.modules.events?.unrecorded.has(attempt.fencingToken))
-      this.drop(attempt);
+    if (cause === 'outdated' && !this.modules.events?.unrecorded.has(attempt.fencingToken)) this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
   }
 
@@ -310,13 +317,13 @@ export class AttemptRunner {
   /** Whether the attempt was prefetched and has not started. Giving it back is routine, and costs its job nothing. */
   isFreeToGiveBack(fencingToken: string): boolean {
     const attempt = this.held.get(fencingToken);
-    return attempt?.handlerState === 'waiting' && attempt.isPrefetched;
+    return attempt?.isPrefetched === true && attempt.state.start === undefined;
   }
 
   /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return, and stops their transfers. */
   announceUnfinished(): void {
     for (const attempt of this.held.values()) {
-      if (attempt.ended) continue;
+      if (attempt.state.kind === 'ended') continue;
       this.modules.events?.emit(attempt, endOfCause('stopped'));
       attempt.store().stop();
     }
@@ -326,29 +333,32 @@ export class AttemptRunner {
   private warnIfSilent(attempt: HeldAttempt): void {
     const { clock, lease, warnings } = this.modules;
     const isInContact = (): boolean => lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs());
-    if (!attempt.startedInContact || isInContact()) return;
+    if (!attempt.state.start?.wasInContact || isInContact()) return;
     this.catchUp();
     if (!isInContact()) warnings?.probablyLost(attempt);
   }
 
   /** Aborts the handler's signal, or ends the attempt at once if its handler has not started. */
-  private askToEnd(attempt: HeldAttempt | undefined, cause: EndCause): void {
-    if (attempt === undefined || attempt.ended || attempt.endCause !== undefined) return;
-    attempt.askToEnd(cause, this.modules.clock.monotonicMs());
+  private askToStop(attempt: HeldAttempt | undefined, cause: OutsideCause, isForced = false): void {
+    if (attempt === undefined) return;
+    if (attempt.state.kind === 'waiting') return this.endBeforeStart(attempt, cause);
+    const isFirstRequest = attempt.askToStop({ cause, askedAtMs: this.modules.clock.monotonicMs(), isForced });
     // Warn now, because the handler may never return.
-    if (isLoss(cause)) this.warnOfLoss(attempt, REASONS[cause]);
-    if (attempt.handlerState !== 'waiting') return;
+    if (isFirstRequest && isLoss(cause)) this.warnOfLoss(attempt, REASONS[cause]);
+  }
+
+  private endBeforeStart(attempt: HeldAttempt, cause: OutsideCause): void {
     const end = endOfCause(cause);
-    if (isLoss(cause)) this.giveBack(attempt, end.message ?? '');
-    else this.end(attempt, end);
+    if (!isLoss(cause)) return this.end(attempt, end);
+    this.warnOfLoss(attempt, REASONS[cause]);
+    this.end(attempt, endOfGivingBack(end.message ?? ''), cause);
   }
 
   /** Asks an attempt to stop because its job was cancelled. An unknown attempt has already finished, and is ignored. */
   cancel(ref: WireAttemptRefInput, { force = false } = {}): void {
     const attempt = this.held.get(String(ref.fencingToken));
-    if (attempt !== undefined && force) attempt.isForced = true;
-    this.askToEnd(attempt, 'cancelled');
-    attempt?.stopTransfers();
+    if (attempt?.state.stop === undefined) this.askToStop(attempt, 'cancelled', force);
+    else if (force) attempt.forceStop();
   }
 
   /**
@@ -356,7 +366,7 @@ export class AttemptRunner {
    * attempt is reported as lost.
    */
   evict(ref: WireAttemptRefInput): void {
-    this.askToEnd(this.held.get(String(ref.fencingToken)), 'evicted');
+    this.askToStop(this.held.get(String(ref.fencingToken)), 'evicted');
   }
 
   /**
@@ -365,8 +375,8 @@ export class AttemptRunner {
    */
   dropOutdated(ref: WireAttemptRefInput): void {
     const attempt = this.held.get(String(ref.fencingToken));
-    this.askToEnd(attempt, 'outdated');
-    if (attempt?.ended) this.drop(attempt);
+    this.askToStop(attempt, 'outdated');
+    if (attempt?.state.kind === 'ended') this.drop(attempt);
   }
 
   /**
@@ -377,8 +387,9 @@ export class AttemptRunner {
     const { clock, lease } = this.modules;
     const nowMs = clock.monotonicMs();
     for (const attempt of this.held.values()) {
-      if (attempt.handlerState !== 'running' || lease.isSure(attempt.leaseMs, nowMs)) continue;
-      this.askToEnd(attempt, hasTimedOut(attempt, nowMs) ? 'timedOut' : 'leaseLapsed');
+      const { state } = attempt;
+      if (state.kind !== 'running' || lease.isSure(attempt.leaseMs, nowMs)) continue;
+      this.askToStop(attempt, hasTimedOut(attempt, state.start, nowMs) ? 'timedOut' : 'leaseLapsed');
     }
   }
 
@@ -401,8 +412,10 @@ export class AttemptRunner {
 
   /** The log of an attempt that is running on this worker or finished recently. */
   logOf(jobId: string, attempt: number): AttemptLog | undefined {
-    for (const held of this.held.values())
-      if (held.jobId === jobId && held.attempt === attempt) return held.ended ? held.writtenLog : held.readableLog();
+    for (const held of this.held.values()) {
+      if (held.jobId !== jobId || held.attempt !== attempt) continue;
+      return held.state.kind === 'ended' ? held.writtenLog : held.readableLog();
+    }
     return this.recentLogs.find(jobId, attempt);
   }
 
@@ -410,9 +423,11 @@ export class AttemptRunner {
   outputToCopy(): WireAttemptRefInput[] {
     const longBeforeMs = this.modules.clock.monotonicMs() - LONG_ATTEMPT_MS;
     const refs: WireAttemptRefInput[] = [];
-    for (const { jobId, attempt, fencingToken, ended, writtenLog, startedMonotonicMs } of this.held.values()) {
-      if (ended || writtenLog === undefined || writtenLog.bytes === 0) continue;
-      if (startedMonotonicMs <= longBeforeMs || writtenLog.isFillingUp) refs.push({ jobId, attempt, fencingToken });
+    for (const { jobId, attempt, fencingToken, state, writtenLog } of this.held.values()) {
+      if (state.kind === 'waiting' || state.kind === 'ended') continue;
+      if (writtenLog === undefined || writtenLog.bytes === 0) continue;
+      const isLong = state.start.monotonicMs <= longBeforeMs;
+      if (isLong || writtenLog.isFillingUp) refs.push({ jobId, attempt, fencingToken });
     }
     return refs;
   }
@@ -433,33 +448,41 @@ export class AttemptRunner {
     this.held = new Map(this.held);
     const recent = this.recent;
     this.recent = [];
-    for (const attempt of recent) if (!attempt.ended) this.modules.report(attempt.fencingToken, startReport(attempt));
-    for (const attempt of this.held.values()) if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
+    for (const attempt of recent) {
+      if (attempt.state.kind !== 'ended') this.modules.report(attempt.fencingToken, startReport(attempt));
+    }
+    for (const attempt of this.held.values()) {
+      const { state } = attempt;
+      if (state.kind !== 'running' && state.kind !== 'stopping') continue;
+      // A step may be waiting for `confirmOwnership`.
+      attempt.durableRun?.state.wake();
+      if (state.kind === 'running') this.sweepRunning(attempt, state.start, nowMs);
+      else this.sweepStopping(attempt, state.stop, nowMs);
+    }
     for (const [attempt, atMs] of this.abandonAtMs) if (nowMs >= atMs) attempt.abandon();
   }
 
-  private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
-    // A step may be waiting for `confirmOwnership`.
-    attempt.durableRun?.state.wake();
-    if (attempt.endCause === undefined) {
-      if (hasTimedOut(attempt, nowMs)) this.askToEnd(attempt, 'timedOut');
-      else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToEnd(attempt, 'leaseLapsed');
-      return;
-    }
-    if (attempt.endCause === 'uncaughtError') return;
+  private sweepRunning(attempt: HeldAttempt, start: AttemptStart, nowMs: number): void {
+    if (hasTimedOut(attempt, start, nowMs)) this.askToStop(attempt, 'timedOut');
+    else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToStop(attempt, 'leaseLapsed');
+  }
+
+  private sweepStopping(attempt: HeldAttempt, { cause, askedAtMs, isForced }: StopRequest, nowMs: number): void {
+    // After an uncaught error, the handler is abandoned when its grace period ends, and so never becomes overdue.
+    if (cause === 'uncaughtError') return;
     // The cluster doesn't wait for the report of an attempt that it has declared lost, so it must know at once.
-    const mayBeLost = attempt.endCause === 'leaseLapsed' || attempt.endCause === 'outdated';
+    const mayBeLost = cause === 'leaseLapsed' || cause === 'outdated';
     if (mayBeLost && attempt.hasCleanUp) this.modules.stoppedHandlers?.add(attempt);
-    if (!attempt.isForced && nowMs - (attempt.endAskedAtMs ?? nowMs) < attempt.killGraceMs) return;
-    attempt.handlerState = 'overdue';
+    if (!isForced && nowMs - askedAtMs < attempt.killGraceMs) return;
+    attempt.markOverdue();
     this.modules.queue?.markOverdue(attempt);
     this.modules.stoppedHandlers?.add(attempt);
-    if (!attempt.isForced) this.modules.warnings?.overdue(attempt);
+    if (!isForced) this.modules.warnings?.overdue(attempt);
     // A cancelled or timed-out attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
-    if (isLoss(attempt.endCause)) return this.modules.events?.emit(attempt, endOfCause(attempt.endCause));
+    if (isLoss(cause)) return this.modules.events?.emit(attempt, endOfCause(cause));
     const detail = 'the handler did not heed its signal within the grace time';
-    this.endWithOpenTries(attempt, endOfCause(attempt.endCause, detail));
+    this.endWithOpenTries(attempt, endOfCause(cause, detail));
   }
 
   /** Asks every handler to stop, and gives back the attempts that have not started or arrive later. */
@@ -467,8 +490,8 @@ export class AttemptRunner {
     this.isStopped = true;
     for (const attempt of this.held.values()) {
       // A handler that has returned keeps its outcome, unless that waits for the value store.
-      if (attempt.handlerState === 'returned') attempt.store().stopWaiting();
-      else this.askToEnd(attempt, cause);
+      if (attempt.state.kind === 'returned') attempt.store().stopWaiting();
+      else this.askToStop(attempt, cause);
     }
   }
 }
@@ -492,10 +515,14 @@ function unlessGivenUp(attempt: HeldAttempt, promise: PromiseLike<unknown>): Pro
 }
 
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */
-function isLoss(cause: EndCause): boolean {
+function isLoss(cause: StopCause): boolean {
   return cause !== 'cancelled' && cause !== 'timedOut' && cause !== 'uncaughtError';
 }
 
-function hasTimedOut({ startedMonotonicMs, timeoutMs }: HeldAttempt, nowMs: number): boolean {
-  return nowMs - startedMonotonicMs >= timeoutMs;
+function endOfGivingBack(message: string): WireAttemptEndInput {
+  return { outcome: 'ATTEMPT_STATE_LOST', errorType: NOT_STARTED, message };
+}
+
+function hasTimedOut({ timeoutMs }: HeldAttempt, start: AttemptStart, nowMs: number): boolean {
+  return nowMs - start.monotonicMs >= timeoutMs;
 }

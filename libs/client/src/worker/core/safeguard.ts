@@ -1,4 +1,5 @@
 import type { WireAttemptEndInput } from '@synod/wire';
+import type { AttemptStart, AttemptState } from './attempt-state.js';
 
 /**
  * All that the core knows of a safeguard: the events that it announces. Every method is optional, and the safeguards
@@ -10,12 +11,16 @@ export interface Safeguard {
   workerStopping?(): void;
   workerStopped?(): void;
   /** A handler is about to be called. If this returns a reason, the attempt is given back to the cluster instead. */
-  attemptStarting?(attempt: GuardedAttempt): string | undefined;
+  attemptStarting?(attempt: GuardedAttempt, start: AttemptStart): string | undefined;
   /**
    * A handler has ended, and its slot is free. If this returns a promise, the report waits for that promise, which
    * resolves with the outcome to report.
    */
-  attemptEnded?(attempt: GuardedAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined;
+  attemptEnded?(
+    attempt: GuardedAttempt,
+    end: WireAttemptEndInput,
+    start: AttemptStart,
+  ): Promise<WireAttemptEndInput> | undefined;
   /** The `timeoutMs` of a running attempt has changed, because a wait for the value store has begun or ended. */
   timeoutChanged?(attempt: GuardedAttempt): void;
   /** Called ten times a second, with the attempts that the worker holds, by fencing token. */
@@ -30,7 +35,7 @@ export interface Safeguard {
   errorReplayed?(error: Error, missingFields: readonly string[]): void;
 }
 
-/** What a safeguard knows of an attempt. Times are on the monotonic clock, except `startedAtMs`. */
+/** What a safeguard knows of an attempt. */
 export interface GuardedAttempt {
   readonly jobId: string;
   readonly attempt: number;
@@ -40,12 +45,7 @@ export interface GuardedAttempt {
   readonly leaseMs: number;
   readonly timeoutMs: number;
   readonly killGraceMs: number;
-  readonly startedAtMs: number;
-  readonly startedMonotonicMs: number;
-  /** When the attempt was asked to stop, if it was. */
-  readonly endAskedAtMs: number | undefined;
-  /** Whether the attempt's outcome has been reported. */
-  readonly ended: boolean;
+  readonly state: AttemptState;
   /** What has made the attempt fail. */
   readonly error: unknown;
   /** Set once the handler has used a durable step or wait. */

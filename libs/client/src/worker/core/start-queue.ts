@@ -17,6 +17,12 @@ interface Turn {
   readonly expiresAtMs: number;
 }
 
+/** Which handler got a slot, and when, on the monotonic clock. */
+interface Start {
+  readonly handlerName: string;
+  readonly atMs: number;
+}
+
 /** How long handlers may occupy the event loop in a row before the queue pauses. */
 const SLICE_MS = 50;
 /** How long a pause lasts. Sending a report takes several turns of the event loop, so one turn would not do. */
@@ -56,8 +62,8 @@ export class StartQueue {
   private scheduledSteps = 0;
   private isPaused = false;
   private sliceStartMs: number | undefined;
-  /** The attempt that has started last, until a step has measured it. */
-  private justStarted: HeldAttempt | undefined;
+  /** The latest start, until a step has measured it. */
+  private justStarted: Start | undefined;
 
   constructor(
     /** Call {@link wake} after raising this. */
@@ -77,7 +83,7 @@ export class StartQueue {
   get usableCapacity(): number {
     let usable = this.capacity - this.overdue.size;
     for (const { attempt } of this.parked.keys())
-      if (!attempt.ended && this.overdue.has(attempt.exclusionKey)) usable += 1;
+      if (attempt.state.kind === 'waiting' && this.overdue.has(attempt.exclusionKey)) usable += 1;
     return Math.min(usable, this.capacity);
   }
 
@@ -134,7 +140,7 @@ export class StartQueue {
     const nowMs = this.modules.time.monotonicMs();
     if (this.openTurns().some(({ expiresAtMs }) => nowMs >= expiresAtMs)) this.giveBackPrefetched(STAYED_FULL);
     for (const [turn, giveBackAtMs] of this.parked) {
-      if (turn.attempt.ended) this.parked.delete(turn);
+      if (turn.attempt.state.kind !== 'waiting') this.parked.delete(turn);
       else if (nowMs >= giveBackAtMs && !this.hasRoomFor(turn.attempt)) this.giveBack(turn);
     }
     this.wake();
@@ -146,7 +152,7 @@ export class StartQueue {
   }
 
   private openTurns(): Turn[] {
-    return [...this.parked.keys(), ...this.waiting].filter(({ attempt }) => !attempt.ended);
+    return [...this.parked.keys(), ...this.waiting].filter(({ attempt }) => attempt.state.kind === 'waiting');
   }
 
   /**
@@ -186,8 +192,8 @@ export class StartQueue {
   };
 
   /** After a block, no handler counts as quick, because any that started in the same turn may have caused it. */
-  private noteSpeed({ handlerName, startedMonotonicMs }: HeldAttempt, nowMs: number): void {
-    if (nowMs - startedMonotonicMs < SLICE_MS) this.quickHandlers.add(handlerName);
+  private noteSpeed({ handlerName, atMs }: Start, nowMs: number): void {
+    if (nowMs - atMs < SLICE_MS) this.quickHandlers.add(handlerName);
     else this.quickHandlers.clear();
   }
 
@@ -197,19 +203,21 @@ export class StartQueue {
 
   private occupySlot(attempt: HeldAttempt, nowMs: number): void {
     this.sliceStartMs ??= nowMs;
-    this.justStarted = attempt;
+    this.justStarted = { handlerName: attempt.handlerName, atMs: nowMs };
     this.running.set(attempt.exclusionKey, attempt.fencingToken);
   }
 
   /** Returns the oldest attempt that has room, and parks the attempts before it. */
   private next(nowMs: number): Turn | undefined {
-    for (const turn of this.parked.keys()) if (!turn.attempt.ended && this.hasRoomFor(turn.attempt)) return turn;
+    for (const turn of this.parked.keys()) {
+      if (turn.attempt.state.kind === 'waiting' && this.hasRoomFor(turn.attempt)) return turn;
+    }
     for (let turn = this.waiting[0]; turn !== undefined; turn = this.waiting[0]) {
       const { attempt } = turn;
-      if (!attempt.ended && this.hasRoomFor(attempt)) return turn;
+      if (attempt.state.kind === 'waiting' && this.hasRoomFor(attempt)) return turn;
       this.waiting.shift();
       const waitMs = Math.min(FIRST_WAIT_MS * 2 ** (this.overdue.get(attempt.exclusionKey) ?? 0), MAX_WAIT_MS);
-      if (!attempt.ended) this.parked.set(turn, nowMs + waitMs);
+      if (attempt.state.kind === 'waiting') this.parked.set(turn, nowMs + waitMs);
     }
     return undefined;
   }

@@ -1,6 +1,7 @@
 import { STOPPED_HANDLERS_MAX, STOPPED_STEPS_MAX } from '@synod/wire';
 import type { WireStoppedHandler } from '@synod/wire';
 import type { HeldAttempt } from './attempt.js';
+import { occupiesSlot } from './attempt-state.js';
 
 /** The handlers that are still running after they were told to stop. Retries and clean-ups wait for them (ADR 0097). */
 export class StoppedHandlers {
@@ -30,7 +31,7 @@ export class StoppedHandlers {
 }
 
 function isRunning(attempt: HeldAttempt): boolean {
-  return attempt.handlerState !== 'returned' || workingSteps(attempt).length > 0;
+  return occupiesSlot(attempt.state) || workingSteps(attempt).length > 0;
 }
 
 /** A step whose callback has thrown an uncaught error has crashed, although its promise may never settle. */

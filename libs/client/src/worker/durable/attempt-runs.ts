@@ -4,6 +4,7 @@ import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { systemTime } from '../../system-time.js';
 import type { HeldAttempt } from '../core/attempt.js';
+import type { AttemptState } from '../core/attempt-state.js';
 import { DurableRun } from './durable-run.js';
 import type { EntryWrite } from './host.js';
 
@@ -64,15 +65,14 @@ export class AttemptRuns {
       replayLog: attempt.replayLog,
       submitMiddleware: journal?.submitMiddleware,
       signal: () => attempt.signal,
-      hasHandlerEnded: () => attempt.hasHandlerEnded,
+      hasHandlerEnded: () => attempt.state.hasHandlerEnded,
       isStopping: () => (attempt.abortReason ?? attempt.deferral ?? attempt.retryRequest) !== undefined,
-      // A handler that returns after a cancellation still succeeds.
-      isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
+      isGivenUp: () => isGivenUp(attempt.state),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
-      isCancelled: () => attempt.endCause === 'cancelled',
-      leavesCleanUpToNextAttempt: () => journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.isForced,
-      clusterTimeMs: () =>
-        Number(assignment.assignedAtMs ?? attempt.startedAtMs) + clock.monotonicMs() - attempt.startedMonotonicMs,
+      isCancelled: () => attempt.state.stop?.cause === 'cancelled',
+      leavesCleanUpToNextAttempt: () =>
+        journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
+      clusterTimeMs: () => this.clusterTimeMs(assignment, attempt.state),
       log: (message) => attempt.log(message),
       warn: (message) => attempt.warn(message),
       store: () => attempt.store(),
@@ -83,16 +83,27 @@ export class AttemptRuns {
     });
   }
 
+  /** The time of the assignment on the cluster's clock, plus the time since the handler started. */
+  private clusterTimeMs({ assignedAtMs }: WireAssignment, { start }: AttemptState): number {
+    const elapsedMs = start === undefined ? 0 : this.modules.clock.monotonicMs() - start.monotonicMs;
+    return Number(assignedAtMs ?? start?.wallMs ?? 0) + elapsedMs;
+  }
+
   private write(attempt: HeldAttempt, write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void {
     // The cluster would only answer that the write is stale.
-    if (attempt.ended || attempt.endCause === 'outdated') return;
+    if (attempt.state.kind === 'ended' || attempt.state.stop?.cause === 'outdated') return;
     // With a result that came too late, the clean-up might find no step to throw from, and so undo nothing.
     if (write.step && !write.step.error && attempt.isFollowedByCleanUp) return;
     const ref = { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken };
     this.modules.journal?.write({ attempt: ref, ...write }, (answer) => {
       if (answer.outcome === 'JOURNAL_OUTCOME_ACCEPTED') attempt.updateTries(answer);
       onAnswer(answer);
-      if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && !attempt.ended) this.modules.onStale(attempt);
+      if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && attempt.state.kind !== 'ended') this.modules.onStale(attempt);
     });
   }
+}
+
+/** A handler that returns after a cancellation still succeeds, so a cancellation doesn't give the attempt up. */
+function isGivenUp({ kind, stop }: AttemptState): boolean {
+  return kind === 'ended' || (stop !== undefined && stop.cause !== 'cancelled');
 }

@@ -1,5 +1,6 @@
 import type { WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
 import { currentStep, type RunningStep } from '../core/attempt-scope.js';
+import { isOverdue, type AttemptState } from '../core/attempt-state.js';
 import type { AttemptRetries } from '../handlers/retries.js';
 import { endOfSuspension } from '../handlers/snooze.js';
 import type { DurableHost } from './host.js';
@@ -8,10 +9,8 @@ import type { StepTry } from './step-try.js';
 
 /** The fields of an attempt that show why it stops. */
 interface StoppingAttempt {
-  readonly endCause: string | undefined;
+  readonly state: AttemptState;
   readonly error: unknown;
-  readonly ended: boolean;
-  readonly handlerState: string;
   readonly retries: AttemptRetries;
 }
 
@@ -46,19 +45,19 @@ export class OpenTries {
 
   /** Stores the failed tries once, and resolves with the outcome to report. Returns undefined if no try has failed. */
   replaceEnd(attempt: StoppingAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined {
-    if (end.outcome !== 'ATTEMPT_STATE_LOST' && !attempt.ended && this.takesFailureOf(attempt)) {
+    if (end.outcome !== 'ATTEMPT_STATE_LOST' && attempt.state.kind !== 'ended' && this.takesFailureOf(attempt)) {
       this.replacedEnd ??= this.store(attempt, end);
     }
     return this.replacedEnd;
   }
 
-  private failedBy({ endCause, handlerState, retries }: StoppingAttempt): [RunningStep, StepTry][] {
+  private failedBy({ state, retries }: StoppingAttempt): [RunningStep, StepTry][] {
     const open = [...this.tries];
-    if (endCause === 'uncaughtError') return open.filter(([step]) => step.hasUncaughtError);
-    if (endCause !== 'timedOut') return [];
+    if (state.stop?.cause === 'uncaughtError') return open.filter(([step]) => step.hasUncaughtError);
+    if (state.stop?.cause !== 'timedOut') return [];
     if (retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' })) return open;
     // No try can follow one that never ends, so the job would wait for ever in spite of its timeout.
-    if (handlerState === 'overdue') return [];
+    if (isOverdue(state)) return [];
     // If neither a step nor the job has a try left, the timeout is the job's final one, which starts its clean-up.
     const startsCleanUp =
       this.host.leavesCleanUpToNextAttempt() && open.some(([, stepTry]) => !stepTry.isRetriedAfter('timedOut'));
@@ -67,7 +66,8 @@ export class OpenTries {
 
   private async store(attempt: StoppingAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> {
     const { host } = this;
-    const error = attempt.endCause === 'timedOut' ? timeoutError("the job's timeout has ended the try") : attempt.error;
+    const hasTimedOut = attempt.state.stop?.cause === 'timedOut';
+    const error = hasTimedOut ? timeoutError("the job's timeout has ended the try") : attempt.error;
     const writes = this.failedBy(attempt).map(([{ name, startedAtMs }, stepTry]) => ({
       name,
       step: { durationMs: Math.round(host.monotonicMs() - startedAtMs), ...stepTry.fail(error) },

@@ -23,8 +23,9 @@ describe('a failure of a handler', () => {
 
   /** Returns the outcome to report: at once, or as a promise if the safeguard has something to decide. */
   function review(error: unknown) {
-    const attempt = { error, startedMonotonicMs: 0, isAtMostOnce: false } as GuardedAttempt;
-    return interruptions.attemptEnded(attempt, FAILURE) ?? FAILURE;
+    const attempt = { error, isAtMostOnce: false } as GuardedAttempt;
+    const start = { wallMs: 0, monotonicMs: 0, wasInContact: true };
+    return interruptions.attemptEnded(attempt, FAILURE, start) ?? FAILURE;
   }
 
   it.each<[string, unknown, number, boolean]>([

@@ -1,6 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Clock, Timers } from '@synod/base';
 import { MESSAGE_MAX_CHARACTERS, type WireAttemptEndInput } from '@synod/wire';
+import type { AttemptStart } from '../../core/attempt-state.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import { isSnooze } from '../../handlers/snooze.js';
 import { addSubprocessListener, removeSubprocessListener, type SubprocessListener } from '../subprocesses.js';
@@ -53,14 +54,18 @@ export class Interruptions implements Safeguard, SubprocessListener {
   }
 
   /** If a subprocess has just ended badly, the decision waits a moment, because the call of `stop` may still come. */
-  attemptEnded(attempt: GuardedAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined {
+  attemptEnded(
+    attempt: GuardedAttempt,
+    end: WireAttemptEndInput,
+    start: AttemptStart,
+  ): Promise<WireAttemptEndInput> | undefined {
     // An at-most-once job can't run again, so it keeps its error.
     if (end.outcome !== 'ATTEMPT_STATE_FAILED' || isSnooze(end) || attempt.isAtMostOnce) return undefined;
     const nowMs = this.time.monotonicMs();
     const ending = endingIn(attempt.error, MAX_CAUSES);
     const latestMs = (wanted: Ending): number => {
       if (ending === wanted) return nowMs;
-      return this.endedAtMs[wanted] >= attempt.startedMonotonicMs ? this.endedAtMs[wanted] : -Infinity;
+      return this.endedAtMs[wanted] >= start.monotonicMs ? this.endedAtMs[wanted] : -Infinity;
     };
     const killedAtMs = latestMs('killed');
     const failedAtMs = latestMs('failed');

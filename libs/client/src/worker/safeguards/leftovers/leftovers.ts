@@ -50,12 +50,12 @@ export class Leftovers implements Safeguard, SubprocessListener {
   }
 
   attemptEnded(attempt: GuardedAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined {
-    if (end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || isSnooze(end) || attempt.ended) return undefined;
+    if (end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || isSnooze(end) || attempt.state.kind === 'ended') return undefined;
     return this.leftoverOf(attempt) && this.waitForLeftovers(attempt).then(() => end);
   }
 
   private async waitForLeftovers(attempt: GuardedAttempt): Promise<void> {
-    const untilMs = (attempt.endAskedAtMs ?? this.time.monotonicMs()) + attempt.killGraceMs;
+    const untilMs = (attempt.state.stop?.askedAtMs ?? this.time.monotonicMs()) + attempt.killGraceMs;
     while (!this.isWorkerGivingUp()) {
       // The last check follows a further wait, in which Node learns of exits that a blocked event loop has missed.
       const isLastCheck = this.time.monotonicMs() >= untilMs;

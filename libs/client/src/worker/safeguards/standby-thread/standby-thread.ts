@@ -2,6 +2,7 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import { plainSettingsOf, type PlainSettings, type RpcSecurity } from '@synod/rpc';
 import { services, type WireBallot } from '@synod/wire';
 import { systemTime } from '../../../system-time.js';
+import type { AttemptStart } from '../../core/attempt-state.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import type { OpenedSession, Session } from '../../core/session.js';
 import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadEvent } from './messages.js';
@@ -109,15 +110,15 @@ export class StandbyThread implements Safeguard {
   }
 
   /** Records that the attempt's handler is about to start, unless the thread may have given the attempt back. */
-  attemptStarting(attempt: GuardedAttempt): string | undefined {
+  attemptStarting(attempt: GuardedAttempt, start: AttemptStart): string | undefined {
     const token = BigInt(attempt.fencingToken);
     if (!this.shared.claimToStart(token)) return BLOCKED_BEFORE_START;
     const slot = this.freeSlots.pop() ?? this.slots.size;
     this.slots.set(attempt.fencingToken, slot);
-    const { startedAtMs, startedMonotonicMs, timeoutMs, killGraceMs, leaseMs } = attempt;
+    const { timeoutMs, killGraceMs, leaseMs } = attempt;
     this.shared.occupy(slot, token, {
-      startedAtMs,
-      timesOutAtMs: startedMonotonicMs + timeoutMs,
+      startedAtMs: start.wallMs,
+      timesOutAtMs: start.monotonicMs + timeoutMs,
       killGraceMs,
       leaseMs,
     });
@@ -125,9 +126,9 @@ export class StandbyThread implements Safeguard {
     return undefined;
   }
 
-  timeoutChanged({ fencingToken, startedMonotonicMs, timeoutMs }: GuardedAttempt): void {
+  timeoutChanged({ fencingToken, state: { start }, timeoutMs }: GuardedAttempt): void {
     const slot = this.slots.get(fencingToken);
-    if (slot !== undefined) this.shared.moveTimeout(slot, startedMonotonicMs + timeoutMs);
+    if (slot !== undefined && start !== undefined) this.shared.moveTimeout(slot, start.monotonicMs + timeoutMs);
   }
 
   attemptEnded({ fencingToken }: GuardedAttempt): undefined {

@@ -1,5 +1,7 @@
 import type { Clock } from '@synod/base';
+import type { WireAttemptEndInput } from '@synod/wire';
 import { unlessThrown } from '../../../values/text-of.js';
+import type { AttemptStart } from '../../core/attempt-state.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import { warnAs } from '../warning.js';
 
@@ -11,13 +13,13 @@ export class WorkingDirectory implements Safeguard {
 
   constructor(private readonly clock: Clock) {}
 
-  attemptStarting({ startedMonotonicMs }: GuardedAttempt): undefined {
-    if (this.updateDirectory()) this.changedAtMs = startedMonotonicMs;
+  attemptStarting(_attempt: GuardedAttempt, start: AttemptStart): undefined {
+    if (this.updateDirectory()) this.changedAtMs = start.monotonicMs;
   }
 
-  attemptEnded({ startedMonotonicMs, handlerName }: GuardedAttempt): undefined {
+  attemptEnded({ handlerName }: GuardedAttempt, _end: WireAttemptEndInput, start: AttemptStart): undefined {
     if (this.updateDirectory()) this.changedAtMs = this.clock.monotonicMs();
-    else if (this.changedAtMs <= startedMonotonicMs) return;
+    else if (this.changedAtMs <= start.monotonicMs) return;
     warnAs(
       'working-directory',
       'SYNOD_DIRECTORY_CHANGED',
