@@ -1,14 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '@synod/base';
-import { workerLeaseMs } from '@synod/rpc';
-import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
-import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireParameterValue } from '@synod/wire';
-import { specFromWire } from '../../convert/spec.js';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
 import { checkFraction, progressLine, progressValueText } from '../../output/progress-line.js';
-import type { WebhookDelivery } from '../../schedules/schedule-types.js';
-import type { JobSpec } from '../../types.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
+import { AttemptDetails } from './attempt-details.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
 import { WAITING, type AttemptStart, type AttemptState, type StopCause, type StopRequest } from './attempt-state.js';
@@ -19,10 +15,8 @@ import { JobCancelled } from '../durable/errors.js';
 import type { Exit } from '../durable/host.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
-import { parseEarlierResults } from '../handlers/earlier-results.js';
 import type { LogOutput } from './log-output.js';
 import { maskSecrets } from './mask-secrets.js';
-import { typedValue } from '../handlers/parameters.js';
 import { AttemptRetries, type Retry } from '../handlers/retries.js';
 import { checkedSnoozeMs, delayMsOf, Snoozed, type Deferral } from '../handlers/snooze.js';
 import { logText } from '../handlers/thrown.js';
@@ -63,42 +57,14 @@ export interface AttemptModules {
   failWithUncaught(attempt: HeldAttempt, error: unknown): boolean;
 }
 
-/** The exclusion key of a clean-up that may run beside its job's earlier handler. */
-export function overtakingKey(jobId: string): string {
-  return `${jobId} clean-up`;
-}
-
-const NO_PAYLOAD = new Uint8Array(0);
 const TIMED_OUT: WireAttemptEndInput = { outcome: 'ATTEMPT_STATE_TIMED_OUT' };
 
-/**
- * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
- * of these objects per second, so their properties are computed lazily where possible.
- */
-export class HeldAttempt implements HandlerContext, GuardedAttempt {
-  readonly jobId: string;
-  readonly attempt: number;
-  readonly fencingToken: string;
-  readonly handlerName: string;
-  /** Whether the attempt was assigned beyond the worker's capacity (ADR 0026). */
-  readonly isPrefetched: boolean;
-  /** Two attempts with the same key never run at once. It is the job's id, except for a clean-up that overtakes. */
-  readonly exclusionKey: string;
-  /** Whether a clean-up may follow this attempt. */
-  readonly hasCleanUp: boolean;
-  /** Empty until {@link loadInputs} has run, if the payload is in the value store. */
-  payload: Uint8Array;
-  /**
-   * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
-   * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
-   */
-  readonly leaseMs: number;
-  /** The lease that follows from the job's `lostAfterMs`. After a longer silence, even an at-least-once attempt is lost. */
-  readonly nominalLeaseMs: number;
+/** An attempt that is running on this worker, or whose final report is not yet acknowledged. */
+export class HeldAttempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
+  state: AttemptState = WAITING;
+  readonly safeguards: readonly Safeguard[];
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
   timeoutMs: number;
-  readonly killGraceMs: number;
-  state = WAITING;
   /** Why the attempt's signal is aborted. Undefined if it is not. */
   abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
   /** Makes the worker go on as if the handler's promise had rejected. Set while that promise is awaited. */
@@ -118,130 +84,19 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
   private controller: AbortController | undefined;
-  private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
   private knownRetries: AttemptRetries | undefined;
   private knownStore: AttemptStore | undefined;
   private timeoutPause: { readonly sinceMs: number; readonly timeoutMs: number; holders: number } | undefined;
 
   constructor(
-    private readonly assignment: WireAssignment,
+    assignment: WireAssignment,
     private readonly modules: AttemptModules,
   ) {
-    const { jobId, attempt, fencingToken, spec } = assignment;
-    this.jobId = jobId;
-    this.attempt = attempt;
-    this.fencingToken = fencingToken;
-    this.handlerName = spec?.handler?.handler ?? '';
-    this.isPrefetched = assignment.prefetched;
-    this.exclusionKey = assignment.overtakes ? overtakingKey(jobId) : jobId;
-    this.hasCleanUp = assignment.cleansUpAfterTimeout === true;
-    this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
-    const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
-    this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
-    this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
-    this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
-    this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+    super(assignment);
+    this.safeguards = modules.safeguards;
+    this.timeoutMs = assignment.spec?.startToCloseTimeoutMs || Infinity;
     this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
-  }
-
-  get failures(): number | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.failedAttempts : undefined;
-  }
-
-  get isLastTry(): boolean | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
-  }
-
-  get acceptsRetryAdvice(): boolean {
-    return this.assignment.acceptsRetryAdvice;
-  }
-
-  get cleansUp(): boolean {
-    return this.assignment.cleansUp;
-  }
-
-  get isAtMostOnce(): boolean {
-    return this.assignment.spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE';
-  }
-
-  get safeguards(): readonly Safeguard[] {
-    return this.modules.safeguards;
-  }
-
-  get queue(): string {
-    return this.assignment.spec?.queue ?? '';
-  }
-
-  get labels(): Readonly<Record<string, string>> {
-    return this.assignment.spec?.labels ?? {};
-  }
-
-  get parentId(): string | undefined {
-    return this.assignment.part?.parent || undefined;
-  }
-
-  get spec(): JobSpec {
-    if (this.assignment.spec === null) return { handler: { handler: '' } };
-    return specFromWire(this.assignment.spec);
-  }
-
-  get results(): HandlerContext['results'] {
-    this.earlier ??= parseEarlierResults(this.resultTexts);
-    return this.earlier;
-  }
-
-  get resultTexts(): HandlerContext['resultTexts'] {
-    return this.assignment.part?.results ?? {};
-  }
-
-  get arrayIndex(): number | undefined {
-    return this.arraySize === undefined ? undefined : this.assignment.part?.index;
-  }
-
-  get arraySize(): number | undefined {
-    return this.assignment.part?.size || undefined;
-  }
-
-  get item(): string | undefined {
-    return this.assignment.part?.item;
-  }
-
-  get params(): HandlerContext['params'] {
-    return this.paramsAs(typedValue);
-  }
-
-  get paramTexts(): HandlerContext['paramTexts'] {
-    return this.paramsAs(({ value }) => value);
-  }
-
-  private paramsAs<Value>(valueOf: (parameter: WireParameterValue) => Value): Record<string, Value> {
-    const params = this.assignment.inputs?.params ?? [];
-    // Most jobs have no parameters, and `fromEntries` is slow even then.
-    return params.length === 0
-      ? {}
-      : Object.fromEntries(params.map((parameter) => [parameter.name, valueOf(parameter)]));
-  }
-
-  get date(): string | undefined {
-    return this.assignment.inputs?.date || undefined;
-  }
-
-  get scheduleId(): string | undefined {
-    return this.assignment.inputs?.scheduleId || undefined;
-  }
-
-  get nominalMs(): number | undefined {
-    const nominalMs = this.assignment.inputs?.nominalMs;
-    return nominalMs === undefined ? undefined : Number(nominalMs);
-  }
-
-  get webhook(): WebhookDelivery | undefined {
-    return this.assignment.inputs?.webhook ?? undefined;
-  }
-
-  get gpus(): readonly number[] {
-    return this.assignment.gpus;
   }
 
   get signal(): AbortSignal {
@@ -377,11 +232,6 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     return this.durableRun;
   }
 
-  /** Whether the cluster has a value store. */
-  get hasStore(): boolean {
-    return this.assignment.values;
-  }
-
   /** Returns the attempt's access to the value store, and creates it on first use. */
   store(): AttemptStore {
     this.knownStore ??= this.modules.createStore(this);
@@ -407,7 +257,6 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   /** Downloads the payload and the results of earlier steps that are in the value store. @throws StoreProblem */
   async loadInputs(): Promise<void> {
     Object.assign(this.assignment, await loadInputs(this.assignment, this.store()));
-    this.payload = this.assignment.spec?.handler?.payload ?? NO_PAYLOAD;
   }
 
   /** Keeps the time until `transfer` settles from counting towards the job's timeout. */
@@ -448,7 +297,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   /** Whether the job cleans up if this attempt reports the given timeout or crash. */
   wouldCleanUpAfter(end: WireAttemptEndInput): boolean {
-    return this.assignment.cleansUpAfterTimeout === true && !this.retries.isRetriedAfter(end);
+    return this.hasCleanUp && !this.retries.isRetriedAfter(end);
   }
 
   get retries(): AttemptRetries {

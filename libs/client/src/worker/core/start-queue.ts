@@ -1,6 +1,7 @@
 import type { Clock, Timers } from '@synod/base';
 import { CAPACITY_MAX, MAX_PREFETCH_WAIT_MS } from '@synod/wire';
-import { overtakingKey, type HeldAttempt } from './attempt.js';
+import type { HeldAttempt } from './attempt.js';
+import { overtakingKey } from './attempt-details.js';
 
 export interface StartQueueModules {
   readonly time: Pick<Clock & Timers, 'monotonicMs' | 'after'>;
