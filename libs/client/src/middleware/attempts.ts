@@ -65,7 +65,7 @@ function wrapped(handler: Handler, middleware: readonly DurableMiddleware[]): Ha
     const leaving = new Leaving(
       () => overridingError(attempt) ?? new AttemptStopped('lost', 'the attempt was stopped'),
     );
-    attempt.leaveMiddleware = () => leaving.leave();
+    attempt.onLeave(() => leaving.leave());
     const result = await runChain<MiddlewareContext & DurableMethods, HandlerResult>({
       option: 'middleware',
       middleware,

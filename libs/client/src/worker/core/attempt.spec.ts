@@ -1,6 +1,6 @@
 import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment } from '@synod/wire';
-import { HeldAttempt } from './attempt.js';
+import { createAttempt, type HeldAttempt } from './attempt.js';
 import { isOverdue, occupiesSlot, type AttemptState, type StopRequest } from './attempt-state.js';
 
 const START = { wallMs: 5_000, monotonicMs: 10, wasInContact: true };
@@ -18,7 +18,7 @@ type Transition = keyof typeof TRANSITIONS;
 
 function attemptAfter(transitions: readonly Transition[]): HeldAttempt {
   const journal: WireAssignment['journal'] = [];
-  const attempt = new HeldAttempt({ jobId: 'j1', attempt: 1, fencingToken: '1', journal } as WireAssignment, {
+  const attempt = createAttempt({ jobId: 'j1', attempt: 1, fencingToken: '1', journal } as WireAssignment, {
     clock: new VirtualClock(),
     safeguards: [],
     logOutput: undefined,

@@ -59,16 +59,24 @@ export interface AttemptModules {
 
 const TIMED_OUT: WireAttemptEndInput = { outcome: 'ATTEMPT_STATE_TIMED_OUT' };
 
-/** An attempt that is running on this worker, or whose final report is not yet acknowledged. */
-export class HeldAttempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
+/**
+ * An attempt that is running on this worker, or whose final report is not yet acknowledged. Only its own methods change
+ * it. Its fields are read-only by type, because getters would add many calls to every job.
+ */
+export type HeldAttempt = Readonly<Attempt>;
+
+/** Creates an attempt in the state `waiting`. */
+export function createAttempt(assignment: WireAssignment, modules: AttemptModules): HeldAttempt {
+  return new Attempt(assignment, modules);
+}
+
+class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
   state: AttemptState = WAITING;
   readonly safeguards: readonly Safeguard[];
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
   timeoutMs: number;
   /** Why the attempt's signal is aborted. Undefined if it is not. */
   abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
-  /** Makes the worker go on as if the handler's promise had rejected. Set while that promise is awaited. */
-  stopWaiting: (() => void) | undefined;
   /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
   error: unknown;
   /** The last value that the handler has reported with its progress, as JSON text. */
@@ -79,12 +87,15 @@ export class HeldAttempt extends AttemptDetails implements HandlerContext, Guard
   misuse: Error | undefined;
   /** Set once the handler has used a durable step or wait. */
   durableRun: DurableRun | undefined;
-  /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
-  leaveMiddleware: (() => void) | undefined;
+  /** The attempt's log, or undefined if it was never written or read. */
+  writtenLog: AttemptLog | undefined;
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
   private controller: AbortController | undefined;
-  private lines: AttemptLog | undefined;
+  /** Makes the worker go on as if the handler's promise had rejected. Does nothing once that promise has settled. */
+  private stopWaiting: (() => void) | undefined;
+  /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
+  private leaveMiddleware: (() => void) | undefined;
   private knownRetries: AttemptRetries | undefined;
   private knownStore: AttemptStore | undefined;
   private timeoutPause: { readonly sinceMs: number; readonly timeoutMs: number; holders: number } | undefined;
@@ -312,17 +323,35 @@ export class HeldAttempt extends AttemptDetails implements HandlerContext, Guard
 
   /** Returns the attempt's log, and creates it on first use. */
   readableLog(): AttemptLog {
-    this.lines ??= new AttemptLog();
-    return this.lines;
+    this.writtenLog ??= new AttemptLog();
+    return this.writtenLog;
   }
 
-  /** The attempt's log, or undefined if it was never written or read. */
-  get writtenLog(): AttemptLog | undefined {
-    return this.lines;
+  /** Records what the handler has thrown, unless an uncaught error came first. */
+  recordError(error: unknown): void {
+    this.error ??= error;
+  }
+
+  /** Records an error that fails the job, whatever its retry policy says. */
+  recordMisuse(error: Error): void {
+    this.misuse = error;
   }
 
   failWithUncaught(error: unknown): boolean {
     return this.modules.failWithUncaught(this, error);
+  }
+
+  /** Settles as the handler's promise does, or rejects when the handler is left or abandoned. */
+  waitForHandler(promise: PromiseLike<unknown>): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.stopWaiting = reject;
+      promise.then(resolve, reject);
+    });
+  }
+
+  /** Registers the function that lets the middleware finish when the handler is left or abandoned. */
+  onLeave(leaveMiddleware: () => void): void {
+    this.leaveMiddleware = leaveMiddleware;
   }
 
   /** Ends the attempt without waiting for its handler. The first deferral or retry counts, and a failure overrides both. */

@@ -83,7 +83,7 @@ export function endOfUncaughtError(attempt: HeldAttempt, error: unknown): WireAt
 export function endOfStoreProblem(attempt: HeldAttempt, problem: StoreProblem): WireAttemptEndInput {
   if (problem.kind === 'stopped') return endOfCause(attempt.state.stop?.cause ?? 'stopped');
   if (problem.kind === 'unavailable') return endOfStoreWait(problem.message);
-  attempt.misuse = problem;
+  attempt.recordMisuse(problem);
   return endOfMisuse(attempt, problem);
 }
 

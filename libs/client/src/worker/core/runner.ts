@@ -10,7 +10,7 @@ import { contextOf, type Handler, type HandlerResult } from '../handlers/context
 import { createsOwnContext } from '../handlers/typed-handler.js';
 import { AttemptStore, NO_TRANSFERS, type StoreProblem, type ValueTransfers } from '../stored-values/attempt-store.js';
 import { storeEnd } from '../stored-values/stored-ends.js';
-import { HeldAttempt, REASONS, type AttemptModules } from './attempt.js';
+import { createAttempt, REASONS, type AttemptModules, type HeldAttempt } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
 import { runInAttempt, runOutsideAttempts } from './attempt-scope.js';
@@ -148,7 +148,7 @@ export class AttemptRunner {
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease } = this.modules;
-    const attempt = new HeldAttempt(assignment, this.attemptModules);
+    const attempt = createAttempt(assignment, this.attemptModules);
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
@@ -182,15 +182,14 @@ export class AttemptRunner {
     try {
       result = callHandler(this.handlers.get(attempt.handlerName), attempt);
       // Even the test for a promise can throw, because `then` may be a getter.
-      if (isPromiseLike(result)) result = await unlessGivenUp(attempt, result);
+      if (isPromiseLike(result)) result = await attempt.waitForHandler(result);
     } catch (error) {
       thrown = { error };
-      attempt.error ??= error;
+      attempt.recordError(error);
     }
 
     // The handler's running steps can still change the outcome.
     attempt.markHandlerEnded();
-    attempt.stopWaiting = undefined;
     if (attempt.durableRun !== undefined) await attempt.durableRun.state.settle();
     let end = thrown === undefined ? endOfResult(attempt, result) : endOfError(attempt, thrown.error);
 
@@ -504,14 +503,6 @@ function callHandler(handler: Handler | undefined, attempt: HeldAttempt): Handle
   }
   const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
   return runInAttempt(attempt, () => handler(context));
-}
-
-/** Settles as the handler's promise does, or rejects when {@link HeldAttempt.stopWaiting} is called. */
-function unlessGivenUp(attempt: HeldAttempt, promise: PromiseLike<unknown>): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    attempt.stopWaiting = reject;
-    promise.then(resolve, reject);
-  });
 }
 
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */

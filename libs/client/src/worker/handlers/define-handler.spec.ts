@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { specToWire } from '../../convert/spec.js';
 import { workflow } from '../../specs/workflow.js';
 import { defineHandler } from './define-handler.js';
-import { HeldAttempt } from '../core/attempt.js';
+import { createAttempt } from '../core/attempt.js';
 import type { NamedHandler } from './context.js';
 
 /** Runs a handler as a worker does, with `json` encoded as its payload. */
@@ -16,7 +16,7 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
     fencingToken: '1',
     spec,
     journal: [],
-  } as unknown as ConstructorParameters<typeof HeldAttempt>[0];
+  } as unknown as Parameters<typeof createAttempt>[0];
   const modules = {
     clock: new VirtualClock(),
     safeguards: [],
@@ -25,7 +25,7 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
     createStore: jest.fn(),
     failWithUncaught: jest.fn(),
   };
-  const result = await run(new HeldAttempt(assignment, modules));
+  const result = await run(createAttempt(assignment, modules));
   return result === undefined ? undefined : JSON.parse(Buffer.from(result as Uint8Array).toString());
 }
 
