@@ -57,6 +57,8 @@ describe.each([
   ['a log of durable steps at feature level 14', 'recorded-log-level-14.json', 100],
   // Commit 2cca7651 computed the hashes of this random log, which has unique keys, messages and clean-ups.
   ['a log of durable steps at feature level 15', 'recorded-log-level-15.json', 100],
+  // Commit 6751f4b7 computed the hashes of this random log, which has reserved keys, keep policies and clean-ups.
+  ['a log of reserved keys and keep policies at feature level 16', 'recorded-log-level-16.json', 100],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
