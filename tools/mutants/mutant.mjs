@@ -30,17 +30,8 @@ export const CORE_TESTS_FIRST = Object.freeze([CORE_TESTS, SIMULATOR]);
  * - `edits`: the changes to the source.
  * - `dies`: the simulations and tests that may catch the bug, in the order tried. The first is expected to catch it.
  * - `quiet`: the fault-free checks, which must not catch the bug.
- * - `smoke`: if true, `npm run test:full` runs this mutant, so the bug must be caught within a few seeds.
  */
-export function mutant({
-  id,
-  title,
-  quietBecause,
-  edits,
-  dies = CORE_PLACES,
-  quiet = [FAULT_FREE_SIMULATOR],
-  smoke = false,
-}) {
+export function mutant({ id, title, quietBecause, edits, dies = CORE_PLACES, quiet = [FAULT_FREE_SIMULATOR] }) {
   const [, pitfall] = /^(p\d+)-[a-z0-9-]+$/.exec(id);
   return Object.freeze({
     id,
@@ -50,7 +41,6 @@ export function mutant({
     edits,
     dies,
     quiet,
-    smoke,
     control: false,
   });
 }
@@ -75,7 +65,6 @@ export function control({
     edits,
     dies,
     quiet,
-    smoke: false,
     control: true,
   });
 }

@@ -2,17 +2,16 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 
-export const HELP = `npm run mutants -- [--only P4,id,…] [--seeds N] [--jobs N] [--json FILE] [--markdown FILE] [--smoke | --anchors]
+export const HELP = `npm run mutants -- [--only P4,id,…] [--seeds N] [--jobs N] [--json FILE] [--markdown FILE] [--anchors]
 
 Applies each mutant (a small, quiet change of the source for one of the pitfalls) on its own, until something kills it: a seed of the
 simulator, a test, a scenario. The working tree is never touched.
 
   --only LIST      only these pitfalls or mutants, by name
-  --seeds N        the most simulator seeds per mutant, starting at seed 1 (default 500, with --smoke 40)
+  --seeds N        the most simulator seeds per mutant, starting at seed 1 (default 500)
   --jobs N         mutants at a time (default: half of the processors)
   --json FILE      also write the report to FILE as JSON
   --markdown FILE  write the table to FILE: between its marks <!-- mutants:begin --> and <!-- mutants:end -->, or as a new file
-  --smoke          only mutants that die within a few seeds, and no controls (takes a minute)
   --anchors        only check that every mutant still matches the source
   --help           show this
 
@@ -25,21 +24,18 @@ export function parseOptions(argv) {
     args: argv,
     options: {
       only: { type: 'string' },
-      seeds: { type: 'string' },
+      seeds: { type: 'string', default: '500' },
       jobs: { type: 'string', default: String(Math.max(1, Math.floor(availableParallelism() / 2))) },
       json: { type: 'string' },
       markdown: { type: 'string' },
-      smoke: { type: 'boolean', default: false },
       anchors: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
-  const { only, smoke } = values;
-  if (smoke && only !== undefined) throw new Error('--smoke chooses mutants itself: leave out --only');
   return {
     ...values,
-    only: only?.split(',').map((name) => name.trim()),
-    seeds: integer('seeds', values.seeds ?? (smoke ? '40' : '500'), 1, 1_000_000),
+    only: values.only?.split(',').map((name) => name.trim()),
+    seeds: integer('seeds', values.seeds, 1, 1_000_000),
     jobs: integer('jobs', values.jobs, 1, 256),
   };
 }
@@ -56,8 +52,7 @@ function integer(name, text, min, max) {
  * Returns the mutants that the options select. Throws if a given name is neither a mutant's id nor a bug category such
  * as `P14`.
  */
-export function selected(mutants, { only, smoke }) {
-  if (smoke) return mutants.filter((mutant) => mutant.smoke);
+export function selected(mutants, { only }) {
   if (only === undefined) return mutants;
   const unknown = only.filter((name) => !mutants.some(({ id, pitfall }) => name === id || name === pitfall));
   if (unknown.length > 0) throw new Error(`no mutant and no pitfall is called ${unknown.join(', ')}`);

@@ -202,10 +202,7 @@ describe('npm run mutants', () => {
     expect({ status, output }).toEqual({ status: 0, output: `${count} of ${count} mutants match the source\n` });
   });
 
-  it.each([[['--seeds', '0']], [['--only', 'P99']], [['--smoke', '--only', 'P1']], [['--unknown']]])(
-    '%j is refused with status 2',
-    (args) => {
-      expect(run(...args).status).toBe(2);
-    },
-  );
+  it.each([[['--seeds', '0']], [['--only', 'P99']], [['--unknown']]])('%j is refused with status 2', (args) => {
+    expect(run(...args).status).toBe(2);
+  });
 });

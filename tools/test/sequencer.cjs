@@ -7,6 +7,7 @@ const Sequencer = require('@jest/test-sequencer').default;
 /** The spec files that take more than about a minute. */
 const LONGEST = [
   'apps/simulator/src/scheduler/all-features/all-features.full.spec.ts',
+  'apps/simulator/src/scheduler/durable/durable-steps.full.spec.ts',
   'apps/simulator/src/scheduler/prefetch.full.spec.ts',
   'apps/simulator/src/scheduler/turns/turns.full.spec.ts',
   'apps/simulator/src/scheduler/workflows.full.spec.ts',

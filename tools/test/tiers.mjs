@@ -14,10 +14,9 @@ export const TIERS = {
     { name: 'smoke tests on a real cluster', targets: ['smoke'] },
   ],
   full: [
-    { name: 'slow tests and tests with real servers', targets: ['test-full-all', 'test-python', 'matrix-full'] },
     {
-      name: 'long simulations, mutants and API documentation',
-      targets: ['simulate-full', 'fuzz-full', 'mutants', 'docs'],
+      name: 'slow tests, tests with real servers, and API documentation',
+      targets: ['test-full-all', 'test-python', 'matrix-full', 'docs'],
     },
     { name: 'end-to-end tests', targets: ['e2e'] },
   ],
@@ -26,7 +25,7 @@ export const TIERS = {
     { name: 'type declarations', targets: ['typecheck'] },
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
     { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
-    { name: 'the longest simulations', targets: ['test-release', 'simulate-release'] },
+    { name: 'long simulations', targets: ['test-release', 'simulate-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },
   ],

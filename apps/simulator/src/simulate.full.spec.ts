@@ -1,7 +1,11 @@
+import { simulateUntilAllIsReached } from './common/reach.spec-support.js';
 import { consensusWorld } from './consensus/world.js';
 import { simulate } from './index.js';
 
 const world = consensusWorld();
+
+/** A few seeds that together reach all that the world must reach. */
+const COVERING_SEEDS = [1, 3, 7, 12, 13, 15, 26, 27, 35, 45, 48];
 
 describe('a run', () => {
   it('is decided by its seed alone', () => {
@@ -17,12 +21,9 @@ describe('a run', () => {
     expect(world.simulate(read)).toEqual(world.simulate(plan));
   });
 
-  it('acknowledges commands, serves after the faults, and breaks no invariant', () => {
-    for (const seed of [1, 2, 3]) {
-      const report = simulate(seed);
-      expect(report.failure).toBeUndefined();
-      expect(report.acknowledged).toBeGreaterThan(0);
-    }
+  it('acknowledges commands, serves after the faults, and breaks no invariant in any rare situation', async () => {
+    const reserve = Array.from({ length: 200 }, (_, index) => index + 1);
+    await simulateUntilAllIsReached(world, [...COVERING_SEEDS, ...reserve], ({ acknowledged }) => acknowledged > 0);
   });
 
   it('without faults has none, and still works', () => {

@@ -17,7 +17,6 @@ export const FLUSH_MUTANTS = [
         "if (slots.length > 0) this.env.outbox.send(from, { type: 'accepted', ballot, slots });",
       ),
     ],
-    smoke: true,
   }),
   mutant({
     id: 'p1-promised-before-flush',
@@ -202,6 +201,5 @@ export const FLUSH_MUTANTS = [
         "if (input.type === 'storageDone' && !input.ok && this.stopped) {",
       ),
     ],
-    smoke: true,
   }),
 ];

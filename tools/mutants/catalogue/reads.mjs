@@ -15,7 +15,6 @@ export const READ_MUTANTS = [
         'if (round.voters < this.env.membership.phase2Quorum - 1) return;',
       ),
     ],
-    smoke: true,
   }),
   mutant({
     id: 'p7-joins-the-round-under-way',

@@ -134,7 +134,6 @@ export const RECOVERY_MUTANTS = [
         'if (held === undefined) return false;',
       ),
     ],
-    smoke: true,
   }),
   mutant({
     id: 'p6-fetched-value-ignored',

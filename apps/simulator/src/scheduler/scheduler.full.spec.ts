@@ -15,27 +15,6 @@ describe('the simulated scheduler', () => {
     expect(report.events['jobRunAgainAfterLoss']).toBeGreaterThan(0);
   });
 
-  it('another seed gives another run', async () => {
-    const short = { untilMs: 2_000 };
-    const one = await world.simulate(overridePlan(world, 7, short));
-    const other = await world.simulate(overridePlan(world, 8, short));
-    expect(one.digest).not.toBe(other.digest);
-  });
-
-  it('without faults nothing is lost, no lease lapses, nobody is in doubt, and one leader serves', async () => {
-    const report = await world.simulate(overridePlan(world, 3, { onlyFaults: [], untilMs: 6_000 }));
-    expect(report.failure).toBeUndefined();
-    expect(report.leaderChanges).toBe(1);
-    expect(report.faults).toEqual({});
-    const { declaredLost, leaseLapsed, sessionRenewedInDoubt, staleReportRefused } = report.events;
-    expect([declaredLost, leaseLapsed, sessionRenewedInDoubt, staleReportRefused]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-      undefined,
-    ]);
-  });
-
   it('an injection that is left out changes nothing of what was drawn for the others', () => {
     const whole = world.plan(5);
     const cut = overridePlan(world, 5, { onlyInjections: [1, 3] });

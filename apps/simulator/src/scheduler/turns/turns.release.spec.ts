@@ -1,0 +1,26 @@
+import { RUN_TURNS_LEVEL } from '@synod/jobs';
+import type { Command } from '@synod/jobs';
+import { altered } from '../broken-modules.spec-support.js';
+import { TURN_RULES } from './turn-checker.js';
+import { turnsWorld } from './turns-world.js';
+
+it.each<[string, string, (command: Command) => Command]>([
+  [
+    'a state machine that decides as it did before there were turns',
+    TURN_RULES.skipped,
+    (command) => (command.type === 'setFeatureLevel' ? { ...command, level: RUN_TURNS_LEVEL - 1 } : command),
+  ],
+  [
+    'a backfill that ignores its limit',
+    TURN_RULES.overlap,
+    (command) => (command.type === 'backfillSchedule' ? { ...command, overlap: 'allowAll' } : command),
+  ],
+])('the simulator finds %s', async (_, rule, alter) => {
+  const world = turnsWorld(altered((envelope) => ({ ...envelope, body: alter(envelope.body) })));
+  // A run ends at its first violation, which may be of another rule.
+  for (let seed = 1; seed <= 20; seed += 1) {
+    const { failure } = await world.simulate(world.plan(seed));
+    if (failure?.invariant === rule) return;
+  }
+  throw new Error(`no run broke the rule: ${rule}`);
+});
