@@ -2,7 +2,7 @@
 // earlier commit for the upgrade tests, or its packages with `--deb`, and prints their folder. If the commit is missing,
 // as in a shallow clone, it prints the reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { cached } from './lib/cache.mjs';
@@ -56,8 +56,8 @@ function runTool(sources, tool, ...args) {
 }
 
 /**
- * Gives the old sources a node_modules. It links to this checkout's packages if all needed versions are there, and
- * otherwise runs the slower `npm ci`.
+ * Gives the old sources a node_modules. It takes this checkout's packages if all needed versions are there, and
+ * otherwise runs the slower `npm ci`. Packages that may be bundled are copied, because a bundle names their real paths.
  */
 function providePackages(sources) {
   const installed = packagesOf(join(ROOT, 'node_modules/.package-lock.json'));
@@ -67,11 +67,13 @@ function providePackages(sources) {
     execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: sources, stdio: 'pipe' });
     return;
   }
-  for (const { id, path, link, resolved } of wanted) {
+  for (const { id, path, link, dev, resolved } of wanted) {
     // Skip nested packages, which come with the package that contains them.
     if (path.split('node_modules/').length !== 2) continue;
     mkdirSync(dirname(join(sources, path)), { recursive: true });
-    symlinkSync(link ? join(sources, resolved) : join(ROOT, places.get(id) ?? path), join(sources, path));
+    const source = link ? join(sources, resolved) : join(ROOT, places.get(id) ?? path);
+    if (link || dev || !places.has(id)) symlinkSync(source, join(sources, path));
+    else cpSync(source, join(sources, path), { recursive: true, verbatimSymlinks: true });
   }
 }
 
