@@ -93,6 +93,7 @@ const RESULTS = {
   Job: {
     optional: [
       'removed',
+      'overtakenBy',
       'parent',
       'part',
       'skipped',

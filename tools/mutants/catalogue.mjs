@@ -32,6 +32,7 @@ import { POLL_MUTANTS } from './catalogue/poll.mjs';
 import { SECRETS_KEY_MUTANTS } from './catalogue/secrets-keys.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
+import { STOPPED_HANDLER_MUTANTS } from './catalogue/stopped-handlers.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
 import { STREAM_MUTANTS } from './catalogue/streams.mjs';
@@ -79,5 +80,6 @@ export const MUTANTS = Object.freeze([
     ...CLEAN_UP_MUTANTS,
     ...VALUE_MUTANTS,
     ...OUTDATED_RUN_MUTANTS,
+    ...STOPPED_HANDLER_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

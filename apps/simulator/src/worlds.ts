@@ -11,6 +11,7 @@ import { keyLimitsWorld } from './scheduler/sharing/key-limits-world.js';
 import { largeJobsWorld } from './scheduler/sharing/large-jobs-world.js';
 import { signalsWorld } from './scheduler/signals-world.js';
 import { slowClusterWorld } from './scheduler/slow-cluster/slow-cluster-world.js';
+import { stoppedHandlersWorld } from './scheduler/stopped-handlers/stopped-handlers-world.js';
 import { turnsWorld } from './scheduler/turns/turns-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
@@ -36,6 +37,7 @@ export const WORLDS: readonly World[] = [
   keyLimitsWorld(),
   turnsWorld(),
   durableStepsWorld(),
+  stoppedHandlersWorld(),
   allFeaturesWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },

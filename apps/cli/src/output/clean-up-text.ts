@@ -36,6 +36,12 @@ function overlapText(jobId: string, { overtook }: CleanUp): string {
   return `\nit began while attempt ${overtook.attempt} of ${overtook.jobId} was still running${steps}\n${advice}`;
 }
 
+/** Returns the line of `job show` about a job that has stopped waiting for this job's handler. */
+export function overtakenLines({ overtakenBy }: Job): [string, string][] {
+  if (overtakenBy === undefined) return [];
+  return [['overtaken', `its handler was still running when ${overtakenBy} stopped waiting: check what it has done`]];
+}
+
 /** Continues the state of an unfinished job that is being stopped. */
 export function stoppingText({ cancelRequested, cleanUp, finishedAtMs }: Job): string {
   if (!cancelRequested || finishedAtMs !== undefined) return '';

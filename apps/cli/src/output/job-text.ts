@@ -5,7 +5,7 @@ import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
-import { cleanUpLines, stoppingText } from './clean-up-text.js';
+import { cleanUpLines, overtakenLines, stoppingText } from './clean-up-text.js';
 import { paintState, type Paint } from './colours.js';
 import { containerLines } from './container-text.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
@@ -90,6 +90,7 @@ export function jobText(
     ...signalLines(job),
     ...callerAndWaitLines(job),
     ...cleanUpLines(job),
+    ...overtakenLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -212,6 +213,7 @@ function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): stri
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {
     delay: 'its time',
+    stoppedHandler: 'a stopped handler that is still running',
     backOff: `next try, after ${failedAttempts} failed`,
     snooze: spec.poll === undefined ? 'the end of its snooze' : 'its next check',
   };

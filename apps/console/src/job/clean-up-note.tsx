@@ -35,3 +35,13 @@ export function CleanUpNote({ job: { cleanUp, waitReason } }: { job: Job }) {
     </p>
   );
 }
+
+/** Says that another job has stopped waiting for this job's handler. */
+export function OvertakenNote({ job: { overtakenBy } }: { job: Job }) {
+  if (!overtakenBy) return null;
+  return (
+    <p class="note bad">
+      The handler was still running when {overtakenBy} stopped waiting for it. Check what it has done since.
+    </p>
+  );
+}

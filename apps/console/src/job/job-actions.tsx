@@ -35,6 +35,7 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== 'call' &&
     job.waitReason !== 'message' &&
     job.waitReason !== 'scheduleRun' &&
+    job.waitReason !== 'stoppedHandler' &&
     job.waitReason !== 'uniqueKey';
   const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
   return (

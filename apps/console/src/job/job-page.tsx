@@ -24,7 +24,7 @@ import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { AttemptsNotKept } from '../components/not-kept.js';
 import { Attempts } from './attempts.js';
-import { CleanUpNote } from './clean-up-note.js';
+import { CleanUpNote, OvertakenNote } from './clean-up-note.js';
 import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
 import { useJobCrumbs, useParent } from './job-crumbs.js';
@@ -79,6 +79,7 @@ function Details({ job }: { job: Job }) {
       {job.notCounted && <p class="note warn">This run doesn’t count for its day: {job.notCounted}.</p>}
       {job.markedSucceeded && <p class="note idle">It was marked as succeeded by hand, so it has no result.</p>}
       <CleanUpNote job={job} />
+      <OvertakenNote job={job} />
       {job.attemptsNotKept && <AttemptsNotKept />}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
       <AwaitedRuns job={job} />

@@ -24,7 +24,7 @@ export interface UndoneWork {
   readonly hasMore: boolean;
 }
 
-/** Finds the clean-ups that are held up, and the jobs that have recently left a clean-up or messages behind. */
+/** Finds the clean-ups that are held up, and the jobs that have recently left a clean-up, a handler or messages behind. */
 export async function readUndoneWork(stop: AbortSignal): Promise<UndoneWork> {
   const [heldUp, finished] = await Promise.all([read<JobList>(HELD_UP_PATH, stop), read<JobList>(FINISHED_PATH, stop)]);
   const explained = await Promise.all(heldUp.jobs.map((job) => describeHeldUp(job, stop)));
@@ -43,6 +43,7 @@ async function describeHeldUp(job: Job, stop: AbortSignal): Promise<UndoneJob | 
 }
 
 function describeFinished(job: Job): UndoneJob {
+  if (job.overtakenBy) return { job, kind: 'unfinished', text: `was still running when ${job.overtakenBy} went on` };
   if (job.cleanUp) return { job, kind: 'unfinished', text: 'ended without finishing its clean-up' };
   const unread = counted(job.journal?.unreadCount ?? 0, 'unread message');
   return { job, kind: 'unread', text: `with the key ${job.spec?.uniqueKey} succeeded with ${unread}` };

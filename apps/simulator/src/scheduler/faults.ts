@@ -177,13 +177,16 @@ export class SchedulerFaults {
   private strikeHandlers(kind: HandlerFault): Repair | undefined {
     const { handlerWorkers, coordinators } = this.modules;
     const fit = handlerWorkers.filter((worker) => worker.hasJournals && this.isFit(worker));
-    const [worker] = fit.sort((left, right) => right.unsettled - left.unsettled);
+    const [worker] = fit.sort((left, right) => right.load - left.load);
     const process = worker?.process;
     if (worker === undefined || process === undefined) return undefined;
     const nodes = nodeNames(coordinators);
     switch (kind) {
       case 'handlersCrash':
         worker.crash();
+        return this.reserve(worker, () => worker.start(), 0);
+      case 'handlersLeave':
+        worker.leave();
         return this.reserve(worker, () => worker.start(), 0);
       case 'handlersStopped':
         process.stop();

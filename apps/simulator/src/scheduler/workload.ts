@@ -2,8 +2,7 @@ import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView } from '@synod/jo
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { MethodCodec } from './calls.js';
-import type { DurableObserver } from './durable/handler-machine.js';
-import type { Program } from './durable/program.js';
+import type { HandlerMachineModules } from './durable/handler-machine.js';
 import type { METHODS } from './methods.js';
 import type { JobProcess } from './process-table.js';
 
@@ -16,7 +15,7 @@ export interface Workload {
   /** Checks a job's process when it starts. */
   processStarted?(process: JobProcess): void;
   /** What the plan's `handlerWorkers` run, and what checks them. They run only if this is set. */
-  readonly durable?: { readonly observer: DurableObserver; readonly programs: readonly Program[] };
+  readonly durable?: Pick<HandlerMachineModules, 'observer' | 'programs' | 'listsStoppedHandlers'>;
   /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
   readonly abandonedJobs?: number;
 }

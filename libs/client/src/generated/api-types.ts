@@ -817,6 +817,7 @@ export interface Job {
     | 'message'
     | 'stepBackOff'
     | 'valueStore'
+    | 'stoppedHandler'
     | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
@@ -1008,6 +1009,12 @@ export interface Job {
     | undefined;
   /** Set if the job was cancelled or has failed, and its handler was given time to clean up. */
   readonly cleanUp?: CleanUp | undefined;
+  /**
+   * Set if a job that undoes or replaces this one stopped waiting while this job's handler was still running: the
+   * id of that job, or `WORKFLOW.`step` for a step without a job. This job then needs attention, until it is
+   * retried.
+   */
+  readonly overtakenBy?: string | undefined;
   /** Set for a run of a schedule that has used a day which has changed since. */
   readonly outdated?: Outdated | undefined;
   /**

@@ -16,6 +16,15 @@ export function neededSteps({ place }: TestJob): (readonly [needed: TestJob, end
     .map((other) => [other, needs[nameOf(other)] ?? '']);
 }
 
+/** Returns a step and all steps that it depends on, directly or not. */
+export function earlierSteps(step: TestJob): Set<TestJob> {
+  const reached = new Set([step]);
+  for (const later of reached) {
+    for (const [needed] of neededSteps(later)) reached.add(needed);
+  }
+  return reached;
+}
+
 /** The name of a step, or the index of an array task. */
 export function nameOf({ job }: TestJob): string {
   return job.part ?? '';
@@ -33,12 +42,8 @@ export function partInputOf(child: TestJob): WirePartInput | null {
 
 /** Returns the results of the steps that a step depends on, directly or not. */
 function resultsBefore(step: TestJob): Record<string, string> {
-  const reached = new Set([step]);
-  for (const later of reached) {
-    for (const [needed] of neededSteps(later)) reached.add(needed);
-  }
   const results: [name: string, text: string][] = [];
-  for (const earlier of reached) {
+  for (const earlier of earlierSteps(step)) {
     if (earlier === step || !hasResult(earlier)) continue;
     results.push([nameOf(earlier), resultText(earlier, hasItems(step) || allowsFailedItems(earlier))]);
     if (allowsFailedItems(earlier)) results.push([`${nameOf(earlier)}.outcomes`, outcomesText(earlier)]);

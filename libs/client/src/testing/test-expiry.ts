@@ -9,6 +9,7 @@ export function missesItsStart(found: TestJob): boolean {
   const { spec, job, place } = found;
   const wasRetried = Number(job.revision) > 1;
   if (hasStarted(found) || hasFinished(found) || wasRetried) return false;
+  if (job.waitReason === 'WAIT_REASON_STOPPED_HANDLER') return false;
   const times = {
     delayMs: Number(spec.delayMs),
     ...(spec.runAtMs !== undefined && { runAtMs: Number(spec.runAtMs) }),
@@ -21,7 +22,7 @@ export function missesItsStart(found: TestJob): boolean {
   // A cluster creates a child job only when its turn has come.
   const submittedAtMs = place ? nowMs : Number(job.submittedAtMs);
   const notBeforeMs = clusterRules.notBeforeMs(times, submittedAtMs);
-  const expiryMs = clusterRules.expiryMs(times, submittedAtMs) ?? Infinity;
+  const expiryMs = (clusterRules.expiryMs(times, submittedAtMs) ?? Infinity) + (found.postponedMs ?? 0);
   // An array expires only during its delay. After that, its tasks do.
   if (spec.array) return notBeforeMs > submittedAtMs && expiryMs <= notBeforeMs;
   return expiryMs <= Math.max(nowMs, notBeforeMs);

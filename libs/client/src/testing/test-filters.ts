@@ -28,6 +28,7 @@ export function matches(found: TestJob, filter: CheckedFilter): boolean {
     part: place && { parent: place.parent.job.jobId, index: place.index, step: place.step?.name ?? '', scheduleId },
     parts: children ?? spec.workflow ?? spec.array ?? undefined,
     waitReason: clusterRules.waitReasons.fromWire(job.waitReason),
+    overtakenBy: job.overtakenBy,
     journal: { cleanUp: cleanUpState && { state: cleanUpState }, mailbox: found.journal.mailbox },
     attempts: job.attempts.map(({ workerId = '' }) => ({ workerId })),
   };

@@ -23,6 +23,8 @@ export interface TestJob {
   cleanUpDueMs?: number | undefined;
   /** Until when the job's clean-up waits for stopped handlers, in Unix milliseconds. Set until its first attempt. */
   awaitsHandlersUntilMs?: number | undefined;
+  /** How far waits for stopped handlers have put off the job's deadlines for starting. */
+  postponedMs?: number;
   /** Whether the latest attempt was started for cleaning up. */
   attemptCleansUp?: boolean;
   /** Whether the job was cancelled with `force`, which its child jobs and called jobs then are too. */

@@ -65,9 +65,9 @@ import {
 import { TestKeys } from './test-keys.js';
 import { TestMessages } from './test-messages.js';
 import { partsOf, TestParents } from './test-parents.js';
+import { TestSuccessors } from './test-successors.js';
 import { testTime } from './test-time.js';
 import { TestValues } from './test-values.js';
-import { StoppedHandlers } from '../worker/core/stopped-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
@@ -101,6 +101,7 @@ export class TestJobs {
   private readonly parents = new TestParents({
     add: (spec) => this.find(this.add(spec)),
     start: (jobId) => this.start(jobId),
+    hold: (child) => this.hold(child),
     cancel: (jobId, reason, force) => this.cancel(jobId, reason, force),
     finish: (jobId, state) => this.finish(jobId, state),
   });
@@ -120,7 +121,10 @@ export class TestJobs {
   });
   private nextToken = 1;
   private nextJobNumber = 1;
-  private readonly stoppedHandlers = new StoppedHandlers();
+  private readonly successors = new TestSuccessors(
+    (jobId) => this.jobs.get(jobId),
+    () => this.runner.refs(),
+  );
   /** The jobs whose clean-ups wait for stopped handlers. */
   private readonly heldCleanUps = new Set<TestJob>();
   private stopSweep: (() => void) | undefined;
@@ -135,7 +139,7 @@ export class TestJobs {
       clock: testTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
-      stoppedHandlers: this.stoppedHandlers,
+      stoppedHandlers: this.successors.stoppedHandlers,
       onDoubt: () => undefined,
       values: this.values.transfers,
       journal: {
@@ -195,6 +199,7 @@ export class TestJobs {
   cancel(jobId: string, reason: string, force = false): boolean {
     const found = this.find(jobId);
     const { spec, job, children } = found;
+    if (force) this.successors.endWaitsFor(found);
     if (hasFinished(found)) return true;
     if (job.cancelRequested && !force) return false;
     const needsCleanUp = !job.cancelRequested && Number(spec.cleanUpTimeoutMs) > 0 && job.attempts.length > 0;
@@ -230,8 +235,27 @@ export class TestJobs {
       this.heldCleanUps.delete(found);
       if (found.job.state === 'JOB_STATE_READY') this.start(found.job.jobId);
     }
+    for (const found of this.successors.takeDue()) this.resume(found);
     if (this.runner.isEmpty) this.attemptEnded();
     for (const found of this.jobs.values()) if (isCleanUpOverdue(found)) this.timeOutCleanUp(found);
+  }
+
+  /** Makes a job wait for the stopped handlers that it undoes or replaces, and returns whether it waits. */
+  private hold(found: TestJob): boolean {
+    const waits = this.successors.hold(found);
+    if (waits) this.startSweeping();
+    return waits;
+  }
+
+  /** Starts a job that has waited for stopped handlers. */
+  private resume(found: TestJob): void {
+    if (hasStarted(found)) this.start(found.job.jobId);
+    else if (found.place === undefined) this.startIfFree(found.job.jobId);
+    else this.parents.advance(found.place.parent);
+  }
+
+  private startSweeping(): void {
+    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.sweep());
   }
 
   /** `request.jobId` is the id of a handler job, followed by the name of the signal. */
@@ -271,6 +295,7 @@ export class TestJobs {
       shareKey(found, others);
       Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0, isForced: false });
       Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '', cleanUp: null });
+      delete job.overtakenBy;
       if (plan.summary?.resumesCleanUp) beginCleanUp(found, failure);
       if (job.cleanUp && cut.fromEntry === undefined) job.cleanUp = { ...job.cleanUp, overtook };
       job.revision = Number(job.revision) + 1;
@@ -449,7 +474,7 @@ export class TestJobs {
     if (!isRunnable(spec) || hasStarted(found) || hasFinished(found)) return;
     if (this.withKeyOf(spec).some(hasStarted)) {
       waitForKey(found);
-    } else {
+    } else if (!this.hold(found)) {
       delete job.waitReason;
       if (spec.workflow || spec.array) this.parents.start(found);
       else this.start(jobId);
@@ -467,10 +492,13 @@ export class TestJobs {
     if (isCleanUpOverdue(found)) return this.timeOutCleanUp(found);
     journal.waitsFor = undefined;
     if (found.sharesKey && isKeyBusy(found, this.withKeyOf(spec))) return waitForKey(found);
+    if (this.hold(found)) return;
     delete job.waitReason;
-    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.sweep());
+    this.startSweeping();
     if (found.awaitsHandlersUntilMs !== undefined) {
-      const running = this.stoppedHandlers.current().find((handler) => isWorkOf(found, this.jobs.get(handler.jobId)));
+      const running = this.successors.stoppedHandlers
+        .current()
+        .find((handler) => isWorkOf(found, this.jobs.get(handler.jobId)));
       if (!tryStartCleanUp(found, running)) return void this.heldCleanUps.add(found);
     }
     found.attemptCleansUp = isCleaningUp(found);
@@ -549,7 +577,7 @@ export class TestJobs {
   private attemptEnded(): void {
     this.timeouts.checkSoon();
     // The timer would keep the process alive while a job is suspended.
-    if (!this.runner.isEmpty || this.heldCleanUps.size > 0) return;
+    if (!this.runner.isEmpty || this.heldCleanUps.size > 0 || this.successors.hasWaitingJobs) return;
     this.stopSweep?.();
     this.stopSweep = undefined;
   }
@@ -559,7 +587,7 @@ export class TestJobs {
     const state = settleCleanUp(found, reached);
     const { spec, job, end, place } = found;
     if (state === 'JOB_STATE_SUCCEEDED') this.messages.passOn(found);
-    Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined });
+    Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined, waitsUntilMs: undefined });
     end();
     this.journals.jobFinished(found);
     const next = (state === 'JOB_STATE_FAILED' || state === 'JOB_STATE_EXPIRED') && spec.onFailure;

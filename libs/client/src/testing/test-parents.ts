@@ -11,6 +11,8 @@ export interface ChildJobs {
   add(spec: WireJobSpec): TestJob;
   /** Starts an attempt of a handler job. */
   start(jobId: string): void;
+  /** Makes a step wait for the stopped handlers that it undoes, and returns whether it waits. */
+  hold(child: TestJob): boolean;
   cancel(jobId: string, reason: string, force?: boolean): void;
   finish(jobId: string, state: FinalState): void;
 }
@@ -90,8 +92,9 @@ export class TestParents {
     if (!neededSteps(child).every(([needed]) => hasFinished(needed))) return;
     const { forEach = '', items = [] } = child.place?.step ?? {};
     const decision = decideByNeeds(child) ?? (forEach === '' ? items : readItems(child, forEach));
-    if ('state' in decision) this.finishWithoutRunning(child, decision);
-    else if (forEach !== '' || items.length > 0) this.start(child, decision);
+    if ('state' in decision) return this.finishWithoutRunning(child, decision);
+    if (this.jobs.hold(child)) return;
+    if (forEach !== '' || items.length > 0) this.start(child, decision);
     else if (child.spec.array) this.start(child);
     else this.jobs.start(child.job.jobId);
   }

@@ -203,6 +203,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Job ${refusal.jobId} waits for the jobs of its call "${refusal.name}", so it can't be retried or delayed. Retry or cancel those jobs instead. To see them, run: synod job show ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
+    case 'jobAwaitsHandler':
+      return status(
+        'FAILED_PRECONDITION',
+        'JOB_STATE_UNFIT',
+        `Job ${refusal.jobId} waits for a stopped handler that is still running, so it can't be retried or delayed. To see how to end that wait, run: synod job explain ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId, state: 'waiting' } },
+      );
     case 'jobAwaitsMessage':
       return status(
         'FAILED_PRECONDITION',

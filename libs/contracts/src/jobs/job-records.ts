@@ -95,6 +95,7 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   const journal = journalToWire(record);
   if (journal !== undefined) wire.journal = journal;
   if (record.journal?.cleanUp !== undefined) wire.cleanUp = cleanUpToWire(record.journal.cleanUp);
+  if (record.overtakenBy !== undefined) wire.overtakenBy = record.overtakenBy;
   if (record.calledBy !== undefined) {
     const { jobId, name, index } = record.calledBy;
     wire.calledBy = { jobId, name, index };

@@ -17,10 +17,11 @@ import { endWait, finishJob, loseAttempt, lostEnd } from './transitions.js';
 import { isStoppingCall } from '../model/records/journals/journal.js';
 import { replaceJournal } from './replace-journal.js';
 import { isActiveAttemptHung } from './stopped-handlers.js';
+import { endWaitsFor } from './shorten-waits.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
- * unless it is cancelled `withoutGrace`.
+ * unless it is cancelled `withoutGrace`. No successor then waits for its handlers either.
  */
 export function cancelUnfinished(
   state: JobsState,
@@ -36,6 +37,7 @@ export function cancelUnfinished(
   if (job.isCleaningUp && !withoutGrace) return;
   closeCleanUp(state, job, 'aborted');
   stopJob(state, entry, job, reason || job.cancelReason, withoutGrace);
+  if (withoutGrace) endWaitsFor(state, entry, job.jobId);
 }
 
 /** Handles the timer of a job whose time for cleaning up is over. */

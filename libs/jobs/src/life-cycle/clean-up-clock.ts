@@ -10,7 +10,7 @@ import { replaceJournal } from './replace-journal.js';
 /** How far all waits together may put off a clean-up's deadline. A queue may well stay paused over a long weekend. */
 export const MAX_CLEAN_UP_DELAY_MS = 7 * 86_400_000;
 
-/** The longest that a clean-up waits for stopped handlers after their grace period. */
+/** The longest that any job waits for a stopped handler after its grace period. */
 export const MAX_STOPPED_HANDLER_WAIT_MS = 300_000;
 
 /** Returns the times of a new clean-up, whose clock stands still until its first attempt. */

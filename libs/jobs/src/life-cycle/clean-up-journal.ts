@@ -88,7 +88,8 @@ export function closeCleanUp(state: JobsState, job: JobEntry, outcome: Exclude<C
     awaitsHandlersUntilMs: _handlers,
     ...cleanUp
   } = journal.cleanUp;
-  replaceJournal(state, job, { ...journal, cleanUp: { ...cleanUp, state: outcome } });
+  const shown = outcome === 'finished' && cleanUp.overtook !== undefined ? 'overlapped' : outcome;
+  replaceJournal(state, job, { ...journal, cleanUp: { ...cleanUp, state: shown } });
 }
 
 /** Marks the waiting entries as cancelled. The jobs that they have called are cancelled after the command. */
@@ -112,8 +113,7 @@ export function settleCleanUp(state: JobsState, job: JobEntry, wanted: JobState)
     replaceJournal(state, job, journal);
     return wanted;
   }
-  if (wanted !== 'succeeded') closeCleanUp(state, job, 'failed');
-  else closeCleanUp(state, job, job.journal?.cleanUp?.overtook ? 'overlapped' : 'finished');
+  closeCleanUp(state, job, wanted === 'succeeded' ? 'finished' : 'failed');
   if (failure === undefined) return 'cancelled';
   job.cancelRequested = false;
   job.cancelReason = failure.message;

@@ -37,20 +37,22 @@ function hang(jobId = driver.submitOne(BOOKING)): string {
 const cleanUpOf = (jobId: string) => driver.job(jobId).journal?.cleanUp;
 
 describe('a handler that is still running after it was told to stop', () => {
-  it.each<[string, () => unknown]>([
-    ['returns', () => driver.open(WORKER)],
+  it.each<[string, string, () => unknown]>([
+    ['returns', 'finished', () => driver.open(WORKER)],
     [
       'is lost with its worker',
+      'overlapped',
       () => driver.command({ type: 'closeWorker', workerId: 'hung', incarnation: 1, cause: 'lost' }),
     ],
-  ])('a clean-up waits until the stopped handler %s', (_, end) => {
+    ['ends with the process of its worker', 'overlapped', () => driver.open({ ...WORKER, incarnation: 2 })],
+  ])('a clean-up waits until the stopped handler %s, and ends as %s', (_, outcome, end) => {
     const jobId = hang();
     driver.advance(1_099);
     expect(() => driver.assign(jobId, 'w')).toThrow('jobChanged');
     expect(driver.restarted().handlersInTheWay(jobId)?.awaited).toMatchObject({ workerId: 'hung' });
     end();
     driver.attempt(jobId, 'succeeded', ...UNDO);
-    expect(cleanUpOf(jobId)?.state).toBe('finished');
+    expect(cleanUpOf(jobId)?.state).toBe(outcome);
   });
 
   it('a clean-up that stops waiting names the step, and finishes only when its undos have run again', () => {

@@ -67,18 +67,28 @@ import type { WaitTask } from '../model/records/workflows/signal.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
-import { noteOvertaking } from './stopped-handlers.js';
+import { listOrphanedHandlers, unlistOrphanedHandler } from './orphaned-handlers.js';
+import { possibleSuccessorsOf } from './successors.js';
+import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
+import {
+  hasAwaitedHandler,
+  letJobsLeave,
+  noteOvertaking,
+  resumeStartDeadlines,
+  waitForStoppedHandlers,
+} from './stopped-handlers.js';
 import { keepFinishedJob, limitKeyOfWorkflow } from './keep-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
 
-/** Starts the life cycle of a new job: the job waits for its start time and unique key, or becomes ready at once. */
+/** Starts the life cycle of a new job: the job waits for its start time, its unique key and stopped handlers, or is ready. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const startMs = startTimeMs(job.spec, job.submittedAtMs, entry.timeMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
   else if (state.jobs.unique.isBlocked(job)) waitForUniqueKey(state, entry, job);
-  else makeReady(state, entry, job);
+  else if (state.workers.stoppedHandlers.size === 0 || !waitForStoppedHandlers(state, entry, job))
+    makeReady(state, entry, job);
 }
 
 /** Like {@link beginJob}, for a new copy of a schedule's run. The copy first waits for its turn, as a retry does. */
@@ -169,17 +179,26 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
 }
 
 /**
- * Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started, or its
- * clean-up awaits called jobs.
+ * Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started, its
+ * clean-up awaits called jobs, or it follows a stopped handler.
  */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.waitReason === 'overlap') restartStartTimeout(job, entry.timeMs);
+  if (job.waitReason === 'stoppedHandler') resumeStartDeadlines(entry, job);
   if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
   if (job.cancelRequested && suspendOnStoppingCall(state, entry, job)) return;
+  if (state.workers.stoppedHandlers.size > 0 && waitForStoppedHandlers(state, entry, job)) return;
   if (job.awaitsKeyToCleanUp) openCleanUp(state, entry, job, job.journal?.cleanUp?.failure);
   makeReady(state, entry, job);
   if (job.cancelRequested) stopCleanUpClock(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
+}
+
+/** Lets the jobs go on that have waited for these handlers, unless they have to wait for others. */
+export function wakeSuccessors(state: JobsState, entry: EntryContext, handlers: readonly ListedHandler[]): void {
+  for (const job of new Set(handlers.flatMap((handler) => possibleSuccessorsOf(state, handler)))) {
+    if (job.waitReason === 'stoppedHandler') endWait(state, entry, job);
+  }
 }
 
 export function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry): void {
@@ -211,6 +230,8 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     resetChildren(job.spec, job.parts, children);
     if (awaitsTurn) job.parts.startedAtMs = 0;
     else makeReady(state, entry, job);
+    // A retried workflow or array counts as started, so it can't wait as a pending job of its unique key does.
+    if (!awaitsTurn) noteOvertaking(state, job);
   }
   emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
   if (!awaitsTurn) return;
@@ -480,6 +501,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     job.parts.pendingChange = undefined;
     state.parents.removeRunning(job);
   }
+  if (job.journal !== undefined) listOrphanedHandlers(state, entry, job);
   const own = job.journal?.cleanUp === undefined ? wanted : settleCleanUp(state, job, wanted);
   const final = job.part === undefined ? own : state.parents.childEnds(job, job.part, own, state.featureLevel);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
@@ -490,7 +512,8 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
   state.backlog.remove(job);
-  state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
+  const mustStay = state.workers.stoppedHandlers.size > 0 && hasAwaitedHandler(state, job.jobId);
+  state.jobs.finish(job, final, entry.timeMs, state.nextOrder(), mustStay);
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.terms.uniqueKey !== undefined) startExpiryOfKeys(state, job);
   if (job.parts !== undefined) limitKeyOfWorkflow(state, job);
@@ -545,6 +568,11 @@ export function closeActiveAttempt(
     job.journal = withInferredCatches(job.journal, job.attempts, recordsCatches);
   }
   state.backlog.countAttempts(job, 1);
+  const orphaned = worker.stoppedHandlers.length > 0 ? unlistOrphanedHandler(state, worker, job) : undefined;
+  if (orphaned !== undefined) {
+    letJobsLeave(state, orphaned);
+    wakeSuccessors(state, entry, [orphaned]);
+  }
   if (job.leavesNoRecord) return;
   emitJobEvent(entry, job, {
     type: 'attemptFinished',

@@ -30,7 +30,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * Checks the state machine's invariants over the whole state. This is too slow to run after each entry in production,
  * where only the cheap checks are asserted, at the places where they could break.
  *
- * - J1: A finished job never changes, unless a user retries it or corrects its payload.
+ * - J1: A finished job never changes, unless a user retries it or corrects its payload, or its handler is overtaken.
  * - J2: A job has at most one active attempt. Its worker is online, or else a sweep is about to lose the attempt.
  * - J3: A worker's capacity is never exceeded, except by a bounded number of prefetched attempts.
  * - J4: A job has an active attempt exactly while it is assigned or running.

@@ -42,6 +42,7 @@ import type { OpenWaits } from '../features/run-waits/open-waits.js';
 import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
 import type { ValuesView } from '../features/values/values-view.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
 import type { KeptJobsView } from '../features/deletion/kept-jobs-view.js';
 
 /**
@@ -144,6 +145,8 @@ export interface JobsView {
   readonly hasStoppedHandlers: boolean;
   /** The stopped handlers that restrict the job's next attempt, or undefined if none does. */
   handlersInTheWay(jobId: JobId): HandlersInTheWay | undefined;
+  /** The stopped handler that the job undoes or replaces, apart from a clean-up. Of several, the one that is awaited longest. */
+  awaitedHandler(jobId: JobId): ListedHandler | undefined;
   readonly refills: RefillsView;
   /**
    * A counter for invalidating caches of data about workers. It increases when a worker joins, leaves, changes its

@@ -77,7 +77,8 @@ import { heldBackBy } from '../features/outdated-runs/held-back-by.js';
 import { OutdatedReads } from '../features/outdated-runs/outdated-reads.js';
 import type { DayUser, HeldStep, Outdated, OutdatedRun, UsedDay } from '../features/outdated-runs/outdated.js';
 import { valuesView } from '../features/values/values-view.js';
-import { handlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
+import { awaitedHandler, handlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 
@@ -460,6 +461,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   handlersInTheWay(jobId: JobId): HandlersInTheWay | undefined {
     return handlersInTheWay(this.state, jobId);
+  }
+
+  awaitedHandler(jobId: JobId): ListedHandler | undefined {
+    const job = this.hasStoppedHandlers ? this.state.jobs.peek(jobId) : undefined;
+    return job && awaitedHandler(this.state, job);
   }
 
   activeInQueue(queue: string): ReadonlyMap<string, number> {

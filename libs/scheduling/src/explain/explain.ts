@@ -9,7 +9,7 @@ import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { endedPodNote, podReason } from './pod-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { snoozeReason } from './snooze-reason.js';
-import { stoppedHandlerNote, stoppedHandlerReasons } from './stopped-handler-reasons.js';
+import { stoppedHandlerNote, stoppedHandlerReasons, successorReason } from './stopped-handler-reasons.js';
 import { suspensionReasons } from './suspension-reasons.js';
 import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
@@ -142,6 +142,7 @@ function pendingReasonsOf(
 function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
   if (waitReason === 'overlap') return turnReason(view, job);
+  if (waitReason === 'stoppedHandler') return successorReason(view, job);
   if (waitReason === 'snooze') return snoozeReason(job);
   if (waitReason === 'valueStore') return valueStoreWaitReason(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';

@@ -36,3 +36,22 @@ it.each([
   scene.settle();
   expect(scene.machine.job(jobId)?.attempts[1]?.workerId).toBe(workerId);
 });
+
+it('the next job of a unique key names the handler that it waits for, and how to end the wait', () => {
+  const scene = new Scene(false);
+  scene.command({ type: 'openAgentSession', worker: WORKER, held: [] });
+  const jobId = scene.submitOne({ ...JOB, uniqueKey: 'k', maxLostAttempts: 1 });
+  scene.settle();
+  scene.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'lost' });
+  const stoppedHandlers = [{ jobId, attempt: 1, steps: ['copy'] }];
+  scene.command({ type: 'openAgentSession', worker: WORKER, held: [], stoppedHandlers });
+  const next = scene.submitOne({ ...JOB, uniqueKey: 'k' });
+  expect(explainJob(scene.machine, next)?.hindrances).toEqual([
+    {
+      code: 'handlerRunning',
+      message: `the handler of ${jobId} was told to stop, but is still running the step "copy" on w1`,
+      remedy: expect.stringContaining(`synod job cancel ${jobId} --force`) as string,
+      untilMs: scene.machine.job(next)?.waitsUntilMs,
+    },
+  ]);
+});

@@ -24,6 +24,20 @@ export function stoppedHandlerReasons(
   return [{ code: 'handlerRunning', message, remedy, untilMs: undefined }];
 }
 
+/** Returns the reason of a job with the wait reason `stoppedHandler`. */
+export function successorReason(view: JobsView, { jobId, waitsUntilMs }: JobRecord): PendingReason {
+  const handler = view.awaitedHandler(jobId);
+  // A job stops being a successor if, for example, a retry of its called job succeeds during the wait.
+  const { message, remedy } =
+    handler === undefined
+      ? { message: 'it waits for a handler that was told to stop', remedy: 'wait for it' }
+      : {
+          message: `the handler of ${handler.jobId} was told to stop, but is still running${stepsText(handler)} on ${handler.workerId}`,
+          remedy: `wait for it, or start this job beside it: synod job cancel ${handler.jobId} --force`,
+        };
+  return { code: 'handlerRunning', message, remedy, untilMs: waitsUntilMs };
+}
+
 /** Continues the summary of a job with an active attempt that can't stop, or that may be unable to start. */
 export function stoppedHandlerNote(view: JobsView, { jobId, state, attempts }: JobRecord): string {
   const active = attempts.at(-1);

@@ -782,6 +782,7 @@ export interface ReadJob {
   readonly journal: ReadJournal | undefined;
   readonly calledBy: ReadCalledBy | undefined;
   readonly cleanUp: ReadCleanUp | undefined;
+  readonly overtakenBy: string | undefined;
   readonly outdated: ReadOutdated | undefined;
   readonly notCounted: string | undefined;
   readonly markedSucceeded: boolean | undefined;
@@ -826,6 +827,7 @@ export function readJob(wire: WireJob): ReadJob {
     journal: wire.journal ? readJournal(wire.journal) : undefined,
     calledBy: wire.calledBy ? readCalledBy(wire.calledBy) : undefined,
     cleanUp: wire.cleanUp ? readCleanUp(wire.cleanUp) : undefined,
+    overtakenBy: wire.overtakenBy,
     outdated: wire.outdated ? readOutdated(wire.outdated) : undefined,
     notCounted: wire.notCounted,
     markedSucceeded: wire.markedSucceeded,
@@ -4158,6 +4160,7 @@ export interface GivenJob {
   readonly journal?: GivenJournal | null | undefined;
   readonly calledBy?: GivenCalledBy | null | undefined;
   readonly cleanUp?: GivenCleanUp | null | undefined;
+  readonly overtakenBy?: string | undefined;
   readonly outdated?: GivenOutdated | null | undefined;
   readonly notCounted?: string | undefined;
   readonly markedSucceeded?: boolean | undefined;
@@ -4202,6 +4205,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     journal: given.journal && writeJournal(given.journal),
     calledBy: given.calledBy && writeCalledBy(given.calledBy),
     cleanUp: given.cleanUp && writeCleanUp(given.cleanUp),
+    overtakenBy: given.overtakenBy,
     outdated: given.outdated && writeOutdated(given.outdated),
     notCounted: given.notCounted,
     markedSucceeded: given.markedSucceeded,

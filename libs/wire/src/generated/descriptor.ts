@@ -2411,7 +2411,8 @@ const schema: unknown = {
                 "WAIT_REASON_CALL": 161,
                 "WAIT_REASON_MESSAGE": 170,
                 "WAIT_REASON_STEP_BACK_OFF": 171,
-                "WAIT_REASON_VALUE_STORE": 180
+                "WAIT_REASON_VALUE_STORE": 180,
+                "WAIT_REASON_STOPPED_HANDLER": 410
               }
             },
             "JobState": {
@@ -2660,6 +2661,11 @@ const schema: unknown = {
                     "pollDeadlineMs"
                   ]
                 },
+                "_overtakenBy": {
+                  "oneof": [
+                    "overtakenBy"
+                  ]
+                },
                 "_notCounted": {
                   "oneof": [
                     "notCounted"
@@ -2863,6 +2869,13 @@ const schema: unknown = {
                 "cleanUp": {
                   "type": "CleanUp",
                   "id": 170
+                },
+                "overtakenBy": {
+                  "type": "string",
+                  "id": 410,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "outdated": {
                   "type": "Outdated",

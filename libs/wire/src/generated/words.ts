@@ -89,6 +89,7 @@ export const ENUM_NAMES = {
     message: 'WAIT_REASON_MESSAGE',
     stepBackOff: 'WAIT_REASON_STEP_BACK_OFF',
     valueStore: 'WAIT_REASON_VALUE_STORE',
+    stoppedHandler: 'WAIT_REASON_STOPPED_HANDLER',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

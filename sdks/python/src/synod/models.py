@@ -199,7 +199,7 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
@@ -212,7 +212,8 @@ no known end time.
 - `call`: The job's handler waits for the jobs that it has called. Such a wait has no known end time.
 - `message`: The job's handler waits for a message.
 - `stepBackOff`: A durable step of the job's handler has failed, and waits for its next try.
-- `valueStore`: The job's last attempt needed the value store, which was unavailable or full."""
+- `valueStore`: The job's last attempt needed the value store, which was unavailable or full.
+- `stoppedHandler`: The job undoes or replaces a handler that was told to stop, and is still running."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -1146,7 +1147,9 @@ class CancelOptions(TypedDict, total=False):
     """If not 0, the call fails with ABORTED unless the job has this revision."""
     force: bool
     """If true, a job with `clean_up_timeout` doesn't clean up, or stops doing so, and a running attempt
-    gets no grace period. That also applies to child jobs and called jobs. Needs feature level 14."""
+    gets no grace period. That also applies to child jobs and called jobs. Needs feature level 14. From
+    level 17, it also ends the waits of other jobs for this job's stopped handlers, even if this job has
+    finished."""
 
 
 class RetryOptions(TypedDict, total=False):
@@ -1782,6 +1785,10 @@ class Job:
     """Set if the handler of another job has created this job with `call` or `callAll`."""
     clean_up: CleanUp | None = None
     """Set if the job was cancelled or has failed, and its handler was given time to clean up."""
+    overtaken_by: str | None = None
+    """Set if a job that undoes or replaces this one stopped waiting while this job's handler was still
+    running: the id of that job, or `WORKFLOW.STEP` for a step without a job. This job then needs
+    attention, until it is retried."""
     outdated: Outdated | None = None
     """Set for a run of a schedule that has used a day which has changed since."""
     not_counted: str | None = None

@@ -70,7 +70,8 @@ function addCancel(job: UsageCommand, session: CliSession): void {
     .summary('cancel jobs')
     .description(
       'Cancels jobs. A running job gets SIGTERM, then SIGKILL after its grace period. A handler with ' +
-        '--clean-up-timeout may first undo its work. Finished jobs are left unchanged. ' +
+        '--clean-up-timeout may first undo its work. Finished jobs are left unchanged, but --force ends the ' +
+        'waits of other jobs for their stopped handlers. ' +
         'With several ids, each job is tried, and --output json prints a list.',
     )
     .argument('<id...>', 'ids of the jobs')

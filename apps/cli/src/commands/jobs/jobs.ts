@@ -107,7 +107,8 @@ function columns(session: CliSession, jobs: readonly Job[], { outdated, needsAtt
   ];
 }
 
-function attentionCause({ cleanUp }: Job): string {
+function attentionCause({ cleanUp, overtakenBy }: Job): string {
+  if (overtakenBy !== undefined) return `handler overtaken by ${overtakenBy}`;
   if (cleanUp === undefined) return 'unread messages';
   return cleanUp.state === 'running' ? 'clean-up held up' : 'clean-up not finished';
 }

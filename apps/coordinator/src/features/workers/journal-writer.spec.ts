@@ -24,6 +24,30 @@ describe('journal writes on a session', () => {
     ]);
   });
 
+  it('a resent call is answered as waiting while the caller has to wait for the handler of its failed job', async () => {
+    const features = ['journals', 'journalsV2'];
+    const { coordinator, send, applyAll, answers, job } = await running({ features, spec: { cleanUpTimeoutMs: 1 } });
+    const call = { name: 'book', call: { specs: [{ handler: { handler: 'noop' } }] } };
+    const resend = async () => {
+      await send(call);
+      await applyAll();
+      return answers().at(-1)?.entry?.state;
+    };
+    await resend();
+    const jobId = job().journal?.entries[0]?.children?.[0]?.jobId ?? '';
+    const { labels = {}, handlers = [] } = coordinator.state.machine.worker('w1') ?? {};
+    const facts = { incarnation: 1, capacity: 1, runsExec: false, version: '', host: '' };
+    const worker = { ...facts, workerId: 'w2', labels, handlers };
+    const session = { type: 'openAgentSession', worker, held: [] } as const;
+    coordinator.apply(session);
+    coordinator.assign(jobId, 'w2');
+    coordinator.apply({ ...session, stoppedHandlers: [{ jobId, attempt: 1, steps: [] }] });
+    coordinator.state.finish(jobId, 'w2', { outcome: 'timedOut' });
+    expect(await resend()).toBe('JOURNAL_ENTRY_STATE_WAITING');
+    coordinator.apply(session);
+    expect(await resend()).toBe('JOURNAL_ENTRY_STATE_FAILED');
+  });
+
   it.each<[string, WireJournalWriteInput, string]>([
     ['an empty name', { ...STEP, name: '' }, 'name: must have 1 to 128'],
     ['a line break in its name', { ...STEP, name: 'a\n' }, 'no control characters'],

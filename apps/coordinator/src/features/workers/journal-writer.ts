@@ -16,6 +16,7 @@ import type {
   CommandReply,
   JobId,
   JobsView,
+  JournalEntry,
   JournalWrite,
   JournalWriteResult,
   WorkerDescription,
@@ -33,7 +34,7 @@ const MAX_ANSWERS_BYTES = 2 * 1024 * 1024;
 const ANSWER_FRAME_BYTES = 48;
 
 export interface JournalWriterModules {
-  readonly view: Pick<JobsView, 'activeAttempt' | 'featureLevel' | 'queue' | 'values'>;
+  readonly view: Pick<JobsView, 'activeAttempt' | 'awaitedHandler' | 'featureLevel' | 'queue' | 'values'>;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
@@ -135,8 +136,18 @@ export class JournalWriter {
     if (stored === undefined) return answer;
     const readsValues = supportsFeature(workerLabels, 'values');
     const readsAll = readsValues && supportsFeature(workerLabels, 'storedMessages');
-    answer.entry = journalEntryToWire(readsAll ? stored : entryForOlderWorker(stored, readsValues));
+    const shown = this.withoutEarlyFailure(write.jobId, stored);
+    answer.entry = journalEntryToWire(readsAll ? shown : entryForOlderWorker(shown, readsValues));
     return answer;
+  }
+
+  /**
+   * A call may have failed by the time that its write is resent. If the caller has to wait for a stopped handler, the
+   * call is shown as waiting. The worker then suspends the job, which gets the failure in its next attempt.
+   */
+  private withoutEarlyFailure(jobId: JobId, entry: JournalEntry): JournalEntry {
+    const isFailedCall = entry.children !== undefined && entry.state === 'failed' && !entry.cancelled;
+    return isFailedCall && this.modules.view.awaitedHandler(jobId) ? { ...entry, state: 'waiting' } : entry;
   }
 }
 

@@ -47,7 +47,7 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     };
     add('state', state);
     add('queue', spec.queue);
-    if (journal !== undefined && needsAttention(record)) add('attention', '');
+    if ((journal ?? record.overtakenBy) !== undefined && needsAttention(record)) add('attention', '');
     if (part !== undefined) add('partGroup', `${part.parent} ${childGroupOf(part.index)}`);
     const scheduleId = scheduleIdOf({ firing, part });
     if (scheduleId !== undefined) add('schedule', scheduleId);

@@ -2,7 +2,7 @@ import { attemptReportsFromWire, fencingTokenToString, workerDescriptionFromHell
 import { JournalWriter, supportedReports } from '@synod/coordinator';
 import { isSchedulable, PLACEMENT_POLICIES } from '@synod/jobs';
 import type { AttemptRef, JobRecord, JobsView, WorkerRecord } from '@synod/jobs';
-import { proposalFor } from '../cluster/assignments.js';
+import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { received } from '../cluster/rpcs.js';
 import { drawMessage } from '../drawing/draw-message.js';
@@ -66,6 +66,26 @@ export const WORKER_ACTIONS: ActionTypes = {
         ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
         ...(drains && { drainingReason: 'its capacity is set to 0' }),
       });
+    },
+  }),
+
+  /** An attempt times out, and its handler goes on. The worker's other stopped handlers have returned. */
+  ignoreSignal: action({
+    weight: ifAnyJob(mayHaveSuccessor, 4),
+    draw: (situation) => ({ jobId: idOf(someJob(situation, mayHaveSuccessor)) }),
+    async run(cluster, { jobId }) {
+      const ref = refOf(cluster, { jobId });
+      const workerId = cluster.findJob(jobId)?.attempts.at(-1)?.workerId ?? '';
+      if (ref === undefined || !WORKERS.some((id) => id === workerId)) return;
+      const incarnation = cluster.machine.worker(workerId)?.incarnation ?? 1;
+      const worker = workerDescriptionFromHello(received('Hello', { ...capableWorker(workerId), incarnation }));
+      const stoppedHandlers = [{ jobId, attempt: ref.attempt, steps: [] }];
+      const end = { ...SUCCESS, outcome: 'timedOut', exitCode: undefined } as const;
+      const reports = [{ ...ref, startedAtMs: undefined, finishedAtMs: undefined, end }];
+      await Promise.all([
+        cluster.propose({ type: 'openAgentSession', worker, held: [], stoppedHandlers }),
+        cluster.propose({ type: 'reportAttempts', workerId, incarnation, reports }),
+      ]);
     },
   }),
 
@@ -248,4 +268,9 @@ function isReady({ state }: JobRecord): boolean {
 
 function runsHandler({ state, spec, parts }: JobRecord): boolean {
   return (state === 'assigned' || state === 'running') && spec.task.kind === 'handler' && parts === undefined;
+}
+
+function mayHaveSuccessor({ attempts, spec, part, calledBy, firing }: JobRecord): boolean {
+  const isActive = attempts.length > 0 && attempts.at(-1)?.end === undefined;
+  return isActive && (spec.uniqueKey ?? part ?? calledBy ?? firing) !== undefined;
 }

@@ -7,6 +7,7 @@ import { checkCleanUp } from './clean-ups.js';
 import { checkFinishedSteps } from './finished-steps.js';
 import type { JobChange, LogEntry } from './job-changes.js';
 import { checkMessages } from './messages.js';
+import { checkSuccessors } from './successors.js';
 
 /** An entry that both replicas have just applied. */
 export interface CheckedEntry extends LogEntry {
@@ -30,6 +31,7 @@ const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
   checkTwin,
   checkBoundedWork,
   checkHandlerJobs,
+  checkSuccessors,
 ];
 
 export function checkEntry(entry: CheckedEntry): void {

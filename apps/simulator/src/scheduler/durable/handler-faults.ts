@@ -12,12 +12,17 @@ export const HANDLER_FAULTS = {
   handlersLoseAnswer: 'the session of a worker breaks just before the answer to a journal write arrives',
 } as const;
 
-export type HandlerFault = keyof typeof HANDLER_FAULTS;
+/** A further fault, which matters only to handlers that ignore their signals. */
+export const LEAVING_FAULT = {
+  handlersLeave: 'a worker that runs handlers says goodbye, while its process goes on',
+} as const;
+
+export type HandlerFault = keyof typeof HANDLER_FAULTS | keyof typeof LEAVING_FAULT;
 
 const SALT = 0xd07ab1e;
 
 export function isHandlerFault(kind: string): kind is HandlerFault {
-  return kind in HANDLER_FAULTS;
+  return kind in HANDLER_FAULTS || kind in LEAVING_FAULT;
 }
 
 /** Adds workers that run handlers to a plan, and their faults. The rest of the plan stays as it is. */

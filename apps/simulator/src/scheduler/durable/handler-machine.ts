@@ -23,6 +23,7 @@ export interface HandlerMachineModules {
   readonly coordinators: readonly string[];
   readonly observer: DurableObserver;
   readonly programs: readonly Program[];
+  readonly listsStoppedHandlers?: boolean;
   /** Runs a check and fails the run if it throws, without letting a handler catch the error. */
   readonly checked: (check: () => void) => void;
 }
@@ -56,14 +57,25 @@ export class HandlerMachine {
     return this.running?.worker.heldAttempts ?? 0;
   }
 
+  /** The number of attempts and stopped handlers that a fault of this worker would affect. */
+  get load(): number {
+    return this.unsettled + (this.running?.worker.stoppedHandlerCount ?? 0);
+  }
+
   start(): void {
     if (this.running !== undefined) return;
     const { workerId, hasJournals } = this;
-    const { time, random, streams, coordinators, observer, checked } = this.modules;
+    const { time, random, streams, coordinators, observer, checked, listsStoppedHandlers = false } = this.modules;
     const process = new SimulatedProcess(workerId, this.clock, time);
     this.incarnation += 1;
     const worker = new HandlerProcess(
-      { workerId, incarnation: this.incarnation, hasJournals, handlers: this.createHandlers(process) },
+      {
+        workerId,
+        incarnation: this.incarnation,
+        hasJournals,
+        listsStoppedHandlers,
+        handlers: this.createHandlers(process),
+      },
       {
         caller: { machine: workerId, process, streams },
         coordinators,
@@ -77,6 +89,12 @@ export class HandlerMachine {
 
   loseNextAnswer(): void {
     this.running?.worker.loseNextAnswer();
+  }
+
+  /** Stops the worker, but not its process. */
+  leave(): void {
+    this.running?.worker.leave();
+    this.running = undefined;
   }
 
   /** Kills the worker, as SIGKILL does. */

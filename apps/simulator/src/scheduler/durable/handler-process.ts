@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Handler } from '@synod/client';
-import { AttemptRunner } from '@synod/client/runner';
+import { AttemptRunner, StoppedHandlers } from '@synod/client/runner';
 import {
   CoordinatorAddresses,
   FollowedCluster,
@@ -15,6 +16,7 @@ import type {
   WireJournalAnswer,
   WireJournalWriteInput,
   WireSessionResponse,
+  WireStoppedHandler,
   WireWelcome,
 } from '@synod/wire';
 import { ClientCall } from '../calls.js';
@@ -26,6 +28,7 @@ export interface HandlerProcessOptions {
   readonly workerId: string;
   readonly incarnation: number;
   readonly hasJournals: boolean;
+  readonly listsStoppedHandlers: boolean;
   readonly handlers: ReadonlyMap<string, Handler>;
 }
 
@@ -51,6 +54,8 @@ export class HandlerProcess {
   private readonly session: WorkerSession;
   /** When the latest Hello was sent. */
   private helloSentAtMs = 0;
+  private readonly stoppedHandlers = new StoppedHandlers(() => this.advertiseStoppedHandlers());
+  private advertisedHandlers: WireStoppedHandler[] = [];
   private wasWelcomed = false;
   private losesNextAnswer = false;
 
@@ -69,6 +74,7 @@ export class HandlerProcess {
     this.runner = new AttemptRunner(new Map(handlers), {
       clock,
       lease: this.lease,
+      ...(options.listsStoppedHandlers && { stoppedHandlers: this.stoppedHandlers }),
       // Without an output, warnings would go to the simulator's own process.
       logOutput: () => undefined,
       journal: {
@@ -128,14 +134,33 @@ export class HandlerProcess {
     return this.runner.refs().length;
   }
 
+  get stoppedHandlerCount(): number {
+    return this.advertisedHandlers.length;
+  }
+
   start(): void {
-    this.modules.caller.process.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
+    this.modules.caller.process.every(SWEEP_INTERVAL_MS, () => {
+      this.runner.sweep();
+      this.advertiseStoppedHandlers();
+    });
     this.session.start();
+  }
+
+  /** Says goodbye to the cluster. The process goes on, and so do the handlers that ignore their signals. */
+  leave(): void {
+    this.heartbeats.stop();
+    void this.session.goodbye();
+    this.runner.endAll('stopped');
   }
 
   /** Makes the session break in place of the next message with answers, so that the worker resends its writes. */
   loseNextAnswer(): void {
     this.losesNextAnswer = true;
+  }
+
+  private advertiseStoppedHandlers(): void {
+    const isOutdated = !isDeepStrictEqual(this.stoppedHandlers.current(), this.advertisedHandlers);
+    if (isOutdated && this.session.isOpen) this.session.renew();
   }
 
   private openSession(address: string) {
@@ -153,6 +178,7 @@ export class HandlerProcess {
     const { workerId, incarnation, hasJournals, handlers } = this.options;
     this.helloSentAtMs = this.modules.caller.process.clock.monotonicMs();
     this.lease.helloSent(this.helloSentAtMs);
+    this.advertisedHandlers = this.stoppedHandlers.current();
     return {
       workerId,
       incarnation,
@@ -164,6 +190,7 @@ export class HandlerProcess {
       version: 'simulated',
       host: workerId,
       held: this.runner.refs(),
+      stoppedHandlers: this.advertisedHandlers,
     };
   }
 
@@ -174,6 +201,7 @@ export class HandlerProcess {
     this.runner.welcomed();
     this.heartbeats.start(welcome, address);
     for (const ref of welcome.outdated) this.runner.dropOutdated(ref);
+    this.advertiseStoppedHandlers();
   }
 
   private receive({ assignments, cancellations, evictions }: WireSessionResponse): void {

@@ -4,6 +4,7 @@ import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment, WireAttemptReportInput } from '@synod/wire';
 import type { Handler, HandlerContext } from '../handlers/context.js';
 import { AttemptRunner } from './runner.js';
+import { StoppedHandlers } from './stopped-handlers.js';
 
 function assignment(token: number, spec: Partial<WireAssignment['spec']> = {}): WireAssignment {
   const handler = { handler: 'work', payload: Buffer.alloc(0) };
@@ -27,6 +28,7 @@ class Bench {
     string,
     { context: HandlerContext; finish: (result?: unknown) => void; fail: (error?: Error) => void }
   >();
+  readonly stoppedHandlers = new StoppedHandlers();
   readonly runner: AttemptRunner;
   doubts = 0;
 
@@ -39,6 +41,7 @@ class Bench {
     this.runner = new AttemptRunner(new Map([['work', work]]), {
       clock: this.clock,
       lease: this.lease,
+      stoppedHandlers: this.stoppedHandlers,
       report: (fencingToken, report) => {
         this.reports.push(report);
         this.outbox.add(fencingToken, report);
@@ -266,4 +269,25 @@ it.each<[string, string, (bench: Bench) => void]>([
   bench.runner.assign(assignment(1));
   stop(bench);
   expect(bench.running.get('j1')?.context.signal.reason).toMatchObject({ name: 'AbortError', code });
+});
+
+describe('handlers that ignore their signals', () => {
+  it('a handler is listed as soon as its attempt may have been declared lost, whatever kind of job it has', () => {
+    const bench = new Bench();
+    bench.runner.assign(assignment(1, { killGraceMs: 60_000 }));
+    bench.pass(3_000);
+    bench.pass(100);
+    expect(bench.stoppedHandlers.current()).toEqual([{ jobId: 'j1', attempt: 1, steps: [] }]);
+  });
+
+  it('an evicted attempt is reported without its handler once its job is cancelled, and the handler stays listed', () => {
+    const bench = new Bench();
+    bench.runner.assign(assignment(1, { killGraceMs: 100 }));
+    bench.runner.evict({ fencingToken: '1' });
+    bench.pass(100);
+    expect(bench.ends()).toEqual([]);
+    bench.runner.cancel({ fencingToken: '1' });
+    expect(bench.ends()).toEqual(['ATTEMPT_STATE_LOST']);
+    expect(bench.stoppedHandlers.current()).toHaveLength(1);
+  });
 });

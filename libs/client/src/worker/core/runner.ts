@@ -207,8 +207,7 @@ export class AttemptRunner {
     if (stored !== undefined) end = await stored.catch((problem: StoreProblem) => endOfStoreProblem(attempt, problem));
     if (attempt.durableRun === undefined) return this.end(attempt, end);
     // After a misuse or an uncaught error, steps may have been abandoned while they were doing work to be undone.
-    const cleansUpNext = attempt.hasCleanUp && (attempt.misuse !== undefined || attempt.isFollowedByCleanUp);
-    if (cleansUpNext) this.modules.stoppedHandlers?.add(attempt);
+    if (isLastTryCutShort(attempt, end)) this.modules.stoppedHandlers?.add(attempt);
     this.endWithOpenTries(attempt, end);
   }
 
@@ -357,6 +356,9 @@ export class AttemptRunner {
   cancel(ref: WireAttemptRefInput, { force = false } = {}): void {
     const attempt = this.held.get(String(ref.fencingToken));
     if (attempt?.state.stop === undefined) this.askToStop(attempt, 'cancelled', force);
+    // A cancelled job doesn't run again, so the report of its lost attempt need not wait for the handler.
+    else if (attempt.state.kind === 'overdue' && isLoss(attempt.state.stop.cause))
+      this.end(attempt, endOfCause(attempt.state.stop.cause));
     else if (force) attempt.forceStop();
   }
 
@@ -471,7 +473,7 @@ export class AttemptRunner {
     if (cause === 'uncaughtError') return;
     // The cluster doesn't wait for the report of an attempt that it has declared lost, so it must know at once.
     const mayBeLost = cause === 'leaseLapsed' || cause === 'outdated';
-    if (mayBeLost && attempt.hasCleanUp) this.modules.stoppedHandlers?.add(attempt);
+    if (mayBeLost) this.modules.stoppedHandlers?.add(attempt);
     if (!isForced && nowMs - askedAtMs < attempt.killGraceMs) return;
     attempt.markOverdue();
     this.modules.queue?.markOverdue(attempt);
@@ -503,6 +505,14 @@ function callHandler(handler: Handler | undefined, attempt: HeldAttempt): Handle
   }
   const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
   return runInAttempt(attempt, () => handler(context));
+}
+
+/** Whether the attempt was stopped or has misused its steps, and its job gets no further try. */
+function isLastTryCutShort(attempt: HeldAttempt, end: WireAttemptEndInput): boolean {
+  const cause = attempt.state.stop?.cause;
+  if (attempt.misuse !== undefined || cause === 'cancelled') return true;
+  if (cause === undefined || isLoss(cause)) return false;
+  return !attempt.retries.isRetriedAfter(end) && !attempt.durableRun?.openTries.takesFailureOf(attempt);
 }
 
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */

@@ -3,7 +3,7 @@ import type { WireStoppedHandler } from '@synod/wire';
 import type { HeldAttempt } from './attempt.js';
 import { occupiesSlot } from './attempt-state.js';
 
-/** The handlers that are still running after they were told to stop. Retries and clean-ups wait for them (ADR 0097). */
+/** The handlers that are still running after they were told to stop. Their successors wait for them (ADR 0097). */
 export class StoppedHandlers {
   private readonly attempts = new Set<HeldAttempt>();
 

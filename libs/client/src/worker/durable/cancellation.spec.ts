@@ -70,6 +70,20 @@ it('a clean-up waits for a first step that was abandoned after a repeated name',
   expect(done).toEqual(['book', 'undo']);
 });
 
+it('the next job of a unique key waits for a step that was abandoned after a repeated name', async () => {
+  const hotel = new EventEmitter();
+  const client = clientOf(async ({ step }) => {
+    const book = () => step('book', () => once(hotel, 'booked'));
+    await Promise.all([book(), book()]);
+  });
+  const job = program.job(null, { uniqueKey: 'trip', killGraceMs: 0 });
+  await client.wait((await client.submit(job)).jobId);
+  const { jobId } = await client.submit(job);
+  expect(await client.get(jobId)).toMatchObject({ state: 'waiting', waitReason: 'stoppedHandler' });
+  await client.cancel(jobId);
+  hotel.emit('booked');
+});
+
 it('a retry resumes a clean-up that has failed', async () => {
   const undo = jest.fn().mockImplementationOnce(unavailable);
   const { client, jobId } = await cancelled(({ step }) => step('undo', undo));

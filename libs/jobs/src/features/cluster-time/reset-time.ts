@@ -1,3 +1,6 @@
+import { MAX_STOPPED_HANDLER_WAIT_MS } from '../../life-cycle/clean-up-clock.js';
+import { handlersUnder } from '../../life-cycle/successors.js';
+import { shortenWaits } from '../../life-cycle/shorten-waits.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -33,6 +36,8 @@ export function resetTime(state: JobsState, entry: EntryContext, stampMs: number
   rewindTimedPauses(state, abandonedMs);
   rewindUploads(state);
   resumeParents(state, entry);
+  const handlers = handlersUnder(state, [...state.workers.stoppedHandlers.keys()]);
+  shortenWaits(state, entry, handlers, stampMs + MAX_STOPPED_HANDLER_WAIT_MS);
   for (const { workerId, sinceMs } of state.workers.holds()) {
     if (sinceMs > stampMs) state.workers.setHold(workerId, undefined);
   }

@@ -12,7 +12,7 @@ import { reserveForHosts } from '../pods/reserve-for-hosts.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { refusalOfTask, unavailableSecretText } from '../secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
-import { handlersInTheWay } from '../../life-cycle/stopped-handlers.js';
+import { handlersInTheWay, waitForStoppedHandlers } from '../../life-cycle/stopped-handlers.js';
 
 /** Applies each proposed assignment that is still valid, and refuses the others individually. */
 export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
@@ -46,7 +46,8 @@ export function assign(
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
   if (worker.description.launcher !== undefined && reserveForHosts(state, job)) return 'jobChanged';
   if (!workerFits(worker.description, specToPlace(job))) return 'workerUnfit';
-  const inTheWay = state.workers.stoppedHandlers.size > 0 ? handlersInTheWay(state, job.jobId) : undefined;
+  const hasStoppedHandlers = state.workers.stoppedHandlers.size > 0;
+  const inTheWay = hasStoppedHandlers ? handlersInTheWay(state, job.jobId) : undefined;
   if (inTheWay?.awaited || inTheWay?.own.some(({ workerId }) => workerId === worker.workerId)) return 'jobChanged';
   const { capacity } = worker.description;
   const isFull = worker.activeJobs.size + worker.attemptsInPods >= capacity;
@@ -58,6 +59,8 @@ export function assign(
     failJob(state, entry, job, unavailableSecretText(withoutSecret));
     return 'jobChanged';
   }
+  // The job may have become ready before the handler was listed, or by a retry.
+  if (hasStoppedHandlers && waitForStoppedHandlers(state, entry, job)) return 'jobChanged';
   assignJob(state, entry, job, worker, proposed.choice);
   return undefined;
 }

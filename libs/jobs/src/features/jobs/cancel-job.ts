@@ -1,4 +1,5 @@
 import { cancelUnfinished } from '../../life-cycle/cancel.js';
+import { endWaitsFor } from '../../life-cycle/shorten-waits.js';
 import type { CancelJob } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
@@ -23,6 +24,7 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command);
   const alreadyFinal = FINAL_JOB_STATES.has(job.state);
   if (!alreadyFinal) cancelUnfinished(state, entry, job, command.reason, command.force === true);
+  else if (command.force) endWaitsFor(state, entry, job.jobId);
   return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal };
 }
 

@@ -217,6 +217,7 @@ export function changeJob(
   // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
   releaseUniqueKey(state, entry, before);
   releaseUniqueKey(state, entry, job.terms);
+  if (job.waitReason === 'stoppedHandler' && job.terms.queue !== before.queue) endWait(state, entry, job);
   return changed(job);
 }
 

@@ -9,6 +9,7 @@ export function refusalToEndWait({
   part,
   journal,
 }: JobRecord | JobEntry): CommandRefusal | undefined {
+  if (waitReason === 'stoppedHandler') return { code: 'jobAwaitsHandler', jobId };
   const name = journal?.waitsFor;
   if (name !== undefined && waitReason === 'message') return { code: 'jobAwaitsMessage', jobId, name };
   if (waitReason !== 'signal' && waitReason !== 'scheduleRun' && waitReason !== 'call') return undefined;

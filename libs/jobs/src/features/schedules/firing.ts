@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { DayTimes } from '../../model/records/schedules/day-times.js';
-import { RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
+import { RUN_TURNS_LEVEL, SUCCESSORS_WAIT_LEVEL } from '../../model/records/feature-levels.js';
 import { laneOfFiring } from '../../model/records/schedules/run-lanes.js';
 import type { RunLane } from '../../model/records/schedules/run-lanes.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedules/schedule.js';
@@ -66,6 +66,7 @@ export function fire(
   const { origin, nominalMs, outcome, date, dayTimes, inputs, repairSlot } = wanted;
   const maxRunning = storedMaxRunning(schedule, wanted);
   const { scheduleId, principal, source } = schedule;
+  const cancelsOthers = wanted.overlap === 'cancelOther' && state.featureLevel >= SUCCESSORS_WAIT_LEVEL;
   const firing = {
     scheduleId,
     nominalMs,
@@ -74,6 +75,7 @@ export function fire(
     ...(wanted.isForOtherDay && { otherDay: true as const }),
     ...(maxRunning !== undefined && { maxRunning }),
     ...(repairSlot !== undefined && { repairSlot }),
+    ...(cancelsOthers && { cancelsOthers: true as const }),
   };
   const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfFiring(firing) : undefined;
   const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);

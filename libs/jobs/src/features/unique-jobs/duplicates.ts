@@ -97,6 +97,8 @@ function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given:
   const { spec } = shared;
   // A workflow or array is never `ready`, because no worker runs it.
   if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
+  // The new definition has its own deadlines for starting.
+  job.postponedMs = 0;
   // Early signals were given to the earlier definition. Messages were sent to the key, so they stay.
   if (job.journal !== undefined) replaceJournal(state, job, onlyMailbox(job.journal));
   // A job that left its queue with every replacement could lose its key's turn each time.

@@ -22,6 +22,6 @@ export function giveUpKey(state: JobsState, entry: EntryContext, job: JobEntry):
   const { maxDelayMs: _, ...spec } = job.spec;
   const shared = state.specs.share(Object.assign(spec, { onDuplicate: 'allow' as const }));
   redefineJob(state, job, { shared, keepsPlace: job.activeAttempt !== undefined });
-  if (job.state === 'waiting' && waitProperties(job.waitReason).waitsOnlyForKey) endWait(state, entry, job);
+  if (job.waitReason === 'stoppedHandler' || waitProperties(job.waitReason).waitsOnlyForKey) endWait(state, entry, job);
   releaseUniqueKey(state, entry, before);
 }

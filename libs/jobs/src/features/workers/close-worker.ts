@@ -6,6 +6,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { closePod } from '../pods/handlers.js';
 import { loseAbandonedAttempts } from './abandoned-attempts.js';
+import { listStoppedHandlers } from './list-stopped-handlers.js';
 
 /** Takes a worker offline and marks its active attempts as lost. Does nothing if the worker has since restarted. */
 export function closeWorker(state: JobsState, entry: EntryContext, command: CloseWorker): StoredReply {
@@ -19,6 +20,7 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   // but never started go back to their queues.
   const drained = cause === 'left' && worker.scheduled.scheduling === 'draining';
   loseAbandonedAttempts(state, entry, workerId, drained ? 'drained' : cause);
+  listStoppedHandlers(state, entry, worker, [], true);
   const gone = cause === 'left' ? 'left' : 'lost';
   if (gone === 'lost') noteWorkerLost(state, workerId, worker.description.host);
   state.workers.goOffline(worker, gone, state.nextOrder(), state.featureLevel >= FAIR_POOLS_LEVEL);

@@ -44,7 +44,7 @@ export function openAgentSession(
   }
   const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
   state.workers.goOnline(worker, described, origin.nodeId, registeredAtMs);
-  listStoppedHandlers(state, worker, command.stoppedHandlers ?? []);
+  listStoppedHandlers(state, entry, worker, command.stoppedHandlers ?? [], isNew);
   const { workerId, incarnation } = worker;
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {

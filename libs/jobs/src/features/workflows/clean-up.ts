@@ -19,7 +19,8 @@ export const CLEAN_UP_LIMIT_MS = 3_600_000;
  */
 export function runCleanUp(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts } = parent;
-  const limitOf = (job: JobEntry): number => Math.max(parts.stoppedAtMs, job.submittedAtMs) + CLEAN_UP_LIMIT_MS;
+  const limitOf = (job: JobEntry): number =>
+    Math.max(parts.stoppedAtMs, job.submittedAtMs + job.postponedMs) + CLEAN_UP_LIMIT_MS;
   const budget = budgetFromLevel14(state, entry, 'children');
   // An overdue step that exceeds the budget makes the workflow's deadline due again.
   for (const job of limitedSteps(parent)) {

@@ -248,6 +248,7 @@ function createChild(
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
+  if (spec.spec.expiresAtMs !== undefined) job.postponedMs = parent.postponedMs;
   inheritJournal(state, entry, parent, place.index, job);
   budgetFor(state, entry, 'children').spendOn(job);
   parts.states.set(part.index, 'ready');

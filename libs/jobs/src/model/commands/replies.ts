@@ -120,6 +120,8 @@ const commandRefusal = choice('code', {
   }),
   /** The job's handler waits for the jobs of its call `name`. Available since feature level 13. */
   jobAwaitsCall: record({ code: only('jobAwaitsCall'), jobId: text, name: text }),
+  /** The job waits for a stopped handler. Available since feature level 17. */
+  jobAwaitsHandler: record({ code: only('jobAwaitsHandler'), jobId: text }),
   /** `names` has the first of `nameCount` entries, steps or called jobs that the cause refers to. */
   retryRefused: record({
     code: only('retryRefused'),

@@ -357,6 +357,9 @@ export const FULL_CLEAN_UPS_LEVEL = 15;
 /** The feature level from which workers list their stopped handlers, and waiting costs a clean-up none of its time. */
 export const STOPPED_HANDLERS_LEVEL = 16;
 
+/** The feature level from which every job that undoes or replaces a stopped handler waits for that handler. */
+export const SUCCESSORS_WAIT_LEVEL = 17;
+
 /** The feature level from which a finished attempt keeps the last value of its progress. */
 export const PROGRESS_VALUES_LEVEL = 16;
 

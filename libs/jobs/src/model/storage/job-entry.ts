@@ -28,8 +28,20 @@ import type { AwaitedRun } from '../records/schedules/awaited-run.js';
 import { NO_VALUES } from '../records/values/named-values.js';
 import type { ValueRef } from '../records/values/value-ref.js';
 
-const { source, part, parts, signal, snoozedAttempts, polling, journal, calledBy, keptForMs, ...releasedFields } =
-  jobRecord.fields;
+const {
+  source,
+  part,
+  parts,
+  signal,
+  snoozedAttempts,
+  polling,
+  journal,
+  calledBy,
+  keptForMs,
+  postponedMs,
+  overtakenBy,
+  ...releasedFields
+} = jobRecord.fields;
 // The order of these fields is the order on disk.
 const jobRow = record({
   ...releasedFields,
@@ -43,6 +55,8 @@ const jobRow = record({
   journal,
   calledBy,
   keptForMs,
+  postponedMs,
+  overtakenBy,
 });
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
@@ -71,6 +85,9 @@ export class JobEntry implements Summed {
   snoozedAttempts = 0;
   polling: PollProgress | undefined = undefined;
   keptForMs: number | undefined = undefined;
+  postponedMs = 0;
+  /** Change it with `JobTable.setOvertakenBy`. */
+  overtakenBy: JobId | undefined = undefined;
   /** When the job was last retried manually, or 0 if never. */
   retriedAtMs = 0;
   cancelRequested = false;
@@ -168,6 +185,8 @@ export class JobEntry implements Summed {
     job.snoozedAttempts = row.snoozedAttempts ?? 0;
     job.polling = row.polling;
     job.keptForMs = row.keptForMs;
+    job.postponedMs = row.postponedMs ?? 0;
+    job.overtakenBy = row.overtakenBy;
     job.journal = row.journal;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
@@ -311,19 +330,19 @@ export class JobEntry implements Summed {
 
   /**
    * The deadline by which a worker must start the job, or else the job expires. Undefined for a job that has no such
-   * deadline, has already started, or was retried manually.
+   * deadline, has already started, was retried manually, or waits for a stopped handler.
    */
   get expiryMs(): number | undefined {
     const { terms } = this;
     if (terms.expiresAtMs === undefined && terms.scheduleToStartTimeoutMs === undefined) return undefined;
-    if (this.retriedAtMs > 0) return undefined;
+    if (this.retriedAtMs > 0 || this.waitReason === 'stoppedHandler') return undefined;
     for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;
     // The attempt that wrote the journal may no longer be among the kept ones.
     if (this.attempts.length > 0 && hasEntries(this.journal)) return undefined;
     if ((this.journal?.restarts ?? this.journal?.cleanUp) !== undefined) return undefined;
     const deadlineFromMs = this.firing?.deadlineFromMs;
     if (deadlineFromMs !== undefined && this.waitReason === 'overlap') return terms.expiresAtMs;
-    return expiryMs(terms, this.submittedAtMs, deadlineFromMs);
+    return (expiryMs(terms, this.submittedAtMs, deadlineFromMs) as number) + this.postponedMs;
   }
 
   /**
@@ -384,6 +403,8 @@ export class JobEntry implements Summed {
     if (this.journal !== undefined) record.journal = this.journal;
     if (this.calledBy !== undefined) record.calledBy = this.calledBy;
     if (this.keptForMs !== undefined) record.keptForMs = this.keptForMs;
+    if (this.postponedMs > 0) record.postponedMs = this.postponedMs;
+    if (this.overtakenBy !== undefined) record.overtakenBy = this.overtakenBy;
     return record;
   }
 

@@ -503,6 +503,8 @@ const firing = record({
    * cancellation upstream cancels the run. Available since feature level 15.
    */
   repairSlot: added(count, 'repairSlot'),
+  /** Set if the run was started under the overlap policy `cancelOther`. Available since feature level 17. */
+  cancelsOthers: added(only(true), 'cancelsOthers'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;
@@ -610,6 +612,16 @@ export const jobRecord = record({
    * removed once `KeptJobs` no longer has it. Available since feature level 16.
    */
   keptForMs: added(count, 'keptForMs'),
+  /**
+   * How far waits for stopped handlers have put off the job's deadlines for starting. It includes all of a wait that is
+   * not over. Absent means 0. Available since feature level 17.
+   */
+  postponedMs: added(count, 'postponedMs'),
+  /**
+   * The first job that stopped waiting for this job's handler while that handler was still running. A manual retry
+   * removes it. Available since feature level 17.
+   */
+  overtakenBy: added(text, 'overtakenBy'),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

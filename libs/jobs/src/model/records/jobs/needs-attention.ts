@@ -5,6 +5,7 @@ import type { JobRecord } from './job.js';
 export interface AttentionFields extends Pick<JobRecord, 'state'> {
   readonly spec: Pick<JobRecord['spec'], 'uniqueForMs'>;
   readonly waitReason?: JobRecord['waitReason'] | undefined;
+  readonly overtakenBy?: string | undefined;
   readonly journal?:
     | {
         readonly cleanUp?: Pick<CleanUp, 'state'> | undefined;
@@ -14,10 +15,12 @@ export interface AttentionFields extends Pick<JobRecord, 'state'> {
 }
 
 /**
- * Whether a job has left work undone that its state doesn't show: a clean-up is held up or didn't finish, or messages
- * for its unique key went nowhere. The answer depends only on the job's record, so that it can be indexed.
+ * Whether a job has left work undone that its state doesn't show: a clean-up is held up or didn't finish, another
+ * job has overtaken its handler, or messages for its unique key went nowhere. The answer depends only on the job's
+ * record, so that it can be indexed.
  */
 export function needsAttention(job: AttentionFields): boolean {
+  if (job.overtakenBy !== undefined) return true;
   const cleanUp = job.journal?.cleanUp;
   if (cleanUp === undefined) return hasStrandedMessages(job);
   return cleanUp.state === 'running' ? isHeldUp(job) : cleanUp.state !== 'finished';

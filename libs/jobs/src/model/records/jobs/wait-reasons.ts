@@ -14,6 +14,7 @@ export const waitReason = word(
   'message',
   'stepBackOff',
   'valueStore',
+  'stoppedHandler',
 );
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
@@ -45,6 +46,7 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   call: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   message: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   stepBackOff: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
+  stoppedHandler: { endTime: 'always', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   signal: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
 };
 

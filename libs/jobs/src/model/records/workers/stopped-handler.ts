@@ -1,4 +1,4 @@
-import { count, text, texts } from '../../../record-declarations/cells.js';
+import { added, count, only, optional, text, texts } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 
@@ -11,11 +11,49 @@ export const stoppedHandler = record({
 /** A handler that is still running, although its attempt was told to stop (ADR 0097). */
 export type StoppedHandler = ValueOf<typeof stoppedHandler>;
 
+const handlerOrigin = record({
+  /** The array and the workflow above the handler's job or its outermost caller, nearest first. */
+  parents: texts,
+  /** The index of the workflow step that the handler belongs to. */
+  step: optional(count),
+  /** The queue of the outermost job. The next two fields describe that job too. */
+  queue: text,
+  uniqueKey: optional(text),
+  scheduleId: optional(text),
+});
+/** Where a stopped handler's job comes from, which decides what its successors are. */
+export type HandlerOrigin = ValueOf<typeof handlerOrigin>;
+
 export const listedHandler = record({
   ...stoppedHandler.fields,
   workerId: text,
   /** The job's caller, that job's caller, and so on. They are kept here, because the job may leave the state. */
   callers: texts,
+  /** Available since feature level 17, like the fields below. */
+  origin: added(handlerOrigin, 'origin'),
+  /** Until when successors other than clean-ups wait for the handler. */
+  awaitedUntilMs: added(count, 'awaitedUntilMs'),
+  /** Set if the cluster has listed the handler itself, for as long as its attempt is active. See `listOrphanedHandlers`. */
+  isOrphaned: added(only(true), 'isOrphaned'),
 });
 /** A stopped handler, as its worker's record keeps it. */
 export type ListedHandler = ValueOf<typeof listedHandler>;
+
+/** Returns the ids of the handler's job and of all jobs that it works for. The outermost job is the last. */
+export function lineageOf({ jobId, callers, origin }: ListedHandler): string[] {
+  return [jobId, ...callers, ...(origin?.parents ?? [])];
+}
+
+/** Returns the terms of the index of stopped handlers for a unique key and a schedule. None looks like a job id. */
+export function termsOfOrigin(queue: string, uniqueKey: string | undefined, scheduleId: string | undefined): string[] {
+  return [
+    ...(uniqueKey === undefined ? [] : [`key ${queue} ${uniqueKey}`]),
+    ...(scheduleId === undefined ? [] : [`schedule ${scheduleId}`]),
+  ];
+}
+
+/** Returns the terms under which the handler is indexed. */
+export function termsOfHandler(handler: ListedHandler): string[] {
+  const { queue = '', uniqueKey, scheduleId } = handler.origin ?? {};
+  return [...lineageOf(handler), ...termsOfOrigin(queue, uniqueKey, scheduleId)];
+}

@@ -78,6 +78,17 @@ export function earlierSteps(steps: readonly Step[], index: number): ReadonlySet
   return reachable(before, before[index] ?? [], MAX_EARLIER_STEPS);
 }
 
+const laterStepsByGraph = new WeakMap<StepGraph, Map<number, ReadonlySet<number>>>();
+
+/** Returns the indexes of all steps that depend on the step at `index`, directly or indirectly. The result is cached. */
+export function laterSteps(steps: readonly Step[], index: number): ReadonlySet<number> {
+  const graph = graphOf(steps);
+  const known = laterStepsByGraph.get(graph) ?? new Map<number, ReadonlySet<number>>();
+  const later = known.get(index) ?? reachable(graph.behind, graph.behind[index] ?? []);
+  laterStepsByGraph.set(graph, known.set(index, later));
+  return later;
+}
+
 /**
  * Searches the step graph breadth-first. Returns the indexes in `from`, followed by at most `most` other steps that can
  * be reached from them along `edges`.

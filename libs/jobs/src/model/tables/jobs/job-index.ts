@@ -74,7 +74,7 @@ export class JobIndex {
   readonly begun: JobList;
   /** The `wait` steps and suspended jobs that wait for a signal. */
   readonly signalWaits: JobList;
-  /** The jobs for which `needsAttention` holds. Each of them has a journal. */
+  /** The jobs for which `needsAttention` holds. Each of them has a journal, or has been overtaken. */
   readonly attention: JobList;
   /** The child jobs of workflows and arrays, including those that are in no other index. */
   readonly children: JobList;
@@ -108,7 +108,7 @@ export class JobIndex {
   private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
-    if (job.journal !== undefined) this.updateAttention(job);
+    if ((job.journal ?? job.overtakenBy) !== undefined) this.updateAttention(job);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
     const scheduleId = scheduleIdOf(job);
@@ -119,7 +119,7 @@ export class JobIndex {
 
   remove(job: JobEntry): void {
     if (job.part !== undefined) this.children.remove(job.handle);
-    if (job.journal !== undefined) this.attention.remove(job.handle);
+    if ((job.journal ?? job.overtakenBy) !== undefined) this.attention.remove(job.handle);
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
     this.uniqueKeys.remove(job);
@@ -140,7 +140,7 @@ export class JobIndex {
     else this.begun.remove(job.handle);
   }
 
-  /** Must be called after each change of the job's state or journal. */
+  /** Must be called after each change of the job's state, journal or `overtakenBy`. */
   updateAttention(job: JobEntry): void {
     if (needsAttention(job)) this.attention.insert(job.handle);
     else this.attention.remove(job.handle);

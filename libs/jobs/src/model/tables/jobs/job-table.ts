@@ -238,6 +238,7 @@ export class JobTable {
     job.snoozedAttempts = 0;
     job.polling = undefined;
     job.keptForMs = undefined;
+    if (job.overtakenBy !== undefined) this.setOvertakenBy(job, undefined);
     job.lostAttempts = 0;
     job.drainedAttempts = 0;
     job.cancelRequested = false;
@@ -330,6 +331,13 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
+  /** Makes the job wait until the stopped handlers that it follows have returned, or until `untilMs`. */
+  waitForStoppedHandlers(job: JobEntry, untilMs: number): void {
+    if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);
+    if (job.waitReason === 'signal') this.index.signalWaits.remove(job.handle);
+    this.wait(job, 'stoppedHandler', untilMs);
+  }
+
   /** Makes a `wait` step wait for its signal. It times out at `untilMs`, or never if that is 0. */
   waitForSignal(job: JobEntry, untilMs: number): void {
     job.waitReason = 'signal';
@@ -354,13 +362,14 @@ export class JobTable {
     this.touch(run);
   }
 
-  finish(job: JobEntry, state: JobState, timeMs: number, order: number): void {
+  /** Pass `mustStay` to keep even a settled job in this table, until {@link letLeaveIfSettled} is called. */
+  finish(job: JobEntry, state: JobState, timeMs: number, order: number, mustStay = false): void {
     assert(FINAL_JOB_STATES.has(state), 'a job finishes in a final state', () => state);
     if (job.waitReason === 'scheduleRun') this.runWaits.remove(job);
     job.finishedAtMs = timeMs;
     job.finishedOrder = order;
     this.move(job, state);
-    if (this.settledLeave && isSettled(job)) this.leaving.push(job);
+    if (this.settledLeave && !mustStay && isSettled(job)) this.leaving.push(job);
     else this.keepFinished(job);
   }
 
@@ -370,6 +379,21 @@ export class JobTable {
     list?.remove(job);
     job.keptForMs = keptForMs;
     list?.add(job);
+  }
+
+  /** Sets `overtakenBy` of a job in any state. That changes its size, which its list of finished jobs counts. */
+  setOvertakenBy(job: JobEntry, successorId: JobId | undefined): void {
+    const list = this.retentionEnds.has(job) ? this.finishedOf(job) : undefined;
+    list?.remove(job);
+    job.overtakenBy = successorId;
+    this.index.updateAttention(job);
+    this.touch(job);
+    list?.add(job);
+  }
+
+  /** Like {@link letLeave}, but does nothing unless the job has finished and is no longer needed. */
+  letLeaveIfSettled(job: JobEntry): void {
+    if (this.retentionEnds.has(job) && isSettled(job)) this.letLeave(job);
   }
 
   /** Makes a finished job move to the history at the end of the current log entry. */

@@ -8,6 +8,7 @@ import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import type { PodWorker } from '../../records/workers/pod.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
+import { termsOfHandler } from '../../records/workers/stopped-handler.js';
 import type { ListedHandler } from '../../records/workers/stopped-handler.js';
 
 /**
@@ -15,7 +16,7 @@ import type { ListedHandler } from '../../records/workers/stopped-handler.js';
  * and neither `records` nor `revision` covers them.
  */
 export class WorkerTable {
-  /** An index of the online workers' stopped handlers, by the ids of their jobs and of those jobs' callers. */
+  /** An index of the online workers' stopped handlers, by the jobs, unique keys and schedules that they work for. */
   readonly stoppedHandlers = new Map<string, Set<ListedHandler>>();
   private readonly byId = new Map<string, WorkerEntry>();
   /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
@@ -148,10 +149,10 @@ export class WorkerTable {
 
   setStoppedHandlers(worker: WorkerEntry, handlers: readonly ListedHandler[]): void {
     for (const handler of worker.stoppedHandlers) {
-      for (const jobId of [handler.jobId, ...handler.callers]) {
-        const ofJob = this.stoppedHandlers.get(jobId);
-        ofJob?.delete(handler);
-        if (ofJob?.size === 0) this.stoppedHandlers.delete(jobId);
+      for (const term of termsOfHandler(handler)) {
+        const indexed = this.stoppedHandlers.get(term);
+        indexed?.delete(handler);
+        if (indexed?.size === 0) this.stoppedHandlers.delete(term);
       }
     }
     worker.stoppedHandlers = handlers;
@@ -181,7 +182,6 @@ export class WorkerTable {
   goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number, isFair: boolean): void {
     this.removeOffline(worker);
     this.setHold(worker.workerId, undefined);
-    this.setStoppedHandlers(worker, []);
     worker.state = state;
     worker.offlineOrder = order;
     this.addOffline(worker);
@@ -262,8 +262,8 @@ export class WorkerTable {
 
   private indexStoppedHandlers(worker: WorkerEntry): void {
     for (const handler of worker.stoppedHandlers) {
-      for (const jobId of [handler.jobId, ...handler.callers]) {
-        this.stoppedHandlers.set(jobId, (this.stoppedHandlers.get(jobId) ?? new Set<ListedHandler>()).add(handler));
+      for (const term of termsOfHandler(handler)) {
+        this.stoppedHandlers.set(term, (this.stoppedHandlers.get(term) ?? new Set<ListedHandler>()).add(handler));
       }
     }
   }

@@ -54,6 +54,7 @@ export interface Job {
   'notCounted'?: (string) | undefined;
   'markedSucceeded'?: (boolean) | undefined;
   'removed'?: (boolean) | undefined;
+  'overtakenBy'?: (string) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -68,6 +69,7 @@ export interface Job {
   '_attemptsNotKept'?: "attemptsNotKept" | undefined;
   '_pollChecks'?: "pollChecks" | undefined;
   '_pollDeadlineMs'?: "pollDeadlineMs" | undefined;
+  '_overtakenBy'?: "overtakenBy" | undefined;
   '_notCounted'?: "notCounted" | undefined;
   '_markedSucceeded'?: "markedSucceeded" | undefined;
   '_removed'?: "removed" | undefined;
@@ -114,6 +116,7 @@ export interface Job__Output {
   'notCounted'?: (string);
   'markedSucceeded'?: (boolean);
   'removed'?: (boolean);
+  'overtakenBy'?: (string);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -128,6 +131,7 @@ export interface Job__Output {
   '_attemptsNotKept'?: "attemptsNotKept";
   '_pollChecks'?: "pollChecks";
   '_pollDeadlineMs'?: "pollDeadlineMs";
+  '_overtakenBy'?: "overtakenBy";
   '_notCounted'?: "notCounted";
   '_markedSucceeded'?: "markedSucceeded";
   '_removed'?: "removed";

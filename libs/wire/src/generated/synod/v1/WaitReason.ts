@@ -14,6 +14,7 @@ export const WaitReason = {
   WAIT_REASON_MESSAGE: 'WAIT_REASON_MESSAGE',
   WAIT_REASON_STEP_BACK_OFF: 'WAIT_REASON_STEP_BACK_OFF',
   WAIT_REASON_VALUE_STORE: 'WAIT_REASON_VALUE_STORE',
+  WAIT_REASON_STOPPED_HANDLER: 'WAIT_REASON_STOPPED_HANDLER',
 } as const;
 
 export type WaitReason =
@@ -43,5 +44,7 @@ export type WaitReason =
   | 171
   | 'WAIT_REASON_VALUE_STORE'
   | 180
+  | 'WAIT_REASON_STOPPED_HANDLER'
+  | 410
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

@@ -1,0 +1,106 @@
+import { SeededRandom } from '@synod/testkit';
+import type { Injection, World } from '../../common/world.js';
+import { ApiClient } from '../all-features/api-client.js';
+import { LEAVING_FAULT, HANDLER_FAULTS } from '../durable/handler-faults.js';
+import type { HandlerFault } from '../durable/handler-faults.js';
+import type { SchedulerPlan } from '../plan.js';
+import { SchedulerRun } from '../run.js';
+import type { SchedulerModules } from '../run.js';
+import type { CountEvent, Workload } from '../workload.js';
+import { schedulerWorld } from '../world.js';
+import { SUCCESSORS } from './trial.js';
+import { Trials } from './trials.js';
+
+const NAME = 'stopped-handlers';
+const SALT = 0x570bb;
+const POLL_MS = 200;
+/** How long a submission whose answer was lost may still take effect. */
+const FORGOTTEN_MS = 5_000;
+
+const FAULTS = {
+  ...LEAVING_FAULT,
+  handlersCrash: HANDLER_FAULTS.handlersCrash,
+  handlersIsolated: HANDLER_FAULTS.handlersIsolated,
+};
+
+const MUST_REACH = {
+  ...Object.fromEntries(
+    SUCCESSORS.flatMap((successor) => [
+      [`waited ${successor}`, `a successor of the kind ${successor} began after a listed handler had returned`],
+      [`abandoned ${successor}`, `a successor of the kind ${successor} waited for a handler whose worker went away`],
+    ]),
+  ),
+  handlerObeyed: 'a successor followed a handler that had obeyed its signal',
+  'endedBy force': 'force ended a wait',
+  'endedBy workerLeft': 'a worker stopped during a wait',
+  'endedBy workerRestarted': 'a worker was restarted during a wait',
+  'endedBy workerLost': 'a worker was lost during a wait',
+};
+
+/** Handlers that ignore their signals, with every kind of successor, on workers that stop or are lost. */
+export function stoppedHandlersWorld(modules: SchedulerModules = {}): World<SchedulerPlan> {
+  const scheduler = schedulerWorld();
+  return {
+    ...scheduler,
+    name: NAME,
+    faultKinds: [...scheduler.faultKinds, ...Object.keys(FAULTS)],
+    faultDescriptions: { ...scheduler.faultDescriptions, ...FAULTS },
+    mustReach: MUST_REACH,
+    plan: (seed) => {
+      const plan = scheduler.plan(seed);
+      return {
+        ...plan,
+        world: NAME,
+        // The users call the real RPC handlers.
+        hasAllFeatures: true,
+        coordinators: plan.coordinators.slice(0, 3),
+        workers: plan.workers.slice(0, 1),
+        handlerWorkers: ['h1', 'h2'],
+        injections: [...plan.injections, ...workerFaults(plan)].sort((left, right) => left.atMs - right.atMs),
+      };
+    },
+    simulate: (plan) => new SchedulerRun(plan, modules, (event) => workload(plan, event)).execute(),
+  };
+}
+
+function workerFaults({ seed, faultPhaseMs }: SchedulerPlan): Injection[] {
+  const random = new SeededRandom(seed ^ SALT);
+  const fault = (kind: HandlerFault, fraction: number, durationMs: number): Injection => ({
+    kind,
+    atMs: Math.round((fraction + random.between(-0.05, 0.05)) * faultPhaseMs),
+    durationMs,
+    salt: random.nextUint32(),
+  });
+  // The isolation outlasts the time after which the leader declares a worker lost.
+  return [
+    fault('handlersIsolated', 0.25, 13_000),
+    fault('handlersLeave', 0.55, 500),
+    fault('handlersCrash', 0.85, 500),
+  ];
+}
+
+function workload({ seed }: SchedulerPlan, event: CountEvent): Workload {
+  const trials = new Trials(event);
+  const ignore = (): void => undefined;
+  let hasFeatureLevel = false;
+  return {
+    durable: {
+      observer: { answered: ignore, stepStarted: ignore, ended: ignore },
+      programs: [trials],
+      listsStoppedHandlers: true,
+    },
+    learn: (entry) => {
+      hasFeatureLevel ||= entry.envelopes.some(({ body }) => body.type === 'setFeatureLevel');
+      trials.learn(entry);
+    },
+    run: async (clients) => {
+      const { wait, isStopped, untilFinished } = clients;
+      const random = new SeededRandom(seed ^ SALT).fork();
+      const users = { api: new ApiClient({ ...clients, random }, event), random, wait, isStopped, untilFinished };
+      while (!hasFeatureLevel && !isStopped()) await wait(POLL_MS);
+      await trials.use(users);
+      await wait(FORGOTTEN_MS);
+      await trials.finish(users);
+    },
+  };
+}
