@@ -190,6 +190,12 @@ export const WORKFLOWS = [
     title: 'Stored values',
     rows: [
       ["A durable step's result, with a value store", bytes(WIRE, 'VALUE_MAX_BYTES')],
+      [
+        'Small values that are uploaded together, and share an object',
+        count(WIRE, 'VALUE_BATCH_MAX_VALUES'),
+        ' values and ',
+        bytes(WIRE, 'VALUE_BATCH_MAX_BYTES'),
+      ],
       ['Stored results that one workflow step gets', bytes(WIRE, 'EARLIER_RESULTS_MAX_BYTES')],
       [
         'Downloaded values that a worker keeps in memory',

@@ -26,7 +26,7 @@ const SUBMITTER = [
   ...READER,
   ...names(`submitJob submitJobs submitStream cancelJob retryJob signalJob changeJob setSchedule deleteSchedule
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
-  ...names('setWorkdays deleteWorkdays uploadBundle uploadValue'),
+  ...names('setWorkdays deleteWorkdays uploadBundle uploadValue uploadValues'),
   ...names('applyDefinition pruneDefinition checkJobFile'),
   ...names('deleteJob deleteJobs sendMessage'),
 ];
@@ -123,7 +123,16 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     const ofSecrets = names('listSecrets setSecret deleteSecret');
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
       ...only(
-        [...OF_NO_QUEUE, ...filtered, ...ofSecrets, 'listStuckJobs', 'checkJobFile', 'uploadBundle', 'uploadValue'],
+        [
+          ...OF_NO_QUEUE,
+          ...filtered,
+          ...ofSecrets,
+          'listStuckJobs',
+          'checkJobFile',
+          'uploadBundle',
+          'uploadValue',
+          'uploadValues',
+        ],
         'WRONG_QUEUE',
         'WRONG_ROLE',
       ),

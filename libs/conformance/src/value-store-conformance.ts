@@ -43,6 +43,19 @@ export function valueStoreConformance(name: string, open: () => Promise<ValueSto
       },
     );
 
+    test.each([
+      { offset: 0, sizeBytes: 1 },
+      { offset: 1_000, sizeBytes: 300_000 },
+      { offset: MIB - 10, sizeBytes: 20 },
+      { offset: MIB, sizeBytes: 20 },
+    ])('a read of $sizeBytes bytes at $offset yields what an object of 1 MiB has there', async (range) => {
+      const bytes = randomBytes(MIB);
+      await writeBytes(store, 'a/1', bytes);
+      const expected = bytes.subarray(range.offset, range.offset + range.sizeBytes);
+      expect((await buffer(store.read('a/1', range))).equals(expected)).toBe(true);
+      await expect(buffer(store.read('a/2', range))).rejects.toMatchObject({ code: 'missing' });
+    });
+
     test('an object that was never written is missing, whether or not its folder exists', async () => {
       await writeBytes(store, 'a/1', Buffer.from('one'));
       for (const key of ['a/2', 'b/1']) {

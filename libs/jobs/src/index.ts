@@ -231,13 +231,19 @@ export type { CommitBundle } from './model/records/values/bundle.js';
 export type { Output, ValueRef } from './model/records/values/value-ref.js';
 export {
   ENCRYPTED_VALUES_LEVEL,
+  SHARED_OBJECTS_LEVEL,
   VALUE_RETENTION_LEVEL,
   RESULT_COPIES_LEVEL,
   STORED_MESSAGES_LEVEL,
   VALUES_LEVEL,
 } from './model/records/feature-levels.js';
 export { valuesOf, valuesOfJob, valuesOfJournal } from './model/records/values/named-values.js';
-export { MAX_ADOPTED_FOLDERS, parseObjectName, VALUE_UPLOAD_LIFETIME_MS } from './model/records/values/value-store.js';
+export {
+  chargedBytesOf,
+  MAX_ADOPTED_FOLDERS,
+  parseObjectName,
+  VALUE_UPLOAD_LIFETIME_MS,
+} from './model/records/values/value-store.js';
 export type { SetValueStore, StoreTraces } from './model/records/values/value-store.js';
 export type { StoredValue, ValueStoreSettings, ValuesView } from './features/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';

@@ -7,7 +7,7 @@ import { regroup } from './regroup.js';
 import { withTimeLimit } from './time-limit.js';
 import type { TimeLimit } from './time-limit.js';
 import { missing, unavailable } from './value-store.js';
-import type { StoredObject, ValueStore } from './value-store.js';
+import type { ByteRange, StoredObject, ValueStore } from './value-store.js';
 
 const CHUNK_BYTES = 256 * 1024;
 /** A large file is flushed after each such part, so that no single flush takes long. */
@@ -66,13 +66,17 @@ export class DirectoryStore implements ValueStore {
     await this.flushDirectory(this.root);
   }
 
-  async *read(key: string): AsyncGenerator<Uint8Array, void, undefined> {
+  async *read(key: string, range?: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
     const file = await this.unlessCertainlyAbsent(key, (path) => open(path, 'r'));
     if (file === undefined) throw missing(key);
     try {
-      for (;;) {
-        const { buffer, bytesRead } = await this.run(() => file.read(Buffer.allocUnsafe(CHUNK_BYTES)));
+      let position = range?.offset ?? 0;
+      const end = position + (range?.sizeBytes ?? Infinity);
+      while (position < end) {
+        const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
+        const { bytesRead } = await this.run(() => file.read({ buffer, position }));
         if (bytesRead === 0) return;
+        position += bytesRead;
         yield buffer.subarray(0, bytesRead);
       }
     } finally {

@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,
@@ -19,7 +19,7 @@ import { S3ClientSource } from './s3-client.js';
 import { withTimeLimit } from './time-limit.js';
 import type { TimeLimit } from './time-limit.js';
 import { missing, unavailable, ValueStoreError } from './value-store.js';
-import type { StoredObject, ValueStore } from './value-store.js';
+import type { ByteRange, StoredObject, ValueStore } from './value-store.js';
 
 /** The smallest part that S3 allows. A write holds one part in memory. */
 const PART_BYTES = 5 * 1024 * 1024;
@@ -54,8 +54,8 @@ export class S3Store implements ValueStore {
     }
   }
 
-  async *read(key: string): AsyncGenerator<Uint8Array, void, undefined> {
-    const body = await this.open(key);
+  async *read(key: string, range?: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
+    const body = await this.open(key, range);
     if (body === undefined) throw missing(key);
     const chunks = body[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
     try {
@@ -148,10 +148,14 @@ export class S3Store implements ValueStore {
     }
   }
 
-  private async open(key: string): Promise<Readable | undefined> {
-    const command = new GetObjectCommand(this.addressOf(key));
-    const object = await this.ifExists(key, (client, options) => client.send(command, options));
-    return object?.Body as Readable | undefined;
+  private async open(key: string, range: ByteRange | undefined): Promise<Readable | undefined> {
+    const Range = range && `bytes=${range.offset}-${range.offset + range.sizeBytes - 1}`;
+    const command = new GetObjectCommand({ ...this.addressOf(key), Range });
+    return this.ifExists(key, async (client, options) => {
+      // The server refuses a range that begins after the object's end.
+      const object = await client.send(command, options).catch(ignore('InvalidRange'));
+      return object === undefined ? Readable.from([]) : (object.Body as Readable);
+    });
   }
 
   /** Resolves with undefined if the key doesn't exist. Some servers then answer 403, so the listing has to decide. */

@@ -7,6 +7,12 @@ export interface StoredObject {
   readonly uploadId?: string;
 }
 
+/** Some consecutive bytes of an object, at least one. */
+export interface ByteRange {
+  readonly offset: number;
+  readonly sizeBytes: number;
+}
+
 /**
  * Stores objects of any size under keys of the form `FOLDER/NAME`. A key is written only once. Every call rejects with
  * ValueStoreError `unavailable` if the store fails, or doesn't answer in time.
@@ -19,8 +25,11 @@ export interface ValueStore {
    * takes it. If `body` throws, the call rejects with that error. A write that fails may leave an incomplete object.
    */
   write(key: string, body: AsyncIterable<Uint8Array>, sizeBytes: number): Promise<void>;
-  /** Yields the object's bytes. Throws ValueStoreError `missing` only if the store certainly has no such object. */
-  read(key: string): AsyncGenerator<Uint8Array, void, undefined>;
+  /**
+   * Yields the object's bytes, or those that it has in `range`. Throws ValueStoreError `missing` only if the store
+   * certainly has no such object.
+   */
+  read(key: string, range?: ByteRange): AsyncGenerator<Uint8Array, void, undefined>;
   /** A quick check, which a mount's cache may mislead. Only `read` or `list` can show that an object is lost. */
   has(key: string): Promise<boolean>;
   /** Yields the folder's objects, in no particular order. A folder that doesn't exist has none. */

@@ -20,6 +20,10 @@ export const EVENT_JOB_MAX_BYTES = MIB;
 export const VALUE_MAX_BYTES = 64 * MIB;
 /** The most data in one message of a value's upload or download. */
 export const VALUE_CHUNK_MAX_BYTES = MIB;
+/** The most values in one call of UploadValues. They share an object, which stays as long as any of them is needed. */
+export const VALUE_BATCH_MAX_VALUES = 256;
+/** The most data in one call of UploadValues. As JSON, it stays below the 1 MiB that proxies commonly allow. */
+export const VALUE_BATCH_MAX_BYTES = 512 * KIB;
 /** The most that the stored results of earlier steps may take together, because a step gets all of them in memory. */
 export const EARLIER_RESULTS_MAX_BYTES = 256 * MIB;
 /** A step result of this size stays in the journal however full that is, because its reference would be no smaller. */

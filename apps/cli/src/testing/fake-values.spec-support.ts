@@ -30,6 +30,7 @@ export class FakeValues {
         stream.write({ data: download(sha256) });
         stream.end();
       }),
+      uploadValues: unimplemented,
       uploadAttemptValue: unimplemented,
       downloadAttemptValue: unimplemented,
       adoptValueStore: unary(async () => ({ location: 's3://jobs/synod', objects: 12, keepForMs: 3_600_000 })),

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packBundle } from '@synod/bundles';
-import { VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
+import { VALUE_BATCH_MAX_BYTES, VALUE_BATCH_MAX_VALUES, VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireJobSpecInput } from '@synod/wire';
 import type { Keep } from '../../peers/resources.js';
 import { BareWorker } from '../bare-worker.js';
@@ -27,6 +27,11 @@ export const FILE_CALLS = {
   },
 
   UploadValue: ({ send }) => send('64 MiB', { sizeBytes: VALUE_MAX_BYTES }, ...newValueChunks()),
+
+  UploadValues: ({ send }) =>
+    send('256 values of 2 KiB', {
+      values: listOf(VALUE_BATCH_MAX_VALUES, () => randomBytes(VALUE_BATCH_MAX_BYTES / VALUE_BATCH_MAX_VALUES)),
+    }),
 
   async DownloadValue(context) {
     const payloadRef = await uploadValue(context);

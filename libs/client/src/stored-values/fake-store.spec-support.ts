@@ -22,6 +22,10 @@ export class FakeStore {
   readonly values = new Map<string, Buffer>();
   readonly requests: { readonly message: string; readonly request: object }[] = [];
   uploads = 0;
+  /** How many values each call of UploadValues had. */
+  readonly batchSizes: number[] = [];
+  /** If set, UploadValues fails with this error. */
+  batchError: RpcError | undefined;
   /** The responses by method. Any other method gets an empty response. */
   readonly responses: Record<string, object> = {};
   /** Is awaited before an upload is answered, and in the middle of a download. It may throw. */
@@ -77,6 +81,12 @@ export class FakeStore {
         this.uploads += 1;
         this.values.set(refOf(value).sha256, value);
         return refOf(value);
+      }),
+      uploadValues: unary(({ values }) => {
+        if (this.batchError !== undefined) throw this.batchError;
+        this.batchSizes.push(values.length);
+        for (const value of values) this.values.set(refOf(value).sha256, value);
+        return { values: values.map(refOf) };
       }),
       downloadValue: serverStream(async ({ sha256 }, stream) => {
         const value = this.values.get(sha256);

@@ -1,10 +1,10 @@
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../connection/faults.js';
-import { inParallel } from './in-parallel.js';
 import { detachLargePayloads } from './large-payloads.js';
 import { detachAfterRefusal, detachUnsendable, type Specs } from './surplus-payloads.js';
-import { lacksValueStore, uploadPayloads, uploadValue } from './transfers.js';
+import { lacksValueStore, uploadPayloads } from './transfers.js';
+import { uploadSmallValues } from './value-batches.js';
 
 interface SendSpecsOptions extends CallOptions {
   /** If true, the request stores nothing, so its payloads needn't be uploaded. */
@@ -47,7 +47,7 @@ async function uploadSurplus(
   }),
 ): Promise<void> {
   try {
-    await inParallel(payloads, (payload) => uploadValue(calls, payload, options));
+    await uploadSmallValues(calls, payloads, options);
   } catch (error) {
     if (!lacksValueStore(error)) throw error;
     const advice = "Their payloads wouldn't count if the coordinators had a --value-store.";

@@ -55,7 +55,13 @@ import { isNotificationCommand } from '../model/commands/notification-commands.j
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
 import { reviseAdoption, setValueStore } from '../features/values/set-value-store.js';
-import { abortValueUpload, beginValueUpload, commitValue, renewValueUpload } from '../features/values/uploads.js';
+import {
+  abortValueUpload,
+  beginValueUpload,
+  commitValue,
+  commitValues,
+  renewValueUpload,
+} from '../features/values/uploads.js';
 
 /**
  * Checks and applies one command. The caller must already have filtered out resent commands that were applied before.
@@ -193,6 +199,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return abortValueUpload(state, entry, body);
     case 'commitValue':
       return commitValue(state, entry, body, envelope);
+    case 'commitValues':
+      return commitValues(state, entry, body, envelope);
     case 'setBacklogBudget':
       state.backlog.setBudget(body.budgetBytes);
       return { type: 'backlogBudgetSet' };

@@ -121,6 +121,7 @@ describe('the log of all basic commands', () => {
       'claimPod',
       'notePods',
       'commitValue',
+      'commitValues',
       'signalJob',
       'signalHandler',
       'setWorkerHolds',

@@ -41,6 +41,7 @@ async function cluster(faultOf: (call: number) => Fault) {
       .server()
       .addService(services.ValueService, {
         uploadValue: unimplemented,
+        uploadValues: unimplemented,
         downloadValue: unimplemented,
         adoptValueStore: unimplemented,
         uploadAttemptValue: clientStream(async (stream) => {

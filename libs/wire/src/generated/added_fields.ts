@@ -919,6 +919,8 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "UploadValueRequest.sizeBytes",
   "UploadValueResponse.sha256",
   "UploadValueResponse.sizeBytes",
+  "UploadValuesRequest.values",
+  "UploadValuesResponse.values",
   "ValueRef.expired",
   "ValueRef.sha256",
   "ValueRef.sizeBytes",

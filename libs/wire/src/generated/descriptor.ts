@@ -13245,6 +13245,10 @@ const schema: unknown = {
                   "requestStream": true,
                   "responseType": "UploadValueResponse"
                 },
+                "UploadValues": {
+                  "requestType": "UploadValuesRequest",
+                  "responseType": "UploadValuesResponse"
+                },
                 "DownloadValue": {
                   "requestType": "DownloadValueRequest",
                   "responseType": "DownloadValueResponse",
@@ -13287,6 +13291,24 @@ const schema: unknown = {
                 "sizeBytes": {
                   "type": "uint64",
                   "id": 2
+                }
+              }
+            },
+            "UploadValuesRequest": {
+              "fields": {
+                "values": {
+                  "rule": "repeated",
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "UploadValuesResponse": {
+              "fields": {
+                "values": {
+                  "rule": "repeated",
+                  "type": "UploadValueResponse",
+                  "id": 1
                 }
               }
             },

@@ -506,6 +506,8 @@ export type { SignOutResponse as WireSignOutResponseInput, SignOutResponse__Outp
 export type { ValueServiceClient, ValueServiceDefinition } from './synod/v1/ValueService.js';
 export type { UploadValueRequest as WireUploadValueRequestInput, UploadValueRequest__Output as WireUploadValueRequest } from './synod/v1/UploadValueRequest.js';
 export type { UploadValueResponse as WireUploadValueResponseInput, UploadValueResponse__Output as WireUploadValueResponse } from './synod/v1/UploadValueResponse.js';
+export type { UploadValuesRequest as WireUploadValuesRequestInput, UploadValuesRequest__Output as WireUploadValuesRequest } from './synod/v1/UploadValuesRequest.js';
+export type { UploadValuesResponse as WireUploadValuesResponseInput, UploadValuesResponse__Output as WireUploadValuesResponse } from './synod/v1/UploadValuesResponse.js';
 export type { DownloadValueRequest as WireDownloadValueRequestInput, DownloadValueRequest__Output as WireDownloadValueRequest } from './synod/v1/DownloadValueRequest.js';
 export type { DownloadValueResponse as WireDownloadValueResponseInput, DownloadValueResponse__Output as WireDownloadValueResponse } from './synod/v1/DownloadValueResponse.js';
 export type { UploadAttemptValueRequest as WireUploadAttemptValueRequestInput, UploadAttemptValueRequest__Output as WireUploadAttemptValueRequest } from './synod/v1/UploadAttemptValueRequest.js';

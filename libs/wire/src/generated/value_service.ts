@@ -181,6 +181,8 @@ import type { UploadAttemptValueRequest as _synod_v1_UploadAttemptValueRequest, 
 import type { UploadAttemptValueResponse as _synod_v1_UploadAttemptValueResponse, UploadAttemptValueResponse__Output as _synod_v1_UploadAttemptValueResponse__Output } from './synod/v1/UploadAttemptValueResponse.js';
 import type { UploadValueRequest as _synod_v1_UploadValueRequest, UploadValueRequest__Output as _synod_v1_UploadValueRequest__Output } from './synod/v1/UploadValueRequest.js';
 import type { UploadValueResponse as _synod_v1_UploadValueResponse, UploadValueResponse__Output as _synod_v1_UploadValueResponse__Output } from './synod/v1/UploadValueResponse.js';
+import type { UploadValuesRequest as _synod_v1_UploadValuesRequest, UploadValuesRequest__Output as _synod_v1_UploadValuesRequest__Output } from './synod/v1/UploadValuesRequest.js';
+import type { UploadValuesResponse as _synod_v1_UploadValuesResponse, UploadValuesResponse__Output as _synod_v1_UploadValuesResponse__Output } from './synod/v1/UploadValuesResponse.js';
 import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from './synod/v1/ValueRef.js';
 import type { ValueServiceClient as _synod_v1_ValueServiceClient, ValueServiceDefinition as _synod_v1_ValueServiceDefinition } from './synod/v1/ValueService.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
@@ -411,6 +413,8 @@ export interface ProtoGrpcType {
       UploadAttemptValueResponse: MessageTypeDefinition<_synod_v1_UploadAttemptValueResponse, _synod_v1_UploadAttemptValueResponse__Output>
       UploadValueRequest: MessageTypeDefinition<_synod_v1_UploadValueRequest, _synod_v1_UploadValueRequest__Output>
       UploadValueResponse: MessageTypeDefinition<_synod_v1_UploadValueResponse, _synod_v1_UploadValueResponse__Output>
+      UploadValuesRequest: MessageTypeDefinition<_synod_v1_UploadValuesRequest, _synod_v1_UploadValuesRequest__Output>
+      UploadValuesResponse: MessageTypeDefinition<_synod_v1_UploadValuesResponse, _synod_v1_UploadValuesResponse__Output>
       ValueRef: MessageTypeDefinition<_synod_v1_ValueRef, _synod_v1_ValueRef__Output>
       ValueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ValueServiceClient> & { service: _synod_v1_ValueServiceDefinition }
       WaitReason: EnumTypeDefinition

@@ -1,6 +1,7 @@
 """Large payloads and results, against servers that stand in for coordinators."""
 
 import asyncio
+import base64
 import hashlib
 import inspect
 import json
@@ -45,7 +46,10 @@ class Coordinator(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.uploads: list[bytes] = []
         self.upload_barrier = threading.Barrier(1)
+        self.batches: list[list[bytes]] = []
+        self.batch_refusal: tuple[int, str] | None = None
         self.bodies: list[str] = []
+        self.answer_changes: dict[str, Any] = {}
         self.job: dict[str, Any] = FINISHED
         self.value = PAYLOAD
         self.breaks_off = False
@@ -72,12 +76,14 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        if self.path != "/v1/values":
+        if self.path == "/v1/values:batch":
+            self.store_batch(json.loads(body)["values"])
+        elif self.path != "/v1/values":
             self.server.bodies.append(body.decode())
             if self.server.refuses_inline_payloads and b'"payload"' in body:
                 self.answer(TOO_LARGE, 400)
             else:
-                self.answer(ANY_ANSWER)
+                self.answer({**ANY_ANSWER, **self.server.answer_changes})
         elif self.server.refusal:
             self.refuse(*self.server.refusal)
         else:
@@ -86,6 +92,13 @@ class Handler(BaseHTTPRequestHandler):
             self.answer({"sha256": hashlib.sha256(body).hexdigest(), "sizeBytes": str(len(body))})
 
     do_PUT = do_POST
+
+    def store_batch(self, values: list[str]) -> None:
+        if refusal := self.server.batch_refusal or self.server.refusal:
+            self.refuse(*refusal)
+        else:
+            self.server.batches.append([base64.b64decode(value) for value in values])
+            self.answer({})
 
     def refuse(self, status: int, code: str) -> None:
         detail = "Start it with --value-store." if code == "NO_VALUE_STORE" else "Refused."
@@ -276,15 +289,49 @@ def test_every_request_is_sent_again_with_references_if_it_is_refused_for_its_si
     assert [data for server in coordinators for data in server.uploads] == [PAYLOAD[:1000]] * uploads * len(ways)
 
 
-def test_the_small_payloads_of_a_batch_are_uploaded_at_the_same_time(
+def submit_distinct(call: Call, coordinator: Coordinator, count: int, size_bytes: int) -> list[bytes]:
+    """Submits jobs to a coordinator that takes no inline payloads, and returns their payloads."""
+    coordinator.refuses_inline_payloads = True
+    coordinator.answer_changes = {"jobIds": [f"j{number}" for number in range(count)]}
+    payloads = [number.to_bytes(size_bytes, "big") for number in range(count)]
+    call(lambda client: client.submit_many([{"handler": {"handler": "echo", "payload": it}} for it in payloads]))
+    return payloads
+
+
+@pytest.mark.parametrize(
+    ("count", "size_bytes", "batch_sizes", "singles"),
+    [(600, 100, [256, 256, 88], 0), (257, 100, [256], 1), (10, 128 * 1024, [4, 4, 2], 0)],
+)
+def test_the_small_payloads_of_a_refused_submission_are_uploaded_in_batches_and_it_is_sent_again_whole(
+    call: Call, coordinators: list[Coordinator], count: int, size_bytes: int, batch_sizes: list[int], singles: int
+) -> None:
+    coordinator = coordinators[0]
+    payloads = submit_distinct(call, coordinator, count, size_bytes)
+    assert sorted(map(len, coordinator.batches), reverse=True) == batch_sizes
+    assert len(coordinator.uploads) == singles
+    assert sorted([*coordinator.uploads, *(it for batch in coordinator.batches for it in batch)]) == payloads
+    assert {len(json.loads(body)["jobs"]) for body in coordinator.bodies} == {count}
+
+
+@pytest.mark.parametrize("refusal", [(404, "NO_ROUTE"), (409, "FEATURE_LEVEL_TOO_LOW"), (413, "REQUEST_TOO_LARGE")])
+def test_a_cluster_that_takes_no_batch_gets_single_payloads_at_the_same_time(
+    call: Call, coordinators: list[Coordinator], refusal: tuple[int, str]
+) -> None:
+    coordinator = coordinators[0]
+    coordinator.batch_refusal = refusal
+    coordinator.upload_barrier = threading.Barrier(2, timeout=60)
+    payloads = submit_distinct(call, coordinator, 2, 1000)
+    assert sorted(coordinator.uploads) == payloads
+
+
+def test_a_batch_for_which_the_store_has_no_room_fails_the_submission_which_is_not_sent_again(
     call: Call, coordinators: list[Coordinator]
 ) -> None:
     coordinator = coordinators[0]
-    coordinator.refuses_inline_payloads = True
-    coordinator.upload_barrier = threading.Barrier(2, timeout=60)
-    payloads = [b"1" * 1000, b"2" * 1000]
-    call(lambda client: client.submit_many([{"handler": {"handler": "echo", "payload": it}} for it in payloads]))
-    assert sorted(coordinator.uploads) == payloads
+    coordinator.batch_refusal = (409, "VALUE_BUDGET_EXCEEDED")
+    with pytest.raises(synod.ConflictError, match="need the value store"):
+        submit_distinct(call, coordinator, 2, 1000)
+    assert (len(coordinator.bodies), coordinator.uploads) == (1, [])
 
 
 def test_without_a_store_a_refusal_for_size_names_the_option_unless_the_payloads_are_secret(

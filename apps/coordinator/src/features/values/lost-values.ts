@@ -54,12 +54,18 @@ export class LostValues implements LeaderTask {
     return [...this.byHash].flatMap(([sha256, { object }]) => (this.isNamed(sha256, object) ? [object] : []));
   }
 
+  /** One value stands for all that share its object, so that a single lost object doesn't hide the others. */
   noteLost(sha256: string, object: string, loss: Loss): void {
+    if (!this.byHash.has(sha256) && this.knowsLossOf(object)) return;
     if (this.byHash.size < MAX_LOST_VALUES) this.byHash.set(sha256, { object, loss });
   }
 
   noteIntact(sha256: string): void {
     this.byHash.delete(sha256);
+  }
+
+  private knowsLossOf(object: string): boolean {
+    return [...this.byHash.values()].some((lost) => lost.object === object);
   }
 
   private isNamed(sha256: string, object: string): boolean {
@@ -116,7 +122,7 @@ export class LostValues implements LeaderTask {
         if (!stillLeading() || this.byHash.size >= MAX_LOST_VALUES) return listed;
         // A backup names unused values that have since expired in the original cluster.
         const isExpected = isUsed || parseObjectName(object)?.folder === values.store()?.folder;
-        if (isExpected && !this.byHash.has(sha256)) await this.noteIfMissing(store, sha256, object);
+        if (isExpected && !this.knowsLossOf(object)) await this.noteIfMissing(store, sha256, object);
       }
       await setImmediate();
     }

@@ -6,20 +6,20 @@ import { decrypt } from './encryption.js';
 import type { Loss } from './value-errors.js';
 
 /**
- * Reads a value's object, and passes its chunks to `take`. The last chunk is passed only if the hash and the size are
+ * Reads a value from its object, and passes its chunks to `take`. The last chunk is passed only if the hash and the size are
  * right, so that nobody receives the whole of a damaged value. Resolves with what is wrong with the object, if anything.
  */
 export async function readValue(
   store: Pick<ValueStore, 'read'>,
   sha256: string,
-  { object, sizeBytes, encryptionKey }: StoredValue,
+  { object, offset, sizeBytes, encryptionKey }: StoredValue,
   take: (chunk: Uint8Array) => Promise<void> | void,
 ): Promise<Loss | undefined> {
   const hash = createHash('sha256');
   let readBytes = 0;
   let held: Uint8Array | undefined;
   try {
-    const stored = store.read(object);
+    const stored = store.read(object, offset === undefined ? undefined : { offset, sizeBytes });
     for await (const chunk of encryptionKey === undefined ? stored : decrypt(stored, encryptionKey)) {
       readBytes += chunk.length;
       if (readBytes > sizeBytes) return 'damaged';

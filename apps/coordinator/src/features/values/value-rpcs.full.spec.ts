@@ -16,6 +16,7 @@ import { buffer } from 'node:stream/consumers';
 import { Metadata } from '@grpc/grpc-js';
 import { defineHandler, SynodClient, SynodWorker } from '@synod/client';
 import { connect, messagesOf, receiveValue, sendValue, sourceOfBytes } from '@synod/rpc';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { services, VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireAssignment, WireSessionResponse } from '@synod/wire';
 import { eventually, objectsIn, refOf, refusedWith, Site } from './values.spec-support.js';
@@ -189,6 +190,77 @@ describe('an upload', () => {
     await once(call.destroy(), 'error');
     await eventually(() => expect(objectsIn(emptyStore)).toEqual([]));
     await eventually(async () => expect(await usedBytes()).toBe(0));
+  });
+});
+
+describe('a batch of values', () => {
+  const uploadAll = (contents: readonly Buffer[], headers: Headers = {}) =>
+    coordinator.send('POST', '/v1/values:batch', { values: contents.map((it) => it.toString('base64')) }, headers);
+  const newObjects = (earlier: readonly string[]) => objectsIn(store).filter((path) => !earlier.includes(path));
+  const submitNaming = (bytes: Buffer, headers: Headers = {}) =>
+    coordinator.send('POST', '/v1/jobs', { handler: { handler: 'resize', payloadRef: refOf(bytes) } }, headers);
+  const readBack = async (bytes: Buffer) =>
+    coordinator.download(String((await submitNaming(bytes)).json['jobId']), bytes);
+
+  it('takes one encrypted object, from which each value comes back by itself', async () => {
+    const contents = [randomBytes(1), randomBytes(256 * 1024), randomBytes(256 * 1024 - 1)];
+    const earlier = objectsIn(store);
+    const { json } = await uploadAll(contents);
+    expect(json['values']).toEqual(contents.map((it) => ({ ...refOf(it), sizeBytes: String(it.length) })));
+    expect(newObjects(earlier).map((path) => readFileSync(path).includes(contents[1] as Buffer))).toEqual([false]);
+    for (const bytes of contents) expect(refOf((await readBack(bytes)).bytes)).toEqual(refOf(bytes));
+  });
+
+  it('can be named only with the token that has uploaded it', async () => {
+    const bytes = randomBytes(100);
+    const uploader = await coordinator.tokenOf({ name: 'batch-uploader', role: 'submitter' });
+    const stranger = await coordinator.tokenOf({ name: 'batch-stranger', role: 'submitter' });
+    await uploadAll([randomBytes(100), bytes], uploader);
+    expect(await submitNaming(bytes, stranger)).toMatchObject(refusedWith(409, 'VALUE_NOT_UPLOADED'));
+    expect(await submitNaming(bytes, uploader)).toMatchObject({ status: 201 });
+  });
+
+  it.each([
+    ['no value', []],
+    ['an empty value', [1, 0]],
+    ['too many values', Array<number>(257).fill(1)],
+    ['too many bytes', [256 * 1024, 256 * 1024, 1]],
+  ])('with %s is refused', async (_what, sizes) => {
+    expect(await uploadAll(sizes.map((size) => randomBytes(size)))).toMatchObject(refusedWith(400, 'INVALID_REQUEST'));
+  });
+
+  it('whose object was cut short loses only its last values, until the batch is uploaded again', async () => {
+    const contents = [randomBytes(100), randomBytes(100), randomBytes(100)];
+    const statuses = () => Promise.all(contents.map(async (bytes) => (await readBack(bytes)).status));
+    const earlier = objectsIn(store);
+    await uploadAll(contents);
+    truncateSync(newObjects(earlier)[0] ?? '', 150);
+    expect(await statuses()).toEqual([200, 500, 500]);
+    await uploadAll(contents);
+    expect(await statuses()).toEqual([200, 200, 200]);
+  });
+
+  it('carries the payloads of a submission that is too large, whose jobs are created together or not at all', async () => {
+    const client = new SynodClient({ addresses: [coordinator.address] }, { minTryMs: HANG_LIMIT_MS });
+    const payloads = Array.from({ length: 600 }, () => randomBytes(8 * 1024));
+    const jobs = payloads.map((payload) => ({ queue: 'bulk', handler: { handler: 'resize', payload } }));
+    try {
+      await client.queues.set('closed', { maxUnfinished: 1 });
+      const beyondCap = { queue: 'closed', handler: { handler: 'resize' } };
+      const earlier = objectsIn(store);
+      await expect(client.submitMany([...jobs, beyondCap, beyondCap])).rejects.toThrow('closed');
+      expect(await client.bulk.count({ queue: 'bulk' })).toMatchObject({ total: 0 });
+      // Of these payloads, 256 stay inline, and 64 fill a batch.
+      expect(newObjects(earlier)).toHaveLength(Math.ceil((600 - 256) / 64));
+
+      const [jobId = ''] = await client.submitMany(jobs);
+      expect(await client.bulk.count({ queue: 'bulk' })).toMatchObject({ total: 600 });
+      const [payload = Buffer.alloc(0)] = payloads;
+      expect((await coordinator.download(jobId, payload)).bytes).toEqual(payload);
+      await eventually(() => expect(newObjects(earlier)).toHaveLength(Math.ceil((600 - 256) / 64)));
+    } finally {
+      client.close();
+    }
   });
 });
 

@@ -2,7 +2,13 @@ import type { Writable } from 'node:stream';
 import type { ServerReadableStream } from '@grpc/grpc-js';
 import { clientStream, invalidArgument, messagesOf, serverStream, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import { OUTPUTS_MAX_BYTES, VALUE_CHUNK_MAX_BYTES, VALUE_MAX_BYTES } from '@synod/wire';
+import {
+  OUTPUTS_MAX_BYTES,
+  VALUE_BATCH_MAX_BYTES,
+  VALUE_BATCH_MAX_VALUES,
+  VALUE_CHUNK_MAX_BYTES,
+  VALUE_MAX_BYTES,
+} from '@synod/wire';
 import { ADMIN, READ, SUBMIT_MANY, RUN_ATTEMPT } from '../../api/access/permissions.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Adopted } from './adopt-store.js';
@@ -39,6 +45,23 @@ export function valueRpcs(modules: ValueRpcModules) {
       handler: clientStream(async (stream, call) => {
         const { first, chunks } = await openUpload(stream, new Pace(call, modules));
         return upload({ sizeBytes: Number(first.sizeBytes), chunks }, call);
+      }),
+    },
+
+    uploadValues: {
+      permission: SUBMIT_MANY,
+      http: {
+        method: 'POST',
+        path: '/v1/values:batch',
+        tag: VALUES_TAG,
+        summary: 'Upload many small payloads',
+        bodyRequired: true,
+        example: { values: ['Im9uZSI=', 'InR3byI='] },
+        problems: [409],
+      },
+      handler: unary(async ({ values }, call) => {
+        checkBatch(values);
+        return { values: await uploads.receiveMany(values, call) };
       }),
     },
 
@@ -109,6 +132,18 @@ function checkSize(sizeBytes: number, minBytes: number, maxBytes: number): void 
   throw invalidArgument([
     { field: 'size_bytes', description: `must be from ${minBytes} to ${maxBytes}, not ${sizeBytes}` },
   ]);
+}
+
+function checkBatch(values: readonly Uint8Array[]): void {
+  const refusal = (description: string) => invalidArgument([{ field: 'values', description }]);
+  if (values.length < 1 || values.length > VALUE_BATCH_MAX_VALUES) {
+    throw refusal(`must have from 1 to ${VALUE_BATCH_MAX_VALUES} entries, not ${values.length}`);
+  }
+  if (values.some(({ length }) => length === 0)) throw refusal('must not have an empty entry');
+  const sizeBytes = values.reduce((sum, { length }) => sum + length, 0);
+  if (sizeBytes > VALUE_BATCH_MAX_BYTES) {
+    throw refusal(`have ${sizeBytes} bytes together; at most ${VALUE_BATCH_MAX_BYTES} are allowed: send fewer at once`);
+  }
 }
 
 /** Waits for each message to be sent, so that the stream doesn't queue any. */

@@ -1,6 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
-import { ENCRYPTED_VALUES_LEVEL, VALUE_RETENTION_LEVEL, VALUE_UPLOAD_LIFETIME_MS } from '@synod/jobs';
+import { Readable } from 'node:stream';
+import { CommandRefusedError } from '@synod/contracts';
+import {
+  chargedBytesOf,
+  ENCRYPTED_VALUES_LEVEL,
+  SHARED_OBJECTS_LEVEL,
+  VALUE_RETENTION_LEVEL,
+  VALUE_UPLOAD_LIFETIME_MS,
+} from '@synod/jobs';
 import type { Command, ValueRef } from '@synod/jobs';
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -9,8 +17,8 @@ import type { ValueStore } from '@synod/value-store';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
-import { encrypt } from './encryption.js';
-import { readValue } from './read-value.js';
+import { encrypt, encryptBytes } from './encryption.js';
+import { findLosses } from './find-losses.js';
 import type { StoreAccess } from './store-access.js';
 import type { StoreMonitor } from './store-monitor.js';
 import type { Pace, Transfers } from './transfers.js';
@@ -29,11 +37,14 @@ export interface Upload {
   readonly queue?: string;
 }
 
-interface WrittenObject {
-  readonly object: string;
-  /** The hash of the value as the caller has sent it. */
-  readonly sha256: string;
-  readonly encryptionKey: string | undefined;
+/** The object that an upload writes. */
+interface NewObject {
+  readonly store: ValueStore;
+  readonly sizeBytes: number;
+  /** What the object takes from the budget. */
+  readonly reservedBytes: number;
+  /** Whether the upload may be refused when the cluster is overloaded. */
+  readonly sheddable: boolean;
 }
 
 const RENEW_INTERVAL_MS = VALUE_UPLOAD_LIFETIME_MS / 4;
@@ -46,21 +57,76 @@ export class ValueUploads {
 
   /** Resolves once the value is stored, and its uploader may name it. */
   async receive(upload: Upload, call: CallContext): Promise<ValueRef> {
-    const { access, transfers, proposeFor } = this.modules;
-    const { sizeBytes } = upload;
+    const { view, access } = this.modules;
+    const { sizeBytes, queue } = upload;
     const store = await access.storeForUpload(call);
+    const newObject = { store, sizeBytes, reservedBytes: sizeBytes, sheddable: queue === undefined };
+    return this.create(newObject, call, async (object, pace) => {
+      const hash = createHash('sha256');
+      const received = receivedChunks(upload, hash, pace);
+      const encrypted = view.featureLevel >= ENCRYPTED_VALUES_LEVEL ? encrypt(received) : undefined;
+      await this.write(newObject, object, encrypted?.chunks ?? received);
+      const sha256 = hash.digest('hex');
+      const replaces = (await findLosses(store, view.values, [sha256])).get(sha256);
+      const command: Command = {
+        type: 'commitValue',
+        object,
+        sha256,
+        ...(queue !== undefined && { queue }),
+        ...(replaces !== undefined && { replaces }),
+        ...(encrypted !== undefined && { encryptionKey: encrypted.encryptionKey }),
+      };
+      await this.commit(store, command, call);
+      return { sha256, sizeBytes };
+    });
+  }
+
+  /** Like {@link receive}, for a client's small values. They share one object, and so one write and two log entries. */
+  async receiveMany(contents: readonly Uint8Array[], call: CallContext): Promise<ValueRef[]> {
+    const { view, access } = this.modules;
+    const store = await access.storeForUpload(call);
+    const level = view.featureLevel;
+    if (level < SHARED_OBJECTS_LEVEL) {
+      throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: SHARED_OBJECTS_LEVEL, level });
+    }
+    const values = contents.map((content) => ({
+      sha256: createHash('sha256').update(content).digest('hex'),
+      sizeBytes: content.length,
+      ...encryptBytes(content),
+    }));
+    const whole = Buffer.concat(values.map(({ bytes }) => bytes));
+    const newObject = { store, sizeBytes: whole.length, reservedBytes: chargedBytesOf(values), sheddable: true };
+    await this.create(newObject, call, async (object, pace) => {
+      pace.moved(whole.length);
+      await this.write(newObject, object, Readable.from([whole]));
+      const hashes = values.map(({ sha256 }) => sha256);
+      const losses = await findLosses(store, view.values, hashes);
+      const committed = values.map(({ sha256, sizeBytes, encryptionKey }) => {
+        const replaces = losses.get(sha256);
+        return { sha256, sizeBytes, encryptionKey, ...(replaces !== undefined && { replaces }) };
+      });
+      await this.commit(store, { type: 'commitValues', object, values: committed }, call);
+    });
+    return values.map(({ sha256, sizeBytes }) => ({ sha256, sizeBytes }));
+  }
+
+  /** Reserves an object's name and room while `fill` writes and commits it. Frees both if `fill` fails. */
+  private create<Result>(
+    { store, sizeBytes, reservedBytes, sheddable }: NewObject,
+    call: CallContext,
+    fill: (object: string, pace: Pace) => Promise<Result>,
+  ): Promise<Result> {
+    const { access, transfers, proposeFor } = this.modules;
     return transfers.run('upload', sizeBytes, call, async (pace) => {
-      const options = { sheddable: upload.queue === undefined, timeoutMs: leaderWaitMs(call.remainingMs) };
-      const begun = await proposeFor({ type: 'beginValueUpload', sizeBytes }, options, call);
+      const options = { sheddable, timeoutMs: leaderWaitMs(call.remainingMs) };
+      const begun = await proposeFor({ type: 'beginValueUpload', sizeBytes: reservedBytes }, options, call);
       const { object } = expectReply(begun, 'valueUploadBegun');
       await this.refuseIfTaken(store, object);
       const stopRenewing = this.modules.timers.every(RENEW_INTERVAL_MS, () => {
         void this.tryTo({ type: 'renewValueUpload', object });
       });
       try {
-        const written = await this.write(store, object, upload, pace);
-        await this.commit(store, written, upload, call);
-        return { sha256: written.sha256, sizeBytes };
+        return await fill(object, pace);
       } catch (error) {
         void this.abandon(store, object);
         throw access.describe(error);
@@ -83,13 +149,10 @@ export class ValueUploads {
     throw access.unavailable(`a copy of this cluster has written ${object}, so the next upload goes to a new folder`);
   }
 
-  private async write(store: ValueStore, object: string, upload: Upload, pace: Pace): Promise<WrittenObject> {
-    const { view, monitor } = this.modules;
-    const hash = createHash('sha256');
-    const received = receivedChunks(upload, hash, pace);
-    const encrypted = view.featureLevel >= ENCRYPTED_VALUES_LEVEL ? encrypt(received) : undefined;
+  private async write({ store, sizeBytes }: NewObject, object: string, chunks: Upload['chunks']): Promise<void> {
+    const { monitor } = this.modules;
     try {
-      await store.write(object, encrypted?.chunks ?? received, upload.sizeBytes);
+      await store.write(object, chunks, sizeBytes);
     } catch (error) {
       if (error instanceof ValueStoreError) monitor.noteWrite(error.message);
       // No commit will name this object, so its deletion needn't wait for a log entry, for which there may be no room.
@@ -97,28 +160,11 @@ export class ValueUploads {
       throw error;
     }
     monitor.noteWrite(undefined);
-    return { object, sha256: hash.digest('hex'), encryptionKey: encrypted?.encryptionKey };
   }
 
-  private async commit(
-    store: ValueStore,
-    { object, sha256, encryptionKey }: WrittenObject,
-    { queue }: Upload,
-    call: CallContext,
-  ): Promise<void> {
-    const { view, access, proposeFor } = this.modules;
-    // The state keeps an earlier object with this hash, so the caller must not be told "stored" if that one is lost.
-    const earlier = view.values.find(sha256);
-    const isLost = earlier !== undefined && (await readValue(store, sha256, earlier, () => undefined)) !== undefined;
+  private async commit(store: ValueStore, command: Command, call: CallContext): Promise<void> {
+    const { access, proposeFor } = this.modules;
     await access.confirm(store);
-    const command: Command = {
-      type: 'commitValue',
-      object,
-      sha256,
-      ...(queue !== undefined && { queue }),
-      ...(isLost && { replaces: earlier.object }),
-      ...(encryptionKey !== undefined && { encryptionKey }),
-    };
     expectReply(await proposeFor(command, IN_PROGRESS, call), 'valueCommitted');
   }
 

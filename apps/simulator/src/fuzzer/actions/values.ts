@@ -1,4 +1,4 @@
-import { ENCRYPTED_VALUES_LEVEL, parseObjectName } from '@synod/jobs';
+import { chargedBytesOf, ENCRYPTED_VALUES_LEVEL, parseObjectName, SHARED_OBJECTS_LEVEL } from '@synod/jobs';
 import type { SetValueStore, StoreTraces } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, VALUES } from '../world.js';
@@ -42,6 +42,23 @@ export const VALUE_ACTIONS: ActionTypes = {
         ...(queue && { queue }),
         ...(replaces && { replaces }),
         ...(cluster.machine.featureLevel >= ENCRYPTED_VALUES_LEVEL && { encryptionKey }),
+      });
+    },
+  }),
+
+  uploadValues: action({
+    weight: ({ view }) => (view.values.store() !== undefined && view.featureLevel >= SHARED_OBJECTS_LEVEL ? 1 : 0),
+    draw: ({ dice }) => ({ values: [dice.pick(VALUES), ...dice.subset(VALUES)], isRepair: dice.chance(0.3) }),
+    async run(cluster, { values, isRepair }) {
+      const reply = await cluster.propose({ type: 'beginValueUpload', sizeBytes: chargedBytesOf(values) });
+      if (reply.type !== 'valueUploadBegun') return;
+      await cluster.propose({
+        type: 'commitValues',
+        object: reply.object,
+        values: values.map((value) => {
+          const replaces = isRepair ? cluster.machine.values.find(value.sha256)?.object : undefined;
+          return { ...value, ...(replaces && { replaces }), encryptionKey: value.sha256 };
+        }),
       });
     },
   }),

@@ -17,6 +17,7 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   renewValueUpload: 'there is no value store',
   abortValueUpload: 'there is no value store',
   commitValue: 'there is no value store',
+  commitValues: 'there is no value store',
   reviseAdoption: 'there is no value store',
   setSso: 'tokens are verified outside the virtual time, so two runs of a seed would differ',
   startSession: 'there is no provider',

@@ -18,6 +18,14 @@ const BODIES: readonly Command[] = [
   { type: 'reviseAdoption', traces: TRACES },
   { type: 'reviseAdoption' },
   { type: 'abortValueUpload', object: 'f2/7', isTaken: true },
+  {
+    type: 'commitValues',
+    object: 'f2/8',
+    values: [
+      { sha256: 'b2', sizeBytes: 100, encryptionKey: 'd4' },
+      { sha256: 'c3', sizeBytes: 200, replaces: 'f1/3', encryptionKey: 'e5' },
+    ],
+  },
 ];
 
 // Sample commands for the value store. Tests compare their encoding with the bytes recorded in testdata/commands.txt.

@@ -127,6 +127,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'renewValueUpload':
     case 'abortValueUpload':
     case 'commitValue':
+    case 'commitValues':
     case 'reviseAdoption':
     case 'renewSession':
     case 'addPods':

@@ -4,11 +4,12 @@ import { objectName } from '../../model/records/values/value-store.js';
 import type { ObjectPlace, ValueUpload } from '../../model/records/values/value-store.js';
 
 /**
- * Tells the leader to delete an object that the state no longer names. An object in an adopted folder is left to the
+ * Tells the leader to delete an object, unless a value still lies in it. An object in an adopted folder is left to the
  * leader's sweep, which first checks that no other cluster uses the store.
  */
 export function dropObject(state: JobsState, entry: EntryContext, place: ObjectPlace): void {
-  if (place.folder === state.valueStore.record?.folder) (entry.droppedObjects ??= []).push(objectName(place));
+  if (place.folder !== state.valueStore.record?.folder || state.values.hasObject(place)) return;
+  (entry.droppedObjects ??= []).push(objectName(place));
 }
 
 export function dropUpload(state: JobsState, entry: EntryContext, upload: ValueUpload): void {

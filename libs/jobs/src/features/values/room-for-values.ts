@@ -12,13 +12,20 @@ export function refuseWithoutRoom(
   sizeBytes: number,
   budgetBytes: number,
 ): CommandRefusal | undefined {
-  const { values, valueUploads, runValues } = state;
+  const { values, valueUploads } = state;
   const usedBytes = values.usedBytes + valueUploads.reservedBytes;
   if (usedBytes + chargedValueBytes(sizeBytes) > budgetBytes) {
     return { code: 'valueBudgetExceeded', sizeBytes, usedBytes, unusedBytes: values.unusedBytes, budgetBytes };
   }
-  const charge = valuesCharge(values.size + valueUploads.size + 1, runValues.hashCount);
-  const full = state.backlog.memoryLimits.find(({ totalBytes }) => charge > totalBytes * MEMORY_SHARE);
-  if (full !== undefined) return { code: 'valuesFull', memberId: full.memberId, count: values.size };
+  const refusal = refuseWithoutMemory(state, valueUploads.size + 1);
+  if (refusal !== undefined) return refusal;
   return valueUploads.size >= MAX_VALUE_UPLOADS ? { code: 'valueUploadsFull', limit: MAX_VALUE_UPLOADS } : undefined;
+}
+
+/** Returns a refusal if some voter has no memory for the records of `count` more values. */
+export function refuseWithoutMemory(state: JobsState, count: number): CommandRefusal | undefined {
+  const { values, runValues } = state;
+  const charge = valuesCharge(values.size + count, runValues.hashCount);
+  const full = state.backlog.memoryLimits.find(({ totalBytes }) => charge > totalBytes * MEMORY_SHARE);
+  return full && { code: 'valuesFull', memberId: full.memberId, count: values.size };
 }

@@ -32,8 +32,10 @@ export interface AdoptedRetention {
 export interface StoredValue {
   /** The name of the value's object in the store. */
   readonly object: string;
+  /** Where the value starts, if its object holds other values too. */
+  readonly offset?: number;
   readonly sizeBytes: number;
-  /** The key with which the object is encrypted, if it is. It must never be shown or logged. */
+  /** The key with which the value is encrypted, if it is. It must never be shown or logged. */
   readonly encryptionKey: string | undefined;
 }
 
@@ -83,7 +85,9 @@ export function valuesView(current: () => JobsState): ValuesView {
     },
     find(sha256) {
       const object = current().values.find(sha256);
-      return object && { object: objectName(object), sizeBytes: object.sizeBytes, encryptionKey: object.encryptionKey };
+      if (object === undefined) return undefined;
+      const { sizeBytes, encryptionKey, shared } = object;
+      return { object: objectName(object), sizeBytes, encryptionKey, ...(shared && { offset: shared.offset }) };
     },
     isUploadedBy: (value, uploader) => isUploadedBy(current(), value, uploader),
     isGarbage: (object) => isGarbage(current(), object),

@@ -378,6 +378,9 @@ export const VALUE_RETENTION_LEVEL = 15;
 /** The feature level from which new values are encrypted, because every coordinator can decrypt them. */
 export const ENCRYPTED_VALUES_LEVEL = 16;
 
+/** The feature level from which small values that are uploaded together share one object. */
+export const SHARED_OBJECTS_LEVEL = 17;
+
 /** The feature level from which unread messages don't restart a job, and retried consumers share their unique key. */
 export const FINAL_RETURNS_LEVEL = 15;
 

@@ -15,6 +15,10 @@ it.each<[string, Command]>([
     { type: 'sendMessage', jobId: '', job, topic: 'add', data: `"${SECRET}"`, idempotencyKey: '' },
   ],
   ['the key of a stored value', { type: 'commitValue', object: 'a/1', sha256: 'b2', encryptionKey: SECRET }],
+  [
+    'the keys of values that share an object',
+    { type: 'commitValues', object: 'a/1', values: [{ sha256: 'b2', sizeBytes: 1, encryptionKey: SECRET }] },
+  ],
   ['the payload of a restart', { type: 'reportAttempts', ...worker, reports: [report] }],
   ['the fingerprints of a call', { type: 'writeJournal', ...worker, writes: [{ ...ref, entry: call }] }],
 ])('an inspected command hides %s', (_what, command) => {

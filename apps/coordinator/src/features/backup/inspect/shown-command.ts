@@ -53,6 +53,8 @@ export function commandWithoutSecrets(command: Command): Command {
       return command.encrypted ? { ...command, encrypted: { ...command.encrypted, ciphertext: SECRET_MASK } } : command;
     case 'commitValue':
       return command.encryptionKey === undefined ? command : { ...command, encryptionKey: SECRET_MASK };
+    case 'commitValues':
+      return { ...command, values: command.values.map((value) => ({ ...value, encryptionKey: SECRET_MASK })) };
     case 'createToken':
       return { ...command, token: { ...command.token, hash: SECRET_MASK } };
     case 'stageBundle':

@@ -130,6 +130,18 @@ export const commitValueCommand = record({
  */
 export type CommitValue = ValueOf<typeof commitValueCommand>;
 
+export const commitValuesCommand = record({
+  type: only('commitValues'),
+  object: text,
+  /** The values in the order in which they lie in the object, without gaps. See {@link commitValueCommand} for the fields. */
+  values: list(record({ sha256: text, sizeBytes: count, replaces: optional(text), encryptionKey: text })),
+});
+/**
+ * Like {@link CommitValue}, for an object that holds several values of one client. The upload must have reserved
+ * {@link chargedBytesOf} the values. The object, and that charge, stay until its last value is dropped.
+ */
+export type CommitValues = ValueOf<typeof commitValuesCommand>;
+
 /** The uploader of a value: the queue of an attempt, or the token of a client, which is undefined without one. */
 export type Uploader = { readonly queue: string } | { readonly tokenId: string | undefined };
 
@@ -152,4 +164,9 @@ export function parseObjectName(name: string): ObjectPlace | undefined {
 /** The bytes that a value of this size takes from the budget. */
 export function chargedValueBytes(sizeBytes: number): number {
   return Math.max(sizeBytes, MIN_CHARGED_VALUE_BYTES);
+}
+
+/** The bytes that these values take from the budget together, whether or not they share an object. */
+export function chargedBytesOf(values: readonly { readonly sizeBytes: number }[]): number {
+  return values.reduce((sum, { sizeBytes }) => sum + chargedValueBytes(sizeBytes), 0);
 }

@@ -24,8 +24,9 @@ export class ValueCensus {
   noteListed(object: string): void {
     const place = parseObjectName(object);
     if (place === undefined) return;
-    const handle = this.columns.findObject(place.objectId);
-    if (handle !== undefined && this.columns.objectOf(handle)?.folder === place.folder) this.listed.set(handle, 1);
+    for (const handle of this.columns.valuesIn(place.objectId)) {
+      if (this.columns.objectOf(handle)?.folder === place.folder) this.listed.set(handle, 1);
+    }
   }
 
   /** Yields the values whose objects were not listed, in slices between which the caller can pause. */

@@ -24,6 +24,8 @@ const valueObject = record({
   grace: word(...GRACES),
   /** The encryption key, as 64 hexadecimal digits. Objects from before feature level 16 have none. */
   encryptionKey: added(text, 'encryptionKey'),
+  /** Set if the object holds several values: where this value starts, and what the whole object takes from the budget. */
+  shared: added(record({ offset: count, chargedBytes: count }), 'shared'),
 });
 /** The object that holds a value in the store. */
 export type ValueObject = ValueOf<typeof valueObject>;
@@ -56,6 +58,9 @@ export class ValueColumns {
   private readonly grace = new Column(Int32Array);
   private readonly isEncrypted = new Column(Int32Array);
   private readonly keyWords = Array.from({ length: WORDS_PER_HASH }, () => new Column(Int32Array));
+  private readonly offset = new Column(Int32Array);
+  /** Is 0 for a value that has an object of its own. */
+  private readonly sharedChargedBytes = new Column(Int32Array);
   private readonly byHash = new HandleIndex((handle) => bucketHash(this.wordsOf(handle)));
   private readonly byObjectId = new HandleIndex((handle) => this.objectId.get(handle) | 0);
 
@@ -73,12 +78,18 @@ export class ValueColumns {
     return undefined;
   }
 
-  findObject(objectId: number): number | undefined {
+  /** Yields the handles of the values in an object, in no particular order. */
+  *valuesIn(objectId: number): Generator<number, undefined> {
     const { byObjectId } = this;
     for (let handle = byObjectId.first(objectId | 0); handle !== NO_HANDLE; handle = byObjectId.next(handle)) {
-      if (this.objectId.get(handle) === objectId) return handle;
+      if (this.objectId.get(handle) === objectId) yield handle;
     }
-    return undefined;
+  }
+
+  /** Whether no other value lies in this value's object. */
+  isAloneInObject(handle: number): boolean {
+    for (const other of this.valuesIn(this.objectId.get(handle))) if (other !== handle) return false;
+    return true;
   }
 
   /** Adds a value that has no uses and no object, and returns its handle. */
@@ -107,6 +118,7 @@ export class ValueColumns {
   objectOf(handle: number): ValueObject | undefined {
     const objectId = this.objectId.get(handle);
     if (objectId === 0) return undefined;
+    const chargedBytes = this.sharedChargedBytes.get(handle);
     return {
       folder: this.folders.get(this.folder.get(handle)),
       objectId,
@@ -117,6 +129,7 @@ export class ValueColumns {
       ...(this.isEncrypted.get(handle) === 1 && {
         encryptionKey: hashOfWords(this.keyWords.map((column) => column.get(handle))),
       }),
+      ...(chargedBytes > 0 && { shared: { offset: this.offset.get(handle), chargedBytes } }),
     };
   }
 
@@ -135,6 +148,8 @@ export class ValueColumns {
     this.uploaders.set(handle, this.uploaderLists.acquire(object.uploaders));
     this.usedAtMs.set(handle, object.usedAtMs);
     this.grace.set(handle, GRACES.indexOf(object.grace));
+    this.offset.set(handle, object.shared?.offset ?? 0);
+    this.sharedChargedBytes.set(handle, object.shared?.chargedBytes ?? 0);
     this.isEncrypted.set(handle, Number(object.encryptionKey !== undefined));
     if (object.encryptionKey === undefined) return;
     const words = wordsOfHash(object.encryptionKey);
@@ -145,10 +160,13 @@ export class ValueColumns {
     return this.usedAtMs.get(handle);
   }
 
-  /** Orders values by their last use. The object id makes that order total. */
+  /** Orders values by their last use. The object id and the offset make that order total. */
   wasUsedBefore(left: number, right: number): boolean {
-    const difference = this.usedAtMs.get(left) - this.usedAtMs.get(right);
-    return difference === 0 ? this.objectId.get(left) < this.objectId.get(right) : difference < 0;
+    const difference =
+      this.usedAtMs.get(left) - this.usedAtMs.get(right) ||
+      this.objectId.get(left) - this.objectId.get(right) ||
+      this.offset.get(left) - this.offset.get(right);
+    return difference < 0;
   }
 
   private wordsOf(handle: number): number[] {

@@ -34,7 +34,7 @@ export const VALUE_BLOCK_ROWS: RowKind<Block<ValueBlockRow>, ValueBlockRow> = {
 export class ValueTable {
   /** The number of values that have an object. */
   size = 0;
-  /** The bytes that these values take from the budget. */
+  /** The bytes that these values take from the budget. A shared object counts in full while any value lies in it. */
   usedBytes = 0;
   /** The part of `usedBytes` that belongs to values without uses. */
   unusedBytes = 0;
@@ -58,7 +58,7 @@ export class ValueTable {
   }
 
   hasObject({ folder, objectId }: ObjectPlace): boolean {
-    const handle = this.columns.findObject(objectId);
+    const [handle] = this.columns.valuesIn(objectId);
     return handle !== undefined && this.columns.objectOf(handle)?.folder === folder;
   }
 
@@ -161,7 +161,8 @@ export class ValueTable {
     if (object === undefined) return;
     const bytes = sign * chargedValueBytes(object.sizeBytes);
     this.size += sign;
-    this.usedBytes += bytes;
+    if (object.shared === undefined) this.usedBytes += bytes;
+    else if (this.columns.isAloneInObject(handle)) this.usedBytes += sign * object.shared.chargedBytes;
     if (this.columns.usesOf(handle) > 0) return;
     this.unusedBytes += bytes;
     const heap = object.grace === 'none' ? this.unused : this.unusedWithGrace;

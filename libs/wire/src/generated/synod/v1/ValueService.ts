@@ -12,6 +12,8 @@ import type { UploadAttemptValueRequest as _synod_v1_UploadAttemptValueRequest, 
 import type { UploadAttemptValueResponse as _synod_v1_UploadAttemptValueResponse, UploadAttemptValueResponse__Output as _synod_v1_UploadAttemptValueResponse__Output } from '../../synod/v1/UploadAttemptValueResponse.js';
 import type { UploadValueRequest as _synod_v1_UploadValueRequest, UploadValueRequest__Output as _synod_v1_UploadValueRequest__Output } from '../../synod/v1/UploadValueRequest.js';
 import type { UploadValueResponse as _synod_v1_UploadValueResponse, UploadValueResponse__Output as _synod_v1_UploadValueResponse__Output } from '../../synod/v1/UploadValueResponse.js';
+import type { UploadValuesRequest as _synod_v1_UploadValuesRequest, UploadValuesRequest__Output as _synod_v1_UploadValuesRequest__Output } from '../../synod/v1/UploadValuesRequest.js';
+import type { UploadValuesResponse as _synod_v1_UploadValuesResponse, UploadValuesResponse__Output as _synod_v1_UploadValuesResponse__Output } from '../../synod/v1/UploadValuesResponse.js';
 
 export interface ValueServiceClient extends grpc.Client {
   AdoptValueStore(argument: _synod_v1_AdoptValueStoreRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_AdoptValueStoreResponse__Output>): grpc.ClientUnaryCall;
@@ -51,6 +53,15 @@ export interface ValueServiceClient extends grpc.Client {
   uploadValue(options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_UploadValueResponse__Output>): grpc.ClientWritableStream<_synod_v1_UploadValueRequest>;
   uploadValue(callback: grpc.requestCallback<_synod_v1_UploadValueResponse__Output>): grpc.ClientWritableStream<_synod_v1_UploadValueRequest>;
   
+  UploadValues(argument: _synod_v1_UploadValuesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  UploadValues(argument: _synod_v1_UploadValuesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  UploadValues(argument: _synod_v1_UploadValuesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  UploadValues(argument: _synod_v1_UploadValuesRequest, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  uploadValues(argument: _synod_v1_UploadValuesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  uploadValues(argument: _synod_v1_UploadValuesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  uploadValues(argument: _synod_v1_UploadValuesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  uploadValues(argument: _synod_v1_UploadValuesRequest, callback: grpc.requestCallback<_synod_v1_UploadValuesResponse__Output>): grpc.ClientUnaryCall;
+  
 }
 
 export interface ValueServiceHandlers extends grpc.UntypedServiceImplementation {
@@ -64,6 +75,8 @@ export interface ValueServiceHandlers extends grpc.UntypedServiceImplementation 
   
   UploadValue: grpc.handleClientStreamingCall<_synod_v1_UploadValueRequest__Output, _synod_v1_UploadValueResponse>;
   
+  UploadValues: grpc.handleUnaryCall<_synod_v1_UploadValuesRequest__Output, _synod_v1_UploadValuesResponse>;
+  
 }
 
 export interface ValueServiceDefinition extends grpc.ServiceDefinition {
@@ -72,4 +85,5 @@ export interface ValueServiceDefinition extends grpc.ServiceDefinition {
   DownloadValue: MethodDefinition<_synod_v1_DownloadValueRequest, _synod_v1_DownloadValueResponse, _synod_v1_DownloadValueRequest__Output, _synod_v1_DownloadValueResponse__Output>
   UploadAttemptValue: MethodDefinition<_synod_v1_UploadAttemptValueRequest, _synod_v1_UploadAttemptValueResponse, _synod_v1_UploadAttemptValueRequest__Output, _synod_v1_UploadAttemptValueResponse__Output>
   UploadValue: MethodDefinition<_synod_v1_UploadValueRequest, _synod_v1_UploadValueResponse, _synod_v1_UploadValueRequest__Output, _synod_v1_UploadValueResponse__Output>
+  UploadValues: MethodDefinition<_synod_v1_UploadValuesRequest, _synod_v1_UploadValuesResponse, _synod_v1_UploadValuesRequest__Output, _synod_v1_UploadValuesResponse__Output>
 }

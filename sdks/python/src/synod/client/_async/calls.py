@@ -20,11 +20,23 @@ from synod.client._problems import explain_failed_upload, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
 from synod.client._surplus_payloads import detach_surplus, is_size_refusal
-from synod.errors import ClientClosedError, DataLossError, InvalidArgumentError, SynodError, UnavailableError
+from synod.client._value_batches import batch_upload, batches_of
+from synod.errors import (
+    ClientClosedError,
+    DataLossError,
+    InvalidArgumentError,
+    NotFoundError,
+    SynodError,
+    UnavailableError,
+)
 from synod.models import NotKept, ValueRef
 
 _PARALLEL_SMALL_UPLOADS = 16
 """Half of what a coordinator serves for one caller at a time."""
+
+_PARALLEL_BATCHES = 4
+
+_NO_STORE_REASONS = ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW")
 
 
 class AsyncCalls:
@@ -157,7 +169,6 @@ class AsyncCalls:
             raise ClientClosedError("this client is closed: create a new one")
 
     async def _upload_payloads(self, payloads: list[bytes], refs: PayloadRefs, refusal: SynodError | None) -> None:
-        """A batch may have thousands of small payloads. Each waits for two log entries, which uploads can share."""
         upload = partial(self._upload_payload, refs=refs, refusal=refusal)
         small = []
         for payload in payloads:
@@ -165,7 +176,25 @@ class AsyncCalls:
                 await upload(payload)
             else:
                 small.append(payload)
-        await run_in_parallel(upload, small, _PARALLEL_SMALL_UPLOADS)
+        left_over: list[bytes] = []
+
+        async def upload_batch(batch: list[bytes]) -> None:
+            if len(batch) == 1 or not await self._upload_batch(batch):
+                left_over.extend(batch)
+
+        await run_in_parallel(upload_batch, batches_of(small), _PARALLEL_BATCHES)
+        await run_in_parallel(upload, left_over, _PARALLEL_SMALL_UPLOADS)
+
+    async def _upload_batch(self, payloads: list[bytes]) -> bool:
+        """Return False if the cluster takes no batches, or a proxy none of this size. Single uploads then decide."""
+        try:
+            await self.send(batch_upload(payloads))
+        except SynodError as error:
+            if isinstance(error, NotFoundError) or is_size_refusal(error) or error.reason in _NO_STORE_REASONS:
+                return False
+            error.args = (f"the payloads of these jobs need the value store: {error}",)
+            raise
+        return True
 
     async def _upload_payload(self, payload: bytes, refs: PayloadRefs, refusal: SynodError | None) -> None:
         """`refusal` is the cluster's answer to the request while this payload was inline."""
@@ -173,7 +202,7 @@ class AsyncCalls:
             await self.upload_value(payload, refs.hashes[payload])
         except SynodError as error:
             message = f"a payload of {len(payload)} bytes needs the value store: {error}"
-            if error.reason not in ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW"):
+            if error.reason not in _NO_STORE_REASONS:
                 error.args = (message,)
                 raise
             # For such a cluster, the payload or its request is simply too large.
