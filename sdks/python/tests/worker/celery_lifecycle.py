@@ -75,6 +75,11 @@ def describe() -> dict[str, object]:
     return {"pid": os.getpid(), "parent": os.getppid(), "index": current_process().index, "state": state}
 
 
+@app.task(name="node_name", bind=True)
+def node_name(task: Any) -> str:
+    return task.request.hostname
+
+
 @app.task(name="leave_traces")
 def leave_traces() -> None:
     os.environ["TENANT"] = "ann"

@@ -3,6 +3,7 @@
 import os
 import shutil
 import signal
+import socket
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, closing
 from datetime import timedelta
@@ -84,6 +85,22 @@ def test_the_main_process_runs_bootsteps_and_is_the_only_one_beside_the_pool(pro
     project.await_note("MainProcess timer")
 
 
+def test_tasks_and_remote_commands_see_the_same_name_for_each_worker_of_a_host(project: Project, start: Start) -> None:
+    projects = [project, start(), start("-n", "mail@%h", "--no-preload")]
+    names = [it.call("node_name") for it in projects]
+    assert len(set(names)) == 3
+    assert names[2] == f"mail@{socket.gethostname()}"
+    for name, it in zip(names, projects, strict=True):
+        assert it.app.control.inspect([name]).active_queues() == {name: [{"name": it.directory.name}]}
+
+
+def test_a_worker_warns_if_its_hostname_is_taken(
+    project: Project, start: Start, capfd: pytest.CaptureFixture[str]
+) -> None:
+    name = project.call("node_name")
+    start(f"--hostname={name}").await_output(f"Another worker of this host is named {name} too")
+
+
 def test_log_handlers_get_celerys_records_and_the_job_keeps_what_its_task_prints(project: Project) -> None:
     result = project.app.send_task("describe")
     (job,) = project.client.list(unique_key=result.id)
@@ -92,7 +109,7 @@ def test_log_handlers_get_celerys_records_and_the_job_keeps_what_its_task_prints
     records = (project.directory / "records").read_text()
     assert "ForkPoolWorker celery.redirected WARNING described\n" in records
     assert records.count(f"celery.worker.strategy INFO Task describe[{result.id}] received\n") == 1
-    assert "MainProcess celery.apps.worker INFO celery@" in records
+    assert f"MainProcess celery.apps.worker INFO {project.call('node_name')} ready" in records
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 import signal
+from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
@@ -14,6 +16,7 @@ from celery.utils.functional import maybe_list
 import synod
 from synod.celery._messages import QUEUE_LABEL_PREFIX, TASK_LABELS, TaskMessage
 from synod.celery._revocations import revoke
+from synod.worker.core.node_names import NODE_NAME_LABEL
 
 if TYPE_CHECKING:
     from synod.models import Job, Worker
@@ -29,7 +32,8 @@ def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
         for task_id in filter(None, maybe_list(arguments["task_id"]) or []):
             revoke(str(task_id), terminate_with=terminate_with)
     nodes = _nodes() if "reply_to" in command else {}
-    return [{name: _REPLIES[method](nodes[name])} for name in command["destination"] or nodes if name in nodes]
+    reachable = _sole_workers(nodes) | nodes
+    return [{name: _REPLIES[method](reachable[name])} for name in command["destination"] or nodes if name in reachable]
 
 
 def _signal_number(name: str | int) -> int:
@@ -43,13 +47,28 @@ def _signal_number(name: str | int) -> int:
 
 
 def _nodes() -> dict[str, Worker]:
-    """The newest worker of a host has Celery's default node name, and any other is named after its id."""
+    """Among workers with the same node name, the newest has it, and any other is named after its id."""
     nodes: dict[str, Worker] = {}
     for worker in sorted(synod.default_client().workers(), key=lambda worker: -worker.incarnation):
         if worker.state == "online" and _queues(worker):
-            name = f"celery@{worker.host}"
+            name = _node_name(worker)
             nodes[f"{worker.worker_id}@{worker.host}" if name in nodes else name] = worker
     return nodes
+
+
+def _node_name(worker: Worker) -> str:
+    """A worker before version 0.7 has no such label, and always has Celery's default name."""
+    return worker.labels.get(NODE_NAME_LABEL, f"celery@{worker.host}")
+
+
+def _sole_workers(nodes: dict[str, Worker]) -> dict[str, Worker]:
+    """A host's only worker answers to celery@HOST, even if it got a number because its predecessor still ran."""
+    counts = Counter(worker.host for worker in nodes.values())
+    return {
+        f"celery@{worker.host}": worker
+        for name, worker in nodes.items()
+        if counts[worker.host] == 1 and re.fullmatch(rf"celery\d+@{re.escape(worker.host)}", name)
+    }
 
 
 def _queues(worker: Worker) -> list[dict[str, str]]:
@@ -67,14 +86,14 @@ def _held_jobs(worker: Worker) -> list[Job]:
 
 
 def _active_tasks(worker: Worker) -> list[dict[str, object]]:
-    return [_task_info(job) for job in _held_jobs(worker)[: worker.capacity]]
+    return [_task_info(job, worker) for job in _held_jobs(worker)[: worker.capacity]]
 
 
 def _reserved_tasks(worker: Worker) -> list[dict[str, object]]:
-    return [_task_info(job) | {"time_start": None} for job in _held_jobs(worker)[worker.capacity :]]
+    return [_task_info(job, worker) | {"time_start": None} for job in _held_jobs(worker)[worker.capacity :]]
 
 
-def _task_info(job: Job) -> dict[str, object]:
+def _task_info(job: Job, worker: Worker) -> dict[str, object]:
     message = TaskMessage.of_job(job)
     # Decoding another format, such as pickle, could run the sender's code in this process.
     if message.content_type == "application/json":
@@ -85,6 +104,7 @@ def _task_info(job: Job) -> dict[str, object]:
         "id": message.task_id,
         "name": message.headers["task"],
         "type": message.headers["task"],
+        "hostname": _node_name(worker),
         "args": args,
         "kwargs": kwargs,
         "time_start": job.attempts[-1].assigned_at.timestamp(),

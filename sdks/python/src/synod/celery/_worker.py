@@ -10,7 +10,9 @@ from billiard.pool import EX_RECYCLE
 from billiard.process import current_process
 from celery import signals
 from celery.app.utils import find_app
+from celery.exceptions import ImproperlyConfigured
 from celery.utils.imports import symbol_by_name
+from celery.utils.nodenames import default_nodename, host_format
 from kombu.utils import json
 
 import synod
@@ -31,6 +33,7 @@ from synod.worker.core.child.application import Application
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.process import Process
 from synod.worker.core.messages import Exit, Load, Ready
+from synod.worker.core.node_names import NODE_NAME_LABEL
 
 # A task that sends another task, such as the next one of its chain, waits out an outage of the cluster.
 _CALL_DEADLINE = timedelta(days=1)
@@ -40,6 +43,15 @@ class _TaskHandler(synod.Handler[Any, None]):
     def decode_payload(self, data: bytes, *, secret: bool = False) -> Any:
         """kombu's JSON also has dates, NaN and unpaired surrogates."""
         return json.loads(data or b"{}")
+
+
+def _node_name(hostname: str | None) -> str:
+    """Fills in the defaults and placeholders as the option of `celery worker` does."""
+    try:
+        name: str = host_format(default_nodename(hostname))
+    except ValueError as error:
+        raise ImproperlyConfigured(f"--hostname {hostname} is invalid: use only %h, %n, %d, %i, %I and %%") from error
+    return name
 
 
 class CeleryApplication(Application):
@@ -60,6 +72,7 @@ class CeleryApplication(Application):
         # Creating Celery's worker imports the tasks, sets up logging and sends the signals on which other packages
         # install themselves. That worker is never started.
         self._worker = app.Worker(
+            hostname=_node_name(load.hostname),
             queues=load.queues,
             loglevel=load.log_level,
             pool_cls="threads" if self._has_threads else "prefork",
@@ -97,8 +110,9 @@ class CeleryApplication(Application):
     def with_settings(self, ready: Ready) -> Ready:
         soft_shutdown_seconds = float(self._app.conf.get("worker_soft_shutdown_timeout") or 0)
         needs = tuple(needs_of(self._app))
+        labels = self.labels | {NODE_NAME_LABEL: self._worker.hostname}
         ready = ready._replace(
-            labels=self.labels, needs=needs, processes=self._processes, soft_shutdown_seconds=soft_shutdown_seconds
+            labels=labels, needs=needs, processes=self._processes, soft_shutdown_seconds=soft_shutdown_seconds
         )
         if self._has_threads:
             return ready

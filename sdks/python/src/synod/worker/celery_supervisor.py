@@ -11,6 +11,7 @@ from typing import Any
 from synod.worker.core import messages
 from synod.worker.core.child_process import ChildProcess
 from synod.worker.core.errors import WorkerError
+from synod.worker.core.node_names import NODE_NAME_LABEL, claim_default_name, claim_name
 from synod.worker.core.supervisor import EXIT_TIMEOUT_SECONDS, Supervisor, Urgency
 from synod.worker.core.tasks import race
 from synod.worker.core.termination import signal_in
@@ -26,6 +27,9 @@ class CelerySupervisor(Supervisor):
 
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
+        self._has_claimed_name = not self._options.hostname
+        if not self._options.hostname:
+            self._options = replace(self._options, hostname=claim_default_name(self._options.addresses))
         self._pool.is_held = self._options.preload
         self._pool.starts_successors_early = False
         self._is_on_terminal = os.isatty(1)
@@ -72,7 +76,19 @@ class CelerySupervisor(Supervisor):
             self._options = replace(self._options, processes=ready.processes, has_default_processes=False)
             self.capacity = self._runner.capacity = self._options.capacity
             self._knows_pool_size.set()
+        if not self._has_claimed_name:
+            self._claim_given_name(ready.labels[NODE_NAME_LABEL])
         super()._child_ready(ready)
+
+    def _claim_given_name(self, name: str) -> None:
+        """Takes the name as Celery has expanded it. As in Celery, a worker keeps a name that is already in use."""
+        self._has_claimed_name = True
+        if not claim_name(name, self._options.addresses):
+            _logger.warning(
+                "Another worker of this host is named %s too, and only the newer one answers to that name. "
+                "Give each worker its own --hostname.",
+                name,
+            )
 
     def _received_from_fork_server(self, message: messages.Message) -> None:
         match message:

@@ -46,10 +46,19 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
         "modules", nargs="*", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
     )
     worker.add_argument("--celery", metavar="APP", help="run a Celery application's tasks, such as proj.celery:app")
+    worker.add_argument(
+        "-n",
+        "--hostname",
+        metavar="NAME",
+        help="the node name with --celery, such as mail@%%h (default: celery@%%h, or celery2@%%h and so on for the "
+        "further workers of a host)",
+    )
     add_flags(worker, environment)
     parsed = parser.parse_args(arguments)
     if bool(parsed.modules) == bool(parsed.celery):
         worker.error("give either a MODULE or --celery APP")
+    if parsed.hostname is not None and not parsed.celery:
+        worker.error("--hostname is Celery's node name, and needs --celery: name any other worker with --id")
     return options_of(vars(parsed), worker)
 
 

@@ -9,6 +9,8 @@ from typing import Any
 class WorkerOptions:
     modules: list[str]
     celery: str | None
+    hostname: str | None
+    """Celery's node name, whose defaults and placeholders Celery fills in."""
     processes: int
     has_default_processes: bool
     """Whether `--processes` was left out, so that Celery's settings may replace the number."""

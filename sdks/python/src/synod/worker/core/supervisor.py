@@ -278,6 +278,7 @@ class Supervisor:
             options.preload,
             options.disabled_safeguards,
             options.celery,
+            options.hostname,
             options.queues,
             self._worker_file_fd,
             self._secrets_fd,

@@ -39,6 +39,24 @@ class System:
         with tempfile.TemporaryFile() as file:
             return os.dup(file.fileno())
 
+    def lock_name(self, name: str) -> int | None:
+        """Takes a lock that spans the host, until the returned descriptor is closed or this process ends.
+
+        Returns None if another process has it. `name` must be usable in a file's name. Raises OSError.
+        """
+        import fcntl
+        import tempfile
+
+        fd = os.open(
+            os.path.join(tempfile.gettempdir(), f"{name}.lock"), os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644
+        )
+        try:
+            fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            os.close(fd)
+            return None
+        return fd
+
     def resident_bytes(self, pid: int) -> int:
         """Returns 0 if the process has ended or can't be measured."""
         raise NotImplementedError

@@ -1,6 +1,7 @@
 """The worker on Linux, with /proc and prctl."""
 
 import ctypes  # noqa: TID251 (only to call prctl)
+import errno
 import math
 import mmap
 import os
@@ -37,6 +38,20 @@ class Linux(System):
     def anonymous_file(self) -> int:
         # A container may have no writable directory. A Python that was built for an old C library lacks the call.
         return os.memfd_create("synod") if hasattr(os, "memfd_create") else super().anonymous_file()
+
+    def lock_name(self, name: str) -> int | None:
+        """An abstract socket needs no writable directory, and services with a private /tmp share its name too."""
+        # The watchdog would be slower to start with this import.
+        import socket
+
+        with socket.socket(socket.AF_UNIX) as holder:
+            try:
+                holder.bind(f"\0{name}")
+            except OSError as error:
+                if error.errno == errno.EADDRINUSE:
+                    return None
+                raise
+            return holder.detach()
 
     def resident_bytes(self, pid: int) -> int:
         try:
