@@ -94,6 +94,7 @@ const RESULTS = {
   Job: {
     optional: [
       'removed',
+      'overtakenBy',
       'parent',
       'part',
       'skipped',

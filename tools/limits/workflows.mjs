@@ -119,6 +119,18 @@ export const WORKFLOWS = [
         ', whichever is less; then it runs, and counts as `overlapped`',
       ],
       [
+        "Any other job's wait for a stopped handler",
+        'until ',
+        duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_STOPPED_HANDLER_WAIT_MS'),
+        ' after the grace period; then it goes on, and the stopped job needs attention',
+      ],
+      [
+        "Called jobs whose grace periods an ended caller's successors wait for",
+        'the first ',
+        count('libs/jobs/src/life-cycle/orphaned-handlers.ts', 'MAX_VISITED_CALLED_JOBS'),
+        ' unfinished ones',
+      ],
+      [
         "How far waiting for attempts puts off a clean-up's deadline",
         duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_CLEAN_UP_DELAY_MS'),
       ],
@@ -178,6 +190,12 @@ export const WORKFLOWS = [
     title: 'Stored values',
     rows: [
       ["A durable step's result, with a value store", bytes(WIRE, 'VALUE_MAX_BYTES')],
+      [
+        'Small values that are uploaded together, and share an object',
+        count(WIRE, 'VALUE_BATCH_MAX_VALUES'),
+        ' values and ',
+        bytes(WIRE, 'VALUE_BATCH_MAX_BYTES'),
+      ],
       ['Stored results that one workflow step gets', bytes(WIRE, 'EARLIER_RESULTS_MAX_BYTES')],
       [
         'Downloaded values that a worker keeps in memory',

@@ -2411,7 +2411,8 @@ const schema: unknown = {
                 "WAIT_REASON_CALL": 161,
                 "WAIT_REASON_MESSAGE": 170,
                 "WAIT_REASON_STEP_BACK_OFF": 171,
-                "WAIT_REASON_VALUE_STORE": 180
+                "WAIT_REASON_VALUE_STORE": 180,
+                "WAIT_REASON_STOPPED_HANDLER": 410
               }
             },
             "JobState": {
@@ -2660,6 +2661,11 @@ const schema: unknown = {
                     "pollDeadlineMs"
                   ]
                 },
+                "_overtakenBy": {
+                  "oneof": [
+                    "overtakenBy"
+                  ]
+                },
                 "_notCounted": {
                   "oneof": [
                     "notCounted"
@@ -2863,6 +2869,13 @@ const schema: unknown = {
                 "cleanUp": {
                   "type": "CleanUp",
                   "id": 170
+                },
+                "overtakenBy": {
+                  "type": "string",
+                  "id": 410,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "outdated": {
                   "type": "Outdated",
@@ -13237,6 +13250,10 @@ const schema: unknown = {
                   "requestStream": true,
                   "responseType": "UploadValueResponse"
                 },
+                "UploadValues": {
+                  "requestType": "UploadValuesRequest",
+                  "responseType": "UploadValuesResponse"
+                },
                 "DownloadValue": {
                   "requestType": "DownloadValueRequest",
                   "responseType": "DownloadValueResponse",
@@ -13279,6 +13296,24 @@ const schema: unknown = {
                 "sizeBytes": {
                   "type": "uint64",
                   "id": 2
+                }
+              }
+            },
+            "UploadValuesRequest": {
+              "fields": {
+                "values": {
+                  "rule": "repeated",
+                  "type": "bytes",
+                  "id": 1
+                }
+              }
+            },
+            "UploadValuesResponse": {
+              "fields": {
+                "values": {
+                  "rule": "repeated",
+                  "type": "UploadValueResponse",
+                  "id": 1
                 }
               }
             },

@@ -1,45 +1,30 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '@synod/base';
-import { workerLeaseMs } from '@synod/rpc';
-import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
-import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireParameterValue } from '@synod/wire';
-import { specFromWire } from '../../convert/spec.js';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
 import { checkFraction, progressLine, progressValueText } from '../../output/progress-line.js';
-import type { WebhookDelivery } from '../../schedules/schedule-types.js';
-import type { JobSpec } from '../../types.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
+import { AttemptDetails } from './attempt-details.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
+import { WAITING, type AttemptStart, type AttemptState, type StopCause, type StopRequest } from './attempt-state.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
 import type { AbortReason, HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
 import { JobCancelled } from '../durable/errors.js';
+import type { Exit } from '../durable/host.js';
 import type { DurableMethods, LoopMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
-import { parseEarlierResults } from '../handlers/earlier-results.js';
 import type { LogOutput } from './log-output.js';
 import { maskSecrets } from './mask-secrets.js';
-import { typedValue } from '../handlers/parameters.js';
 import { AttemptRetries, type Retry } from '../handlers/retries.js';
-import { checkedSnoozeMs, Snoozed } from '../handlers/snooze.js';
+import { checkedSnoozeMs, delayMsOf, Snoozed, type Deferral } from '../handlers/snooze.js';
 import { logText } from '../handlers/thrown.js';
 import type { AttemptStore } from '../stored-values/attempt-store.js';
 import { loadInputs } from '../stored-values/stored-inputs.js';
 
-/** Why an attempt is asked to stop before its handler has returned. */
-export type EndCause =
-  | 'cancelled'
-  | 'timedOut'
-  | 'leaseLapsed'
-  | 'outdated'
-  | 'notHeld'
-  | 'evicted'
-  | 'stopped'
-  | 'uncaughtError';
-
 /** Each cause in words, for the signal's `reason` and for warnings. */
-export const REASONS: Readonly<Record<EndCause, string>> = {
+export const REASONS: Readonly<Record<StopCause, string>> = {
   cancelled: 'the job was cancelled',
   timedOut: 'the attempt ran out of its time',
   leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
@@ -50,7 +35,7 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
 };
 
-const ABORT_CODES: Readonly<Record<EndCause, AbortReason['code']>> = {
+const ABORT_CODES: Readonly<Record<StopCause, AbortReason['code']>> = {
   cancelled: 'cancelled',
   timedOut: 'timedOut',
   leaseLapsed: 'leaseLapsed',
@@ -72,208 +57,57 @@ export interface AttemptModules {
   failWithUncaught(attempt: HeldAttempt, error: unknown): boolean;
 }
 
-/** The exclusion key of a clean-up that may run beside its job's earlier handler. */
-export function overtakingKey(jobId: string): string {
-  return `${jobId} clean-up`;
-}
-
-const NO_PAYLOAD = new Uint8Array(0);
+const TIMED_OUT: WireAttemptEndInput = { outcome: 'ATTEMPT_STATE_TIMED_OUT' };
 
 /**
- * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
- * of these objects per second, so their properties are computed lazily where possible.
+ * An attempt that is running on this worker, or whose final report is not yet acknowledged. Only its own methods change
+ * it. Its fields are read-only by type, because getters would add many calls to every job.
  */
-export class HeldAttempt implements HandlerContext, GuardedAttempt {
-  readonly jobId: string;
-  readonly attempt: number;
-  readonly fencingToken: string;
-  readonly handlerName: string;
-  /** Whether the attempt was assigned beyond the worker's capacity (ADR 0026). */
-  readonly isPrefetched: boolean;
-  /** Two attempts with the same key never run at once. It is the job's id, except for a clean-up that overtakes. */
-  readonly exclusionKey: string;
-  /** Whether a clean-up may follow this attempt. */
-  readonly hasCleanUp: boolean;
-  /** Empty until {@link loadInputs} has run, if the payload is in the value store. */
-  payload: Uint8Array;
-  /**
-   * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
-   * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
-   */
-  readonly leaseMs: number;
-  /** The lease that follows from the job's `lostAfterMs`. After a longer silence, even an at-least-once attempt is lost. */
-  readonly nominalLeaseMs: number;
+export type HeldAttempt = Readonly<Attempt>;
+
+/** Creates an attempt in the state `waiting`. */
+export function createAttempt(assignment: WireAssignment, modules: AttemptModules): HeldAttempt {
+  return new Attempt(assignment, modules);
+}
+
+class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
+  state: AttemptState = WAITING;
+  readonly safeguards: readonly Safeguard[];
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
   timeoutMs: number;
-  readonly killGraceMs: number;
-  /** Why the attempt was asked to stop. Undefined if it was not. */
-  endCause: EndCause | undefined;
-  /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
-  endAskedAtMs: number | undefined;
   /** Why the attempt's signal is aborted. Undefined if it is not. */
   abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
-  /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
-  handlerState: 'waiting' | 'running' | 'overdue' | 'returned' = 'waiting';
-  /** Whether the worker was in contact with the cluster when the handler started. An at-least-once job needs none. */
-  startedInContact = false;
-  /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
-  ended = false;
-  /** Makes the worker go on as if the handler's promise had rejected. Set while that promise is awaited. */
-  stopWaiting: (() => void) | undefined;
-  /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
-  uncaughtErrorEnd: WireAttemptEndInput | undefined;
   /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
   error: unknown;
   /** The last value that the handler has reported with its progress, as JSON text. */
   progressValue: string | undefined;
-  /** Set once the handler has called `snooze`, or was suspended. */
-  snoozeMs: number | undefined;
-  /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
-  suspendedOn: string | undefined;
-  /** The payload with which the handler has asked to restart. Set together with {@link snoozeMs}. */
-  restartPayload: Uint8Array | undefined;
-  /** Why the job must wait for the value store. Set together with {@link snoozeMs}. */
-  storeWaitCause: string | undefined;
-  /** Whether the attempt was cancelled without a grace period. */
-  isForced = false;
+  /** Set once the handler has snoozed, restarted or been suspended, or must wait for the value store. */
+  deferral: Deferral | undefined;
   /** What fails the job for good: a misuse of durable steps, or the loss of a stored value. */
   misuse: Error | undefined;
   /** Set once the handler has used a durable step or wait. */
   durableRun: DurableRun | undefined;
-  /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
-  leaveMiddleware: (() => void) | undefined;
-  /** Whether the handler itself has returned or thrown. Its middleware and its durable steps may still run. */
-  hasHandlerEnded = false;
+  /** The attempt's log, or undefined if it was never written or read. */
+  writtenLog: AttemptLog | undefined;
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
-  /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
-  startedAtMs = 0;
-  startedMonotonicMs = 0;
   private controller: AbortController | undefined;
-  private earlier: HandlerContext['results'] | undefined;
-  private lines: AttemptLog | undefined;
+  /** Makes the worker go on as if the handler's promise had rejected. Does nothing once that promise has settled. */
+  private stopWaiting: (() => void) | undefined;
+  /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
+  private leaveMiddleware: (() => void) | undefined;
   private knownRetries: AttemptRetries | undefined;
   private knownStore: AttemptStore | undefined;
   private timeoutPause: { readonly sinceMs: number; readonly timeoutMs: number; holders: number } | undefined;
 
   constructor(
-    private readonly assignment: WireAssignment,
+    assignment: WireAssignment,
     private readonly modules: AttemptModules,
   ) {
-    const { jobId, attempt, fencingToken, spec } = assignment;
-    this.jobId = jobId;
-    this.attempt = attempt;
-    this.fencingToken = fencingToken;
-    this.handlerName = spec?.handler?.handler ?? '';
-    this.isPrefetched = assignment.prefetched;
-    this.exclusionKey = assignment.overtakes ? overtakingKey(jobId) : jobId;
-    this.hasCleanUp = assignment.cleansUpAfterTimeout === true;
-    this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
-    const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
-    this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
-    this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
-    this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
-    this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+    super(assignment);
+    this.safeguards = modules.safeguards;
+    this.timeoutMs = assignment.spec?.startToCloseTimeoutMs || Infinity;
     this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
-  }
-
-  get failures(): number | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.failedAttempts : undefined;
-  }
-
-  get isLastTry(): boolean | undefined {
-    return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
-  }
-
-  get acceptsRetryAdvice(): boolean {
-    return this.assignment.acceptsRetryAdvice;
-  }
-
-  get cleansUp(): boolean {
-    return this.assignment.cleansUp;
-  }
-
-  get isAtMostOnce(): boolean {
-    return this.assignment.spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE';
-  }
-
-  get safeguards(): readonly Safeguard[] {
-    return this.modules.safeguards;
-  }
-
-  get queue(): string {
-    return this.assignment.spec?.queue ?? '';
-  }
-
-  get labels(): Readonly<Record<string, string>> {
-    return this.assignment.spec?.labels ?? {};
-  }
-
-  get parentId(): string | undefined {
-    return this.assignment.part?.parent || undefined;
-  }
-
-  get spec(): JobSpec {
-    if (this.assignment.spec === null) return { handler: { handler: '' } };
-    return specFromWire(this.assignment.spec);
-  }
-
-  get results(): HandlerContext['results'] {
-    this.earlier ??= parseEarlierResults(this.resultTexts);
-    return this.earlier;
-  }
-
-  get resultTexts(): HandlerContext['resultTexts'] {
-    return this.assignment.part?.results ?? {};
-  }
-
-  get arrayIndex(): number | undefined {
-    return this.arraySize === undefined ? undefined : this.assignment.part?.index;
-  }
-
-  get arraySize(): number | undefined {
-    return this.assignment.part?.size || undefined;
-  }
-
-  get item(): string | undefined {
-    return this.assignment.part?.item;
-  }
-
-  get params(): HandlerContext['params'] {
-    return this.paramsAs(typedValue);
-  }
-
-  get paramTexts(): HandlerContext['paramTexts'] {
-    return this.paramsAs(({ value }) => value);
-  }
-
-  private paramsAs<Value>(valueOf: (parameter: WireParameterValue) => Value): Record<string, Value> {
-    const params = this.assignment.inputs?.params ?? [];
-    // Most jobs have no parameters, and `fromEntries` is slow even then.
-    return params.length === 0
-      ? {}
-      : Object.fromEntries(params.map((parameter) => [parameter.name, valueOf(parameter)]));
-  }
-
-  get date(): string | undefined {
-    return this.assignment.inputs?.date || undefined;
-  }
-
-  get scheduleId(): string | undefined {
-    return this.assignment.inputs?.scheduleId || undefined;
-  }
-
-  get nominalMs(): number | undefined {
-    const nominalMs = this.assignment.inputs?.nominalMs;
-    return nominalMs === undefined ? undefined : Number(nominalMs);
-  }
-
-  get webhook(): WebhookDelivery | undefined {
-    return this.assignment.inputs?.webhook ?? undefined;
-  }
-
-  get gpus(): readonly number[] {
-    return this.assignment.gpus;
   }
 
   get signal(): AbortSignal {
@@ -343,9 +177,9 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       const request = stepTry?.request ?? this.retryRequest;
       if (request !== undefined) throw request;
       // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
-      this.snoozeMs ??= checkedSnoozeMs(delayMs);
+      this.deferral ??= { kind: 'snoozed', delayMs: checkedSnoozeMs(delayMs) };
       if (stepTry !== undefined) stepTry.hasSnoozed = true;
-      throw new Snoozed(this.snoozeMs);
+      throw new Snoozed(delayMsOf(this.deferral));
     };
   }
 
@@ -354,21 +188,22 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
       const stepTry = this.durableRun?.openTries.current;
       if (stepTry !== undefined && !stepTry.hasSnoozed) throw stepTry.ask(delayMs, error);
       // A `catch` block that retries after any error must not turn a snooze into a failure.
-      if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
+      if (this.deferral !== undefined) throw new Snoozed(delayMsOf(this.deferral));
       throw this.retries.ask(delayMs, error);
     };
   }
 
   get willRetry(): RetryMethods['willRetry'] {
     return (error) => {
-      const { endCause, uncaughtErrorEnd, retries } = this;
+      const { retries } = this;
+      const { stop } = this.state;
       if (this.durableRun?.openTries.takesFailureOf(this)) return true;
       // Once the attempt has been told to stop, it no longer matters what the handler throws or asks for.
-      if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
-      if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
-      if (endCause === 'cancelled') return false;
-      if (endCause === undefined && this.misuse !== undefined) return false;
-      if (endCause !== undefined || this.snoozeMs !== undefined) return !this.isAtMostOnce;
+      if (stop?.cause === 'uncaughtError') return retries.isRetriedAfter(stop.end);
+      if (stop?.cause === 'timedOut') return retries.isRetriedAfter(TIMED_OUT);
+      if (stop?.cause === 'cancelled') return false;
+      if (stop === undefined && this.misuse !== undefined) return false;
+      if (stop !== undefined || this.deferral !== undefined) return !this.isAtMostOnce;
       if (this.cleansUp && error instanceof JobCancelled) return false;
       return retries.willRetry(error);
     };
@@ -408,11 +243,6 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     return this.durableRun;
   }
 
-  /** Whether the cluster has a value store. */
-  get hasStore(): boolean {
-    return this.assignment.values;
-  }
-
   /** Returns the attempt's access to the value store, and creates it on first use. */
   store(): AttemptStore {
     this.knownStore ??= this.modules.createStore(this);
@@ -424,18 +254,20 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
    * Stops the transfers that the attempt's state no longer allows. The results of a cancelled attempt, and the outcome
    * of one that was decided before a drain, still count if the store takes them at once.
    */
-  stopTransfers(): void {
-    const { knownStore, endCause } = this;
-    if (knownStore === undefined || (endCause === undefined && !this.ended)) return;
-    const mayFinish = endCause === 'cancelled' || (endCause === 'evicted' && this.handlerState === 'returned');
-    if (mayFinish && !this.ended && !this.isForced) knownStore.stopWaiting();
+  private stopTransfers(): void {
+    const { knownStore, state } = this;
+    if (knownStore === undefined) return;
+    if (state.kind === 'ended') return knownStore.stop();
+    if (state.stop === undefined) return;
+    const { cause, isForced } = state.stop;
+    const mayFinish = cause === 'cancelled' || (cause === 'evicted' && state.kind === 'returned');
+    if (mayFinish && !isForced) knownStore.stopWaiting();
     else knownStore.stop();
   }
 
   /** Downloads the payload and the results of earlier steps that are in the value store. @throws StoreProblem */
   async loadInputs(): Promise<void> {
     Object.assign(this.assignment, await loadInputs(this.assignment, this.store()));
-    this.payload = this.assignment.spec?.handler?.payload ?? NO_PAYLOAD;
   }
 
   /** Keeps the time until `transfer` settles from counting towards the job's timeout. */
@@ -468,14 +300,15 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   /** Whether this attempt has timed out or crashed, and the job's next attempt is a clean-up instead of another try. */
   get isFollowedByCleanUp(): boolean {
-    const end =
-      this.endCause === 'timedOut' ? ({ outcome: 'ATTEMPT_STATE_TIMED_OUT' } as const) : this.uncaughtErrorEnd;
-    return end !== undefined && this.wouldCleanUpAfter(end) && !this.durableRun?.openTries.takesFailureOf(this);
+    const { stop } = this.state;
+    if (stop?.cause !== 'timedOut' && stop?.cause !== 'uncaughtError') return false;
+    const end = stop.cause === 'uncaughtError' ? stop.end : TIMED_OUT;
+    return this.wouldCleanUpAfter(end) && !this.durableRun?.openTries.takesFailureOf(this);
   }
 
   /** Whether the job cleans up if this attempt reports the given timeout or crash. */
   wouldCleanUpAfter(end: WireAttemptEndInput): boolean {
-    return this.assignment.cleansUpAfterTimeout === true && !this.retries.isRetriedAfter(end);
+    return this.hasCleanUp && !this.retries.isRetriedAfter(end);
   }
 
   get retries(): AttemptRetries {
@@ -490,17 +323,47 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   /** Returns the attempt's log, and creates it on first use. */
   readableLog(): AttemptLog {
-    this.lines ??= new AttemptLog();
-    return this.lines;
+    this.writtenLog ??= new AttemptLog();
+    return this.writtenLog;
   }
 
-  /** The attempt's log, or undefined if it was never written or read. */
-  get writtenLog(): AttemptLog | undefined {
-    return this.lines;
+  /** Records what the handler has thrown, unless an uncaught error came first. */
+  recordError(error: unknown): void {
+    this.error ??= error;
+  }
+
+  /** Records an error that fails the job, whatever its retry policy says. */
+  recordMisuse(error: Error): void {
+    this.misuse = error;
   }
 
   failWithUncaught(error: unknown): boolean {
     return this.modules.failWithUncaught(this, error);
+  }
+
+  /** Settles as the handler's promise does, or rejects when the handler is left or abandoned. */
+  waitForHandler(promise: PromiseLike<unknown>): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.stopWaiting = reject;
+      promise.then(resolve, reject);
+    });
+  }
+
+  /** Registers the function that lets the middleware finish when the handler is left or abandoned. */
+  onLeave(leaveMiddleware: () => void): void {
+    this.leaveMiddleware = leaveMiddleware;
+  }
+
+  /** Ends the attempt without waiting for its handler. The first deferral or retry counts, and a failure overrides both. */
+  leave(exit: Exit): void {
+    if (exit.kind === 'failed') {
+      this.misuse = exit.error;
+    } else if (exit.kind !== 'stopped' && (this.deferral ?? this.retryRequest) === undefined) {
+      this.deferral = exit;
+      if (exit.kind === 'snoozed' && exit.reason !== undefined) this.log(exit.reason);
+    }
+    // Middleware gets to finish, and then ends the attempt.
+    (this.leaveMiddleware ?? this.stopWaiting)?.();
   }
 
   /** Stops waiting for the handler and its steps, which may still be running. */
@@ -510,21 +373,61 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.stopWaiting?.();
   }
 
-  /** Call this just before the handler. The attempt's timeout counts from here. */
-  begin(): void {
-    this.handlerState = 'running';
-    this.startedAtMs = this.modules.clock.wallMs();
-    this.startedMonotonicMs = this.modules.clock.monotonicMs();
+  /** Moves a waiting attempt to `running`. Call this just before the handler. */
+  markRunning(start: AttemptStart): void {
+    if (this.state.kind !== 'waiting') return;
+    this.state = { kind: 'running', start, stop: undefined, hasHandlerEnded: false };
   }
 
-  /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
-  askToEnd(cause: EndCause, nowMs: number): void {
-    if (this.endCause !== undefined || this.ended) return;
-    this.endCause = cause;
-    this.endAskedAtMs = nowMs;
-    if (cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
-    this.abort(REASONS[cause], ABORT_CODES[cause]);
+  /**
+   * Aborts the handler's signal, and moves a running attempt to `stopping`. A returned attempt stays `returned`, and only
+   * its transfers stop. Returns false, and does nothing, in any other state or after an earlier request.
+   */
+  askToStop(stop: StopRequest): boolean {
+    const { state } = this;
+    if (state.kind === 'running') this.state = { ...state, kind: 'stopping', stop };
+    else if (state.kind === 'returned' && state.stop === undefined) this.state = { ...state, stop };
+    else return false;
+    if (stop.cause === 'uncaughtError') this.error = stop.error;
+    if (stop.cause === 'cancelled') this.durableRun?.cancellation.hitRunningSteps();
+    this.abort(REASONS[stop.cause], ABORT_CODES[stop.cause]);
     this.stopTransfers();
+    return true;
+  }
+
+  /** Takes the grace period away from an attempt that was already asked to stop. */
+  forceStop(): void {
+    const { state } = this;
+    if (state.stop === undefined) return;
+    this.state = { ...state, stop: { ...state.stop, isForced: true } };
+    this.stopTransfers();
+  }
+
+  /** Moves a stopping attempt to `overdue`. */
+  markOverdue(): void {
+    if (this.state.kind === 'stopping') this.state = { ...this.state, kind: 'overdue' };
+  }
+
+  /** Notes that the handler itself has returned or thrown, so that no durable step starts any more. */
+  markHandlerEnded(): void {
+    if (this.state.kind !== 'waiting') this.state = { ...this.state, hasHandlerEnded: true };
+  }
+
+  /** Notes that the handler's middleware and steps are done too. An attempt that was reported as overdue stays `ended`. */
+  markReturned(): void {
+    const { state } = this;
+    if (state.kind === 'waiting') return;
+    if (state.kind === 'ended') this.state = { ...state, isOverdue: false };
+    else this.state = { kind: 'returned', start: state.start, stop: state.stop, hasHandlerEnded: true };
+  }
+
+  /** Moves the attempt to `ended`, and stops its transfers. */
+  markEnded(): void {
+    const { kind, start, stop, hasHandlerEnded } = this.state;
+    if (kind === 'ended') return;
+    this.state = { kind: 'ended', start, stop, hasHandlerEnded, isOverdue: kind === 'overdue' };
+    this.stopTransfers();
+    this.durableRun?.state.wake();
   }
 
   /** Aborts the attempt's signal. Only the first reason is kept. */

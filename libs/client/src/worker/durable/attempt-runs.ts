@@ -4,8 +4,9 @@ import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
 import { systemTime } from '../../system-time.js';
 import type { HeldAttempt } from '../core/attempt.js';
+import type { AttemptState } from '../core/attempt-state.js';
 import { DurableRun } from './durable-run.js';
-import type { EntryWrite, Exit } from './host.js';
+import type { EntryWrite } from './host.js';
 
 /** Where a worker's journal writes go: to a coordinator, or to a test client. */
 export interface JournalWriter {
@@ -64,56 +65,45 @@ export class AttemptRuns {
       replayLog: attempt.replayLog,
       submitMiddleware: journal?.submitMiddleware,
       signal: () => attempt.signal,
-      hasHandlerEnded: () => attempt.hasHandlerEnded,
-      isStopping: () => (attempt.abortReason ?? attempt.snoozeMs ?? attempt.retryRequest) !== undefined,
-      // A handler that returns after a cancellation still succeeds.
-      isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
+      hasHandlerEnded: () => attempt.state.hasHandlerEnded,
+      isStopping: () => (attempt.abortReason ?? attempt.deferral ?? attempt.retryRequest) !== undefined,
+      isGivenUp: () => isGivenUp(attempt.state),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
-      isCancelled: () => attempt.endCause === 'cancelled',
-      leavesCleanUpToNextAttempt: () => journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.isForced,
-      clusterTimeMs: () =>
-        Number(assignment.assignedAtMs ?? attempt.startedAtMs) + clock.monotonicMs() - attempt.startedMonotonicMs,
+      isCancelled: () => attempt.state.stop?.cause === 'cancelled',
+      leavesCleanUpToNextAttempt: () =>
+        journalVersion >= 2 && cleanUpTimeoutMs > 0 && !cleansUp && !attempt.state.stop?.isForced,
+      clusterTimeMs: () => this.clusterTimeMs(assignment, attempt.state),
       log: (message) => attempt.log(message),
       warn: (message) => attempt.warn(message),
       store: () => attempt.store(),
       transfer: (start) => workerContext.runInAsyncScope(() => attempt.withoutTimeout(start(attempt.store()))),
       monotonicMs: () => clock.monotonicMs(),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
-      leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
+      leave: (exit) => workerContext.runInAsyncScope(() => attempt.leave(exit)),
     });
+  }
+
+  /** The time of the assignment on the cluster's clock, plus the time since the handler started. */
+  private clusterTimeMs({ assignedAtMs }: WireAssignment, { start }: AttemptState): number {
+    const elapsedMs = start === undefined ? 0 : this.modules.clock.monotonicMs() - start.monotonicMs;
+    return Number(assignedAtMs ?? start?.wallMs ?? 0) + elapsedMs;
   }
 
   private write(attempt: HeldAttempt, write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void {
     // The cluster would only answer that the write is stale.
-    if (attempt.ended || attempt.endCause === 'outdated') return;
+    if (attempt.state.kind === 'ended' || attempt.state.stop?.cause === 'outdated') return;
     // With a result that came too late, the clean-up might find no step to throw from, and so undo nothing.
     if (write.step && !write.step.error && attempt.isFollowedByCleanUp) return;
     const ref = { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken };
     this.modules.journal?.write({ attempt: ref, ...write }, (answer) => {
       if (answer.outcome === 'JOURNAL_OUTCOME_ACCEPTED') attempt.updateTries(answer);
       onAnswer(answer);
-      if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && !attempt.ended) this.modules.onStale(attempt);
+      if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && attempt.state.kind !== 'ended') this.modules.onStale(attempt);
     });
   }
+}
 
-  private leave(attempt: HeldAttempt, exit: Exit): void {
-    const isUndecided = (attempt.snoozeMs ?? attempt.retryRequest) === undefined;
-    if (exit.kind === 'failed') {
-      attempt.misuse = exit.error;
-    } else if (exit.kind === 'suspended' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.suspendedOn = exit.waitName;
-    } else if (exit.kind === 'restarted' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.restartPayload = exit.payload;
-    } else if (exit.kind === 'waitsForStore' && isUndecided) {
-      attempt.snoozeMs = 0;
-      attempt.storeWaitCause = exit.cause;
-    } else if (exit.kind === 'snoozed' && isUndecided) {
-      attempt.snoozeMs = exit.delayMs;
-      if (exit.reason !== undefined) attempt.log(exit.reason);
-    }
-    // Middleware gets to finish, and then ends the attempt.
-    (attempt.leaveMiddleware ?? attempt.stopWaiting)?.();
-  }
+/** A handler that returns after a cancellation still succeeds, so a cancellation doesn't give the attempt up. */
+function isGivenUp({ kind, stop }: AttemptState): boolean {
+  return kind === 'ended' || (stop !== undefined && stop.cause !== 'cancelled');
 }

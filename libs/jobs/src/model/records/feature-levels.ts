@@ -357,6 +357,9 @@ export const FULL_CLEAN_UPS_LEVEL = 15;
 /** The feature level from which workers list their stopped handlers, and waiting costs a clean-up none of its time. */
 export const STOPPED_HANDLERS_LEVEL = 16;
 
+/** The feature level from which every job that undoes or replaces a stopped handler waits for that handler. */
+export const SUCCESSORS_WAIT_LEVEL = 17;
+
 /** The feature level from which a finished attempt keeps the last value of its progress. */
 export const PROGRESS_VALUES_LEVEL = 16;
 
@@ -374,6 +377,9 @@ export const VALUE_RETENTION_LEVEL = 15;
 
 /** The feature level from which new values are encrypted, because every coordinator can decrypt them. */
 export const ENCRYPTED_VALUES_LEVEL = 16;
+
+/** The feature level from which small values that are uploaded together share one object. */
+export const SHARED_OBJECTS_LEVEL = 17;
 
 /** The feature level from which unread messages don't restart a job, and retried consumers share their unique key. */
 export const FINAL_RETURNS_LEVEL = 15;
