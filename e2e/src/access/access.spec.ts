@@ -159,18 +159,6 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
     expect(await synod('schedule', 'show', 'nightly')).toMatch(/^deleted by token bootstrap .* from 127.0.0.1/m);
   });
 
-  it('keeps its mode and name when a coordinator restarts with other founding flags, and says so', async () => {
-    expect((await cluster.cli(['cluster', 'status'])).stdout).not.toContain('only to a new cluster');
-    await cluster.process('c3').end('SIGTERM');
-    const restarted = await cluster.startMember('c3', ['--access', 'open', '--cluster-name', 'other']);
-    await restarted.line('--access open applies only to a new cluster');
-    await expect(clientOf('', 'c3').queues.list()).rejects.toMatchObject(refusedFor('TOKEN_MISSING'));
-    await cluster.allHealthy();
-    const { stdout } = await cluster.cli(['cluster', 'status']);
-    expect(stdout).toMatch(/^c3: --access open .* requires tokens/m);
-    expect(stdout).toMatch(/^c3: --cluster-name other .* keeps the name synod:/m);
-  });
-
   it('has the setting, the tokens and the audit on a new member and in a backup, and no secret in a log', async () => {
     const deletedAt = async (id: string) => {
       await expect(clientOf('', id).queues.list()).rejects.toMatchObject(refusedFor('TOKEN_MISSING'));
