@@ -1,7 +1,7 @@
 import { ENUM_NAMES, type WireJobSpec, type WirePartsInput, type WireStep } from '@synod/wire';
 import type { PartState } from '../generated/api-types.js';
 import { allowedFailuresOf, allowsFailedItems, hasSucceeded } from './allowed-failures.js';
-import { nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
+import { earlierSteps, nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
 import { EXPIRY_REASON } from './test-expiry.js';
 import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
 import { testTime } from './test-time.js';
@@ -90,6 +90,8 @@ export class TestParents {
 
   private startIfDue(child: TestJob): void {
     if (!neededSteps(child).every(([needed]) => hasFinished(needed))) return;
+    // A step that was cancelled before its turn may itself need a step that is still stopping.
+    if (child.place?.step?.always && [...earlierSteps(child)].some((it) => it !== child && !hasFinished(it))) return;
     const { forEach = '', items = [] } = child.place?.step ?? {};
     const decision = decideByNeeds(child) ?? (forEach === '' ? items : readItems(child, forEach));
     if ('state' in decision) return this.finishWithoutRunning(child, decision);

@@ -1,0 +1,90 @@
+- name: a step with always waits for an earlier step that ignores its signal
+  except: &killed { python: its worker kills a handler before it reports the attempt }
+  actions:
+    - submit:
+        workflow:
+          steps:
+            - { name: create, job: { killGraceMs: 1, script: &hanging [{ pause: creating, ignoresStop: true }] } }
+            - { name: test, needs: { create: succeeded }, job: { script: [] } }
+            - { name: destroy, always: true, needs: { test: finished }, job: { script: [{ note: destroy }] } }
+      as: flow
+    - untilRan: [creating]
+    - cancel: $flow
+    - { until: $flow.destroy, expect: &waiting { state: waiting, waitReason: stoppedHandler } }
+    - ran: [creating]
+    - resume: creating
+    - { wait: $flow, expect: { state: cancelled } }
+    - ran: [creating, destroy]
+    - { list: { needsAttention: true }, expect: [] }
+
+- name: the next job of a unique key waits for a handler that ignores its signal
+  except: *killed
+  actions:
+    - { submit: { uniqueKey: a, killGraceMs: 1, script: *hanging }, as: first }
+    - untilRan: [creating]
+    - cancel: $first
+    - { wait: $first, expect: { state: cancelled } }
+    - { submit: { uniqueKey: a, script: [{ note: old }] }, as: next }
+    - { submit: { uniqueKey: a, onDuplicate: replace, script: [{ note: new }] }, expect: { jobId: $next } }
+    - { get: $next, expect: *waiting }
+    - { retry: $next, refused: { code: failedPrecondition } }
+    - resume: creating
+    - { wait: $next, expect: { state: succeeded } }
+    - ran: [creating, new]
+    - { list: { needsAttention: true }, expect: [] }
+
+- name: force ends the wait for a stopped handler, whose job then needs attention
+  except: *killed
+  actions:
+    - { submit: { uniqueKey: a, killGraceMs: 1, script: *hanging }, as: first }
+    - untilRan: [creating]
+    - { submit: { uniqueKey: a, script: [] }, as: next }
+    - cancel: $first
+    - { until: $next, expect: *waiting }
+    - { cancel: $first, with: { force: true } }
+    - { wait: $next, expect: { state: succeeded, overtakenBy: null } }
+    - { get: $first, expect: { state: cancelled, overtakenBy: $next } }
+    - { list: { needsAttention: true }, expect: [$first] }
+    - resume: creating
+    - retry: $first
+    - { wait: $first, expect: { state: succeeded, overtakenBy: null } }
+    - { list: { needsAttention: true }, expect: [] }
+
+- name: a caller with cleanUpTimeoutMs gets the failure of a call when its handler has returned
+  except: *killed
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script: &calling
+          - try: [{ call: machine, job: { startToCloseTimeoutMs: 100, killGraceMs: 1, script: *hanging } }]
+          - step: undo
+      as: caller
+    - { until: $caller, expect: *waiting }
+    - ran: [creating]
+    - resume: creating
+    - { wait: $caller, expect: { state: succeeded } }
+    - ran: [creating, undo]
+
+- name: another caller gets the failure of a call while its handler is still running
+  except: *killed
+  actions:
+    - { submit: { script: *calling }, as: caller }
+    - { wait: $caller, expect: { state: succeeded } }
+    - { list: { needsAttention: true }, expect: [] }
+    - resume: creating
+
+- name: the next job of a unique key waits for a called job that is still in its grace period
+  except: *killed
+  actions:
+    - {
+        submit: { uniqueKey: a, script: [{ call: machine, job: { killGraceMs: 600000, script: *hanging } }] },
+        as: first,
+      }
+    - untilRan: [creating]
+    - { until: $first, expect: { waitReason: call } }
+    - { submit: { uniqueKey: a, script: [{ note: next }] }, as: next }
+    - cancel: $first
+    - { until: $next, expect: *waiting }
+    - resume: creating
+    - wait: $next
+    - ran: [creating, next]
