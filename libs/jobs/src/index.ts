@@ -249,7 +249,7 @@ export type { StoredValue, ValueStoreSettings, ValuesView } from './features/val
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/workers/worker-hold.js';
 export { USER_KEYS_SHARE } from './model/key-capacity.js';
-export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
+export type { KeyPoolUsage, KeysView, ReservationsUsage } from './features/idempotency-keys/keys-view.js';
 export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/jobs/idempotency-key.js';
 export type { KeyDrops, KeyKind } from './model/records/jobs/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';

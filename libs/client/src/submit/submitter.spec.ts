@@ -119,11 +119,14 @@ describe('submitter', () => {
     expect(keys[0]).toBe(keys[1]);
   });
 
-  it('a job that is refused fails alone', async () => {
+  it.each([
+    ['INVALID_ARGUMENT', 'INVALID_REQUEST'],
+    ['RESOURCE_EXHAUSTED', 'UNIQUE_KEYS_FULL'],
+  ] as const)('a job that is refused with %s and %s fails alone', async (status, reason) => {
     const client = await clientWith(1, {
       submitStream({ requestId, specs }) {
         if (specs.some((spec) => spec.exec?.command === ''))
-          return { requestId, error: statusOf(rpcError('INVALID_ARGUMENT', 'INVALID_REQUEST', 'empty').facts) };
+          return { requestId, error: statusOf(rpcError(status, reason, 'refused').facts) };
         return { requestId, jobIds: specs.map((spec) => `job-${spec.exec?.command}`) };
       },
     });
@@ -133,7 +136,7 @@ describe('submitter', () => {
       submitter.submit(job('')),
       submitter.submit(job('c')),
     ]);
-    expect(answers).toMatchObject([{ value: 'job-a' }, { reason: { code: 'invalidArgument' } }, { value: 'job-c' }]);
+    expect(answers).toMatchObject([{ value: 'job-a' }, { reason: { facts: { reason } } }, { value: 'job-c' }]);
   });
 
   it('jobs with fields that the first 0.2 release lacks stay out of the stream, which would drop them', async () => {

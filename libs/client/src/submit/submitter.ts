@@ -110,6 +110,13 @@ const MAX_BATCH_BYTES = 2 * 1024 * 1024;
 /** `room` doesn't resolve while the payloads that wait for their upload take this much memory. */
 const MAX_UPLOADING_BYTES = 256 * 1024 * 1024;
 
+/** The refusals that a single job of a batch can cause, apart from an invalid argument and a queue's cap. */
+const REASONS_ABOUT_A_JOB: ReadonlySet<string> = new Set([
+  'FEATURE_LEVEL_TOO_LOW',
+  'BACKLOG_BUDGET_TOO_SMALL',
+  'UNIQUE_KEYS_FULL',
+]);
+
 type Stream = ReturnType<Coordinator['jobs']['submitStream']>;
 
 /**
@@ -415,10 +422,7 @@ export class Submitter {
   private rejected(batch: Batch, fault: SynodClientError): void {
     if (!this.inFlight.delete(batch.requestId)) return;
     const isAboutAJob =
-      fault.code === 'invalidArgument' ||
-      fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' ||
-      fault.facts.reason === 'BACKLOG_BUDGET_TOO_SMALL' ||
-      isOverQueueCap(fault);
+      fault.code === 'invalidArgument' || REASONS_ABOUT_A_JOB.has(fault.facts.reason) || isOverQueueCap(fault);
     if (isAboutAJob && batch.units.length > 1) this.sendApart(batch);
     else for (const unit of batch.units) this.fail(unit, fault);
     this.proceed();

@@ -240,11 +240,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         { metadata: { jobId: refusal.jobId, queue: refusal.queue } },
       );
     case 'uniqueKeysFull':
-      return tooMany(
-        'UNIQUE_KEYS_FULL',
-        refusal.limit,
-        `The cluster has room for ${refusal.limit} reserved unique keys, and forgets none early. Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
-      );
+      return describeFullReservations(refusal);
     case 'tooManyQueues':
       return tooMany(
         'TOO_MANY_QUEUES',
@@ -629,5 +625,14 @@ function incarnationOutdated(newest: number): StatusDescription {
     'INCARNATION_OUTDATED',
     'A newer process with the same id has registered: this one must stop. Give each process an id of its own.',
     { metadata: { newest: String(newest) } },
+  );
+}
+
+function describeFullReservations({ limit, queue }: Extract<CommandRefusal, { code: 'uniqueKeysFull' }>): StatusDescription {
+  const share = queue === undefined ? '' : ` Queue ${queue} has the most, and the last tenth stays for other queues.`;
+  return tooMany(
+    'UNIQUE_KEYS_FULL',
+    limit,
+    `The cluster has room for ${limit} reserved unique keys, and forgets none early.${share} Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
   );
 }

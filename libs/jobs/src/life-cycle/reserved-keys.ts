@@ -1,5 +1,6 @@
 // A submission with `uniqueForMs` reserves its unique key for one job, until that long after the job's end (ADR 0096).
 import type { JobsState } from '../model/jobs-state.js';
+import { RESERVATION_SHARES_LEVEL } from '../model/records/feature-levels.js';
 import { fingerprintOf } from '../model/records/jobs/idempotency-key.js';
 import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
 import type { JobId, JobSpec } from '../model/records/jobs/job.js';
@@ -65,6 +66,7 @@ export function reserveKey(state: JobsState, job: JobEntry, uniqueForMs: number 
     index: job.index,
     handlerHash: handlerHashOf(job.specWithoutPackedPayload),
     uniqueForMs,
+    ...(state.featureLevel >= RESERVATION_SHARES_LEVEL && { queue: state.keyReservations.queues.nameFor(queue) }),
   });
 }
 

@@ -38,6 +38,7 @@ import { keyDrops, keyDropsId } from './records/jobs/idempotency-key.js';
 import { KEY_ROWS } from './tables/keys/earlier-keys.js';
 import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
 import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
+import { reservationsDueMs } from './key-capacity.js';
 import { KEY_RESERVATION_ROWS, KeyReservations } from './tables/keys/key-reservations.js';
 import { COUNTERS_KEY } from './rows/checkpoint-keys.js';
 import { JobRows } from './storage/job-rows.js';
@@ -163,7 +164,7 @@ export class JobsState {
   readonly nodes: NodeTable;
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
-  readonly keyReservations = new KeyReservations(this.rows.keyReservations);
+  readonly keyReservations: KeyReservations;
   readonly keptJobs = new KeptJobs(this.rows.keptJobs);
   readonly keyDrops = new KeyedRows(this.rows.keyDrops, (drops) => keyDropsId(drops));
   readonly activeByQueue = new ActiveByQueue();
@@ -234,6 +235,7 @@ export class JobsState {
     this.members = new MembersRow(rows.members);
     this.held = new HoldRow(rows.hold);
     this.keys = new IdempotencyKeys(options, rows.keys, rows.keyBlocks);
+    this.keyReservations = new KeyReservations(rows.keyReservations, options.maxQueues);
   }
 
   /**
@@ -259,7 +261,7 @@ export class JobsState {
 
   /**
    * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle, a
-   * value or a finished job expires. Undefined if none of these is pending. The next slice of a sweep is always due.
+   * value, a finished job or a reserved key expires. Undefined if none of these is pending. The next slice of a sweep is always due.
    */
   get nextDueMs(): number | undefined {
     if (this.sweeps.size > 0) return this.timeMs;
@@ -271,6 +273,7 @@ export class JobsState {
       this.valuesDueMs,
       this.jobs.retentionEnds.nextDueMs,
       this.keptJobs.nextDueMs,
+      reservationsDueMs(this),
     );
     return dueMs === Infinity ? undefined : dueMs;
   }

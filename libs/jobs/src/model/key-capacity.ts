@@ -10,6 +10,8 @@ const KEY_BYTES = (4 * 2 ** 30 * USER_KEYS_SHARE) / 5_000_000;
 const HEAP_FRACTION = 1 / 16;
 /** Half of a default history, so that the history seldom drops the record of a job that still counts as kept. */
 const MAX_KEPT_JOBS = 500_000;
+/** Expired reservations are removed this late, so that many of them share one log entry. */
+const REMOVAL_DELAY_MS = 1_000;
 
 /** Returns how many keys a pool may hold. Reserved unique keys and kept jobs reduce the room for users' keys. */
 export function keyCapacity(state: JobsState, kind: KeyPoolKind): number {
@@ -21,6 +23,21 @@ export function keyCapacity(state: JobsState, kind: KeyPoolKind): number {
 /** Reserved unique keys may take half of the room for users' keys. Idempotency keys get whatever they leave. */
 export function reservationCapacity(state: JobsState): number {
   return Math.floor(roomForUsersKeys(state) / 2);
+}
+
+/** Returns the last tenth of the room for reserved keys, which the queue with the most keys must leave to the others. */
+export function spareReservations(state: JobsState): number {
+  return Math.ceil(reservationCapacity(state) / 10);
+}
+
+/**
+ * Returns when the leader should advance the time to remove expired reservations, or Infinity. New reservations remove
+ * them too, but without this an idle cluster would go on warning of a nearly full pool.
+ */
+export function reservationsDueMs(state: JobsState): number {
+  const { size } = state.keyReservations;
+  const isHalfFull = size > 0 && 2 * size > reservationCapacity(state);
+  return isHalfFull ? state.keyReservations.firstExpiryMs + REMOVAL_DELAY_MS : Infinity;
 }
 
 /** Kept jobs may take a quarter of the room, so their keys leave half of the reservations to unfinished jobs. */

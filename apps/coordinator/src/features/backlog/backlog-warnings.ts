@@ -1,6 +1,6 @@
 import { formatBytes } from '@synod/base';
 import { memoryLimitText, moreMemoryAdvice } from '@synod/contracts';
-import type { BacklogUsage } from '@synod/jobs';
+import type { BacklogUsage, ReservationsUsage } from '@synod/jobs';
 import { BACKLOG_MEMORY_SHARE } from '@synod/wire';
 
 /** The share of a limit from which the backlog causes a warning. */
@@ -52,6 +52,20 @@ export function backlogWarnings(
     });
   }
   return warnings;
+}
+
+/** Returns a warning if the reserved unique keys are near their limit. It names only a queue that the caller may see. */
+export function reservationWarnings(
+  { keys, maxKeys, largest }: ReservationsUsage,
+  maySee: (queue: string) => boolean,
+): BacklogWarning[] {
+  if (keys === 0 || keys < WARNING_SHARE * maxKeys) return [];
+  const user = largest && maySee(largest.queue) ? `, and the queue ${largest.queue} has ${largest.keys} of them` : '';
+  const problem = `reserved unique keys are at ${percent(keys, maxKeys)} of their limit of ${maxKeys}${user}`;
+  const advice =
+    'from 90%, the queue with the most keys gets no new ones, so shorten uniqueForMs, delete finished jobs, or make ' +
+    'room with synod cluster backlog --budget SIZE and enough memory';
+  return [{ problem, advice }];
 }
 
 export function warningText({ problem, advice }: BacklogWarning): string {

@@ -12,13 +12,19 @@ export interface KeyPoolUsage {
   readonly maxKeys: number;
 }
 
+/** The room for reserved unique keys. */
+export interface ReservationsUsage extends Omit<KeyPoolUsage, 'kind'> {
+  /** The queue with the most keys. Undefined if there are none, or all were reserved below feature level 17. */
+  readonly largest: { readonly queue: string; readonly keys: number } | undefined;
+}
+
 /** Read access to the pools of keys. Both lists are empty below feature level 13. */
 export interface KeysView {
   pools(): readonly KeyPoolUsage[];
   /** The queues that have lost keys before the end of their lifetime. */
   drops(): readonly KeyDrops[];
   /** How many unique keys are reserved, and how many may be. */
-  reservations(): Omit<KeyPoolUsage, 'kind'>;
+  reservations(): ReservationsUsage;
   /** Whether a unique key is reserved for this job at this time. */
   isReservedFor(jobId: JobId, nowMs: number): boolean;
 }
@@ -38,7 +44,12 @@ export function keysView(current: () => JobsState): KeysView {
       }));
     },
     drops: () => current().keyDrops.all(),
-    reservations: () => ({ keys: current().keyReservations.size, maxKeys: reservationCapacity(current()) }),
+    reservations() {
+      const state = current();
+      const { size, queues } = state.keyReservations;
+      const largest = queues.largest && { queue: queues.largest.name, keys: queues.largest.weight };
+      return { keys: size, maxKeys: reservationCapacity(state), largest };
+    },
     isReservedFor: (jobId, nowMs) => reservationsOfJob(current(), jobId, nowMs).length > 0,
   };
 }

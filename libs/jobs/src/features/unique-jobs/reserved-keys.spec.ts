@@ -85,7 +85,7 @@ it('a job that has moved has its key in both queues, until it is deleted', () =>
 
 it('a full pool refuses new keys until one expires, and still answers duplicates', () => {
   const first = run(driver.submitOne(ORDER));
-  submit({ ...ORDER, uniqueKey: 'b' }, { ...ORDER, uniqueKey: 'c' }, { ...ORDER, uniqueKey: 'c' });
+  submit({ ...ORDER, queue: 'b' }, { ...ORDER, queue: 'c' }, { ...ORDER, queue: 'c' });
   expect(submit({ ...ORDER, uniqueKey: 'd' })).toEqual(refused({ code: 'uniqueKeysFull', limit: 3 }));
   expect(driver.submitOne(ORDER)).toBe(first);
   expect(submit({ uniqueKey: 'e' })).toMatchObject({ type: 'jobsSubmitted' });

@@ -134,7 +134,8 @@ const commandRefusal = choice('code', {
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** A job can't be retried or moved, because its unique key in `queue` is reserved for the job `jobId`. */
   uniqueKeyReserved: record({ code: only('uniqueKeyReserved'), jobId: text, queue: text }),
-  uniqueKeysFull: record({ code: only('uniqueKeysFull'), limit: count }),
+  /** `queue` is set if there is still room, but only for other queues. That is available since feature level 17. */
+  uniqueKeysFull: record({ code: only('uniqueKeysFull'), limit: count, queue: added(text) }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
   definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),

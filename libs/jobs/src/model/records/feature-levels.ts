@@ -270,6 +270,9 @@ export const FAIR_POOLS_LEVEL = 13;
 /** The feature level from which users' idempotency keys and generated keys have a pool each, shared fairly by queues. */
 export const KEY_POOLS_LEVEL = 13;
 
+/** The feature level from which a reserved key records its queue, and one queue can't take all room for such keys. */
+export const RESERVATION_SHARES_LEVEL = 17;
+
 /** The feature level from which a retry inherits nothing from an earlier stop, and can start at several steps. */
 export const CLEAN_RETRIES_LEVEL = 13;
 

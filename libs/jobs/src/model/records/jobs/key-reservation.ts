@@ -1,4 +1,4 @@
-import { count, integer, optional } from '../../../record-declarations/cells.js';
+import { added, count, integer, optional, text } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 import { fingerprint } from './idempotency-key.js';
@@ -14,6 +14,8 @@ export const keyReservation = record({
   uniqueForMs: count,
   /** When the key becomes free. Unset while the job is unfinished. */
   expiresAtMs: optional(count),
+  /** The queue that the key counts for. Unset if the key was reserved below feature level 17. */
+  queue: added(text),
 });
 /** A unique key that belongs to one job until `uniqueForMs` after that job's end (ADR 0096). */
 export type KeyReservation = ValueOf<typeof keyReservation>;

@@ -36,6 +36,20 @@ export class KeyQueues {
     return this.byName.size < this.maxQueues || this.byName.has(queue) ? queue : OTHER_QUEUES;
   }
 
+  /** The queue whose keys take the most room. */
+  get largest(): Pick<QueueKeys, 'name' | 'weight'> | undefined {
+    const { first } = this.largestFirst;
+    return first === undefined ? undefined : this.queues.get(first);
+  }
+
+  weightOf(name: string): number {
+    return this.byName.get(name)?.weight ?? 0;
+  }
+
+  has(key: number): boolean {
+    return this.queueOfKey.get(key) !== NO_HANDLE;
+  }
+
   nameOf(key: number): string {
     return this.queueOf(key).name;
   }
@@ -61,6 +75,7 @@ export class KeyQueues {
 
   remove(key: number): void {
     const queue = this.queueOf(key);
+    this.queueOfKey.set(key, NO_HANDLE);
     this.lists.remove(queue, key);
     queue.weight -= this.store.weightOf(key);
     if (queue.weight > 0) return this.largestFirst.update(queue.handle);

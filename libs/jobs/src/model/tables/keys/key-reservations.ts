@@ -11,6 +11,7 @@ import { Blocks } from '../../rows/blocks.js';
 import type { Block } from '../../rows/blocks.js';
 import type { RowKind, RowTable } from '../../rows/rows.js';
 import { Fingerprints } from './fingerprints.js';
+import { KeyQueues } from './key-queues.js';
 import { JobIdColumn } from '../../storage/job-id-column.js';
 
 const reservationsRow = record({ order: count, reservations: list(keyReservation) });
@@ -38,8 +39,11 @@ export class KeyReservations {
   private readonly expiresAtMs = new Column(Float64Array);
   private readonly expiry = new HandleHeap((left, right) => this.expiresBefore(left, right));
   private readonly blocks: Blocks<ReservationsRow>;
+  private readonly keyQueues: KeyQueues;
 
-  constructor(rows: RowTable<Block<ReservationsRow>>) {
+  constructor(rows: RowTable<Block<ReservationsRow>>, maxQueues: number) {
+    // No reservation is ever dropped for lack of room, so their ages don't matter.
+    this.keyQueues = new KeyQueues({ weightOf: () => 1, addedAtMs: () => 0 }, maxQueues);
     this.blocks = new Blocks<ReservationsRow>(rows, {
       rowOf: (order, handles) => ({ order, reservations: handles.map((handle) => this.read(handle)) }),
       weightOf: () => 1,
@@ -49,6 +53,17 @@ export class KeyReservations {
   /** Includes expired reservations until they are removed. */
   get size(): number {
     return this.expiry.size;
+  }
+
+  /** How many reservations each queue has. Those from below feature level 17 count for no queue. */
+  get queues(): Pick<KeyQueues, 'largest' | 'nameFor' | 'weightOf'> {
+    return this.keyQueues;
+  }
+
+  /** When the first reservation expires, or Infinity. */
+  get firstExpiryMs(): number {
+    const { first } = this.expiry;
+    return first === undefined ? Infinity : this.expiresAtMs.get(first);
   }
 
   all(): readonly KeyReservation[] {
@@ -109,6 +124,10 @@ export class KeyReservations {
     this.uniqueForMs.set(handle, reservation.uniqueForMs);
     this.expiresAtMs.set(handle, reservation.expiresAtMs ?? Infinity);
     this.expiry.add(handle);
+    if (reservation.queue !== undefined) {
+      this.keyQueues.assign(handle, reservation.queue);
+      this.keyQueues.append(handle);
+    }
     return handle;
   }
 
@@ -122,12 +141,15 @@ export class KeyReservations {
       uniqueForMs: this.uniqueForMs.get(handle),
     };
     const expiresAtMs = this.expiresAtMs.get(handle);
-    return expiresAtMs === Infinity ? reservation : Object.assign(reservation, { expiresAtMs });
+    if (expiresAtMs !== Infinity) Object.assign(reservation, { expiresAtMs });
+    if (this.keyQueues.has(handle)) Object.assign(reservation, { queue: this.keyQueues.nameOf(handle) });
+    return reservation;
   }
 
   private remove(handle: number): void {
     this.blocks.remove(handle);
     this.expiry.remove(handle);
+    if (this.keyQueues.has(handle)) this.keyQueues.remove(handle);
     this.jobs.clear(handle);
     this.fingerprints.remove(handle);
     this.handles.release(handle);
