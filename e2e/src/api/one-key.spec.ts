@@ -4,6 +4,7 @@ import { LocalCluster } from '../harness/cluster.js';
 import { loseAnswerTo } from '../harness/lost-answer.js';
 import { until } from '../harness/until.js';
 import { expectOneJobForEachId } from './bullmq-race.spec-support.js';
+import { expectNewestJobsToWin } from './newest-wins.spec-support.js';
 import { order, ORDER_KEYS, ORDER_QUEUE, OrderCallers, orderJob, type RoundAnswers } from './order-callers.js';
 
 const CLIENTS = 50;
@@ -97,13 +98,21 @@ describe('one job for each key (3 coordinators)', () => {
   it("BullMQ's add and addBulk create one job for each jobId, and all complete, through a killed leader and worker", () =>
     expectOneJobForEachId(cluster, { rounds: 1, idsPerRound: 200, callsPerClient: 2 }));
 
-  async function roundWithFailover(callers: OrderCallers): Promise<RoundAnswers> {
+  /** Returns a function that kills the present leader without delay, and starts it again. */
+  async function prepareFailover(): Promise<() => Promise<void>> {
     await cluster.allHealthy();
     const leader = await cluster.leader();
-    return callers.round(async () => {
+    return async () => {
       await cluster.process(leader).end('SIGKILL');
       await cluster.startCoordinator(leader);
-    });
+    };
+  }
+
+  it('64 callers submit to 100 keys with the policy cancel, through killed leaders, and only the newest jobs succeed', () =>
+    expectNewestJobsToWin(cluster, prepareFailover));
+
+  async function roundWithFailover(callers: OrderCallers): Promise<RoundAnswers> {
+    return callers.round(await prepareFailover());
   }
 
   async function restoreFromBackup(): Promise<void> {

@@ -1,11 +1,10 @@
-import { defineHandler, SynodClient, SynodClientError } from '@synod/client';
-import { HANG_LIMIT_MS } from '@synod/testkit';
+import { defineHandler, SynodClientError, type SynodClient } from '@synod/client';
+import { RacingCallers, type Call } from './racing-callers.js';
 
 export const ORDER_QUEUE = 'orders';
 export const ORDER_KEYS = Array.from({ length: 1_000 }, (_, index) => `order-${index}`);
 export const order = defineHandler<null>('order');
 
-const CALLERS = 64;
 const BATCH_KEYS = 20;
 const POLICIES = ['keep', 'replace', 'drop'] as const;
 const DAY_MS = 86_400_000;
@@ -24,21 +23,11 @@ export interface RoundAnswers {
 }
 
 /** Many clients that race each other for the same unique keys. */
-export class OrderCallers {
-  private readonly clients: readonly SynodClient[];
-
-  constructor(addresses: readonly string[]) {
-    this.clients = Array.from({ length: CALLERS }, (_, index) => {
-      const first = index % addresses.length;
-      const rotated = [...addresses.slice(first), ...addresses.slice(0, first)];
-      return new SynodClient({ addresses: rotated, deadlineMs: HANG_LIMIT_MS });
-    });
-  }
-
-  /** For each key, one caller submits while another sends. `halfway` runs while the other callers go on. */
+export class OrderCallers extends RacingCallers {
+  /** For each key, one caller submits while another sends. */
   async round(halfway: () => Promise<void>): Promise<RoundAnswers> {
     const answers: RoundAnswers = { submitted: [], sent: [], created: 0 };
-    const calls: ((client: SynodClient) => Promise<void>)[] = [];
+    const calls: Call[] = [];
     for (const [index, uniqueKey] of ORDER_KEYS.entries()) {
       // A batch starts amid the messages for its keys, so that both kinds of call create jobs.
       const first = index - BATCH_KEYS / 2;
@@ -47,19 +36,8 @@ export class OrderCallers {
         answers.sent[index] = await send(client, uniqueKey, answers);
       });
     }
-    calls.splice(calls.length / 2, 0, halfway);
-    // The callers share one iterator, so each call is made once.
-    const remaining = calls.values();
-    await Promise.all(
-      this.clients.map(async (client) => {
-        for (const call of remaining) await call(client);
-      }),
-    );
+    await this.race(calls, halfway);
     return answers;
-  }
-
-  close(): void {
-    for (const client of this.clients) client.close();
   }
 }
 

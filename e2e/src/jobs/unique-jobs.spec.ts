@@ -44,6 +44,14 @@ describe('unique jobs', () => {
     expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
   });
 
+  it('--on-duplicate cancel stops the running command, and then runs its own', async () => {
+    const exec = { command: 'sh', args: ['-c', 'echo started; sleep 3600'] };
+    const old = await cluster.client.submit({ exec, uniqueKey: 'preview' });
+    for await (const _chunk of cluster.client.logs(old.jobId, { follow: true })) break;
+    expect((await synod('run --unique-key preview --on-duplicate cancel -- echo newest')).stdout).toBe('newest\n');
+    expect((await cluster.client.get(old.jobId)).state).toBe('cancelled');
+  });
+
   it('a submission of up to 1,000 jobs is merged, and gets the same answer again', async () => {
     const specs = Array.from({ length: 1_000 }, (_, index) => delayed(`large-${index % 100}`));
     const results = await cluster.client.submitBatch(specs, { idempotencyKey: 'large' });

@@ -1,6 +1,6 @@
 import { parseJoinToken } from '@synod/base';
 import type { Clock, Timers } from '@synod/base';
-import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
+import { callUnary, ConcurrencyLimiter, knownFieldsMetadata } from '@synod/rpc';
 import {
   readExplainJobResponse,
   readGetClusterStatusResponse,
@@ -507,9 +507,10 @@ export class SynodClient {
       ...corrected,
     };
     const send = dryRun ? 'change' : 'changeOnce';
+    const known = corrected && { metadata: knownFieldsMetadata('JobSpec') };
     return readRetryJobResponse(
       await sendSpecs(this.calls, [corrected?.spec], { ...options, dryRun }, () =>
-        this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
+        this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, { ...once, ...known }), options),
       ),
     );
   }

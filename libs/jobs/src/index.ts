@@ -446,7 +446,7 @@ export {
   resolveParameters,
   withInputs,
 } from './features/parameters/run-inputs.js';
-export { hasUniqueKey } from './model/tables/jobs/unique-keys.js';
+export { hasUniqueKey, replacesPending } from './model/tables/jobs/unique-keys.js';
 export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle/clean-up-clock.js';
 export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';
 export { HOST_LABEL, launcherRefusal, podObstacle } from './features/placement/pod-fit.js';

@@ -20,7 +20,7 @@ export const BACKLOG_BUDGET_MUTANTS = [
   mutant({
     id: 'p22-budget-ignores-replacement',
     title: 'a replacement may enlarge a unique job beyond the budget',
-    edits: [edit(jobs('features/backlog/limits.ts'), " && spec.onDuplicate !== 'replace'", '')],
+    edits: [edit(jobs('features/backlog/limits.ts'), ' && !replacesPending(spec)', '')],
     ...BUDGET,
   }),
   mutant({

@@ -64,6 +64,14 @@ export const UNIQUE_JOB_MUTANTS = [
     ...IN_STATE,
   }),
   mutant({
+    id: 'p22-newest-job-cancels-nothing',
+    title: 'a submission with the policy cancel leaves the started job running',
+    quietBecause: 'nothing is submitted during a run',
+    edits: [edit(DUPLICATES, 'superseded.add(started)', 'superseded.clear()')],
+    ...IN_STATE,
+    dies: [tests('libs/jobs', 'cancel-policy.spec')],
+  }),
+  mutant({
     id: 'p22-replay-forgets-duplicates',
     title: 'a repeated submission is answered with ids of jobs that were never created',
     quietBecause: 'no answer is lost',

@@ -15,7 +15,7 @@ export function addUniqueFlags(command: Command): void {
     ).argParser(parseUniqueKey),
     new Option(
       '--on-duplicate <policy>',
-      'keep or replace the waiting job with the same key, drop the submission even while that job runs, or allow both jobs; replace with --delay is a debounce (default keep)',
+      'keep or replace the waiting job with the same key, drop the submission even while that job runs, or allow both jobs; cancel is like replace, and also cancels the started job; replace with --delay is a debounce (default keep)',
     ).choices(Object.keys(ENUM_NAMES.DuplicatePolicy)),
     new Option(
       '--max-delay <duration>',

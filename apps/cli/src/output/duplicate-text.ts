@@ -15,5 +15,6 @@ export async function duplicateText(
     return `${start}${state}, so no job was added${replacement}`;
   }
   if (onDuplicate === 'drop') return `${start} and had not finished, so no job was added`;
-  return `${start} and had not started, so ${onDuplicate === 'replace' ? 'it was replaced' : 'no job was added'}`;
+  const isReplaced = onDuplicate === 'replace' || onDuplicate === 'cancel';
+  return `${start} and had not started, so ${isReplaced ? 'it was replaced' : 'no job was added'}`;
 }

@@ -235,5 +235,6 @@ function Origin({ job }: { job: Job }) {
 
 function duplicateText(policy: string | undefined): string {
   if (policy === 'allow') return 'is allowed';
+  if (policy === 'cancel') return 'replaces the pending job, and cancels the started job';
   return policy === 'replace' ? 'replaces the pending job' : 'is dropped';
 }

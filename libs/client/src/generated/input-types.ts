@@ -107,8 +107,10 @@ export type DstRule = 'cron' | 'skip' | 'once' | 'both';
  * being cancelled. Needs feature level 13.
  * - `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits for the
  * key nor holds it. Needs feature level 16.
+ * - `cancel`: Like `replace`, and the key's started job is cancelled. The new job starts after that job has
+ * stopped and cleaned up. Refused if the key is reserved, or a consumer holds it. Needs feature level 17.
  */
-export type DuplicatePolicy = 'keep' | 'replace' | 'drop' | 'allow';
+export type DuplicatePolicy = 'keep' | 'replace' | 'drop' | 'allow' | 'cancel';
 
 /**
  * What happens to an attempt whose worker is unreachable.
@@ -686,7 +688,7 @@ export interface JobOptions {
   readonly uniqueKey?: string;
   /**
    * What happens if this submission is a duplicate. Defaults to `keep`. `replace` with a delay is a debounce.
-   * With `drop`, it is also a duplicate of a job that has started.
+   * With `drop`, it is also a duplicate of a job that has started. With `cancel`, the newest job wins.
    */
   readonly onDuplicate?: DuplicatePolicy;
   /**

@@ -122,6 +122,8 @@ describe('submitter', () => {
   it.each([
     ['INVALID_ARGUMENT', 'INVALID_REQUEST'],
     ['RESOURCE_EXHAUSTED', 'UNIQUE_KEYS_FULL'],
+    ['FAILED_PRECONDITION', 'UNIQUE_KEY_TAKEN'],
+    ['PERMISSION_DENIED', 'WRONG_QUEUE'],
   ] as const)('a job that is refused with %s and %s fails alone', async (status, reason) => {
     const client = await clientWith(1, {
       submitStream({ requestId, specs }) {

@@ -115,6 +115,8 @@ const REASONS_ABOUT_A_JOB: ReadonlySet<string> = new Set([
   'FEATURE_LEVEL_TOO_LOW',
   'BACKLOG_BUDGET_TOO_SMALL',
   'UNIQUE_KEYS_FULL',
+  'UNIQUE_KEY_TAKEN',
+  'WRONG_QUEUE',
 ]);
 
 type Stream = ReturnType<Coordinator['jobs']['submitStream']>;

@@ -70,6 +70,6 @@ export function reservesKey({ uniqueForMs }: WireJobSpec): boolean {
   return Number(uniqueForMs) > 0;
 }
 
-function keyOf({ queue, uniqueKey }: WireJobSpec): string {
+export function keyOf({ queue, uniqueKey }: WireJobSpec): string {
   return JSON.stringify([queue || 'default', uniqueKey]);
 }

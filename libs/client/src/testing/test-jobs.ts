@@ -26,6 +26,7 @@ import { AttemptRunner } from '../worker/core/runner.js';
 import type { Handler } from '../worker/handlers/context.js';
 import type { Safeguard } from '../worker/core/safeguard.js';
 import { recordedOutcome, recordEnd } from './attempt-ends.js';
+import { cancelsStarted, findSupersededJobs } from './cancel-policy.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { clusterRules, type CheckedFilter } from './cluster-rules.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
@@ -155,14 +156,22 @@ export class TestJobs {
   submit(specs: readonly WireJobSpecInput[], key: string, content: unknown): readonly SubmitResult[] {
     const known = this.keys.answerTo<readonly SubmitResult[]>(key, content);
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
-    const results = specs.map(receivedSpec).map((spec) => {
+    const received = specs.map(receivedSpec);
+    const superseded = findSupersededJobs(received, this.reservedKeys, (spec) => this.withKeyOf(spec));
+    const results = received.map((spec) => {
       const result = this.addOrMerge(spec);
       this.reservedKeys.reserve(spec, this.find(result.jobId));
       return result;
     });
     this.keys.remember(key, content, results);
     for (const { jobId } of results) this.begin(jobId);
+    for (const found of superseded) this.cancelSuperseded(found);
     return results;
+  }
+
+  private cancelSuperseded({ spec, job }: TestJob): void {
+    const successorId = this.withKeyOf(spec).find((other) => !hasStarted(other))?.job.jobId;
+    this.cancel(job.jobId, `the newer job ${successorId} with its unique key takes its place`);
   }
 
   /** Submits a run of a schedule, and returns the job's id. */
@@ -428,7 +437,8 @@ export class TestJobs {
     for (const { job } of this.withKeyOf(spec).filter(missesItsStart)) this.finish(job.jobId, 'JOB_STATE_EXPIRED');
     const pending = this.mergeTarget(spec);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
-    const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE' && !hasStarted(pending) && !hasFinished(pending);
+    const replaces = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE' || cancelsStarted(spec);
+    const replaced = replaces && !hasStarted(pending) && !hasFinished(pending);
     const handler = spec.handler?.handler ?? '';
     const pendingHandler = pending.spec.handler?.handler ?? '';
     if (handler !== pendingHandler) {

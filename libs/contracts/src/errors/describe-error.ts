@@ -225,6 +225,8 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return describeUnchangeablePayload(refusal);
     case 'retryRefused':
       return describeRetryRefusal(refusal);
+    case 'keyNotCancellable':
+      return describeUncancellableKey(refusal);
     case 'uniqueKeyTaken':
       return status(
         'FAILED_PRECONDITION',
@@ -628,11 +630,31 @@ function incarnationOutdated(newest: number): StatusDescription {
   );
 }
 
-function describeFullReservations({ limit, queue }: Extract<CommandRefusal, { code: 'uniqueKeysFull' }>): StatusDescription {
+function describeFullReservations({
+  limit,
+  queue,
+}: Extract<CommandRefusal, { code: 'uniqueKeysFull' }>): StatusDescription {
   const share = queue === undefined ? '' : ` Queue ${queue} has the most, and the last tenth stays for other queues.`;
   return tooMany(
     'UNIQUE_KEYS_FULL',
     limit,
     `The cluster has room for ${limit} reserved unique keys, and forgets none early.${share} Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
   );
+}
+
+function describeUncancellableKey({
+  queue,
+  cause,
+  jobId,
+}: Extract<CommandRefusal, { code: 'keyNotCancellable' }>): StatusDescription {
+  const option = cause === 'reserved' ? 'uniqueForMs' : 'consumer';
+  if (jobId === undefined) {
+    const text = `The submission has two jobs with one unique key in queue ${queue}: one with onDuplicate cancel, and one with ${option}. Give them different keys, or remove one of those options.`;
+    return status('FAILED_PRECONDITION', 'UNIQUE_KEY_TAKEN', text, { metadata: { queue } });
+  }
+  const text =
+    cause === 'reserved'
+      ? `The unique key is reserved for job ${jobId} in queue ${queue}, so onDuplicate cancel can't give it to a newer job. Use another key, or free this one after that job's end: synod job delete ${jobId}`
+      : `Job ${jobId} in queue ${queue} consumes the messages for the unique key, which onDuplicate cancel could leave unread. Use another key, or first run: synod job cancel ${jobId}`;
+  return status('FAILED_PRECONDITION', 'UNIQUE_KEY_TAKEN', text, { metadata: { jobId, queue } });
 }

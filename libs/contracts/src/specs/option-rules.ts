@@ -38,6 +38,17 @@ function refuseCleanUp(kind: string, problem: string): OptionRule {
   return { option: 'cleanUpTimeoutMs', when: [['task.kind', 'is', kind]], problem };
 }
 
+function refuseShortMaxDelay(policy: string): OptionRule {
+  return {
+    option: 'maxDelayMs',
+    when: [
+      ['onDuplicate', 'is', policy],
+      ['maxDelayMs', 'isBelow', 'delayMs'],
+    ],
+    problem: 'is shorter than the delay: raise it, or shorten the delay',
+  };
+}
+
 function refuseConsumer(condition: Condition, problem: string): OptionRule {
   return { option: 'consumer', when: [condition], problem };
 }
@@ -75,17 +86,14 @@ export const OPTION_RULES = {
     },
     {
       option: 'maxDelayMs',
-      when: [['onDuplicate', 'isNot', 'replace']],
-      problem: 'limits a debounce: give a unique key, and the duplicate policy replace',
-    },
-    {
-      option: 'maxDelayMs',
       when: [
-        ['onDuplicate', 'is', 'replace'],
-        ['maxDelayMs', 'isBelow', 'delayMs'],
+        ['onDuplicate', 'isNot', 'replace'],
+        ['onDuplicate', 'isNot', 'cancel'],
       ],
-      problem: 'is shorter than the delay: raise it, or shorten the delay',
+      problem: 'limits a debounce: give a unique key, and the duplicate policy replace or cancel',
     },
+    refuseShortMaxDelay('replace'),
+    refuseShortMaxDelay('cancel'),
     { option: 'uniqueForMs', when: [['uniqueKey', 'is', null]], problem: 'needs a unique key, which it reserves' },
     {
       option: 'uniqueForMs',
@@ -95,6 +103,16 @@ export const OPTION_RULES = {
     refuseConsumer(
       ['onDuplicate', 'is', 'allow'],
       'must hold its key, which the duplicate policy allow leaves free: keep one of the two',
+    ),
+    {
+      option: 'uniqueForMs',
+      when: [['onDuplicate', 'is', 'cancel']],
+      problem:
+        'reserves the key for one job, which the duplicate policy cancel gives to the newest: keep one of the two',
+    },
+    refuseConsumer(
+      ['onDuplicate', 'is', 'cancel'],
+      'must handle all messages for its key, which the duplicate policy cancel could leave unread: keep one of the two',
     ),
     refuseConsumer(['uniqueKey', 'is', null], 'needs a unique key, to which its messages are sent'),
     refuseConsumer(

@@ -6,6 +6,7 @@ const read = (spec: WireJobSpecInput) => jobSpecFromWire(wireSpec(spec));
 const exec = { command: 'true' };
 const unique = { exec, uniqueKey: 'k' };
 const debounced = { ...unique, onDuplicate: 'DUPLICATE_POLICY_REPLACE', delayMs: 10, maxDelayMs: 50 } as const;
+const newest = { ...unique, onDuplicate: 'DUPLICATE_POLICY_CANCEL' } as const;
 
 describe('a unique job', () => {
   it('survives the way to a client and back', () => {
@@ -14,11 +15,17 @@ describe('a unique job', () => {
     expect(read(jobSpecToWire(spec))).toEqual(spec);
   });
 
+  it('can be debounced with the policy cancel', () => {
+    expect(read({ ...debounced, ...newest })).toMatchObject({ onDuplicate: 'cancel', maxDelayMs: 50 });
+  });
+
   it.each<[string, WireJobSpecInput]>([
     ['unique_key', { exec, uniqueKey: 'k'.repeat(257) }],
     ['on_duplicate', { ...debounced, uniqueKey: '' }],
     ['max_delay_ms', { ...unique, maxDelayMs: 50 }],
     ['max_delay_ms', { ...debounced, delayMs: 51 }],
+    ['max_delay_ms', { ...debounced, ...newest, delayMs: 51 }],
+    ['unique_for_ms', { ...newest, uniqueForMs: 1_000 }],
     ['on_failure.unique_key', { exec, onFailure: unique }],
     ['workflow.steps[0].job.unique_key', { workflow: { steps: [{ name: 'a', job: unique }] } }],
   ])('is refused for its %s', (field, spec) => {

@@ -315,8 +315,8 @@ const NOT_FOR_WORKERS = [
  * after it ends.
  */
 function forWorker(spec: JobSpec): JobSpec {
-  // Workers before version 0.6 don't know this policy.
-  const hidesPolicy = spec.onDuplicate === 'allow';
+  // Workers before version 0.6 don't know the policy `allow`, and those before 0.7 don't know `cancel`.
+  const hidesPolicy = spec.onDuplicate === 'allow' || spec.onDuplicate === 'cancel';
   if (!hidesPolicy && NOT_FOR_WORKERS.every((name) => spec[name] === undefined)) return spec;
   const copy: { -readonly [Name in keyof JobSpec]: JobSpec[Name] } = { ...spec };
   for (const name of NOT_FOR_WORKERS) delete copy[name];

@@ -7,7 +7,7 @@ import type { JobId, JobSpec } from '../model/records/jobs/job.js';
 import type { KeyReservation } from '../model/records/jobs/key-reservation.js';
 import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { exclusiveKey, hasStarted, scopedKey } from '../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, hasStarted, replacesPending, scopedKey } from '../model/tables/jobs/unique-keys.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 
 /** Each new reservation removes this many expired ones, so that they go faster than new ones come. */
@@ -50,9 +50,9 @@ function hasFreedKey(job: JobEntry): boolean {
 }
 
 /** Whether a duplicate replaces its original. A job that has moved to another queue or key stays as it is. */
-export function replacesOriginal({ onDuplicate, queue, uniqueKey }: JobSpec, { job }: Original): boolean {
-  if (onDuplicate !== 'replace' || job === undefined || hasStarted(job)) return false;
-  return job.terms.queue === queue && job.terms.uniqueKey === uniqueKey;
+export function replacesOriginal(spec: JobSpec, { job }: Original): boolean {
+  if (!replacesPending(spec) || job === undefined || hasStarted(job)) return false;
+  return job.terms.queue === spec.queue && job.terms.uniqueKey === spec.uniqueKey;
 }
 
 /** Reserves an unfinished job's key, if `uniqueForMs` is given. The key must not be reserved for another job. */

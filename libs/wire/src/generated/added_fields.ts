@@ -219,6 +219,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "DownloadValueRequest.sha256",
   "DownloadValueResponse.data",
   "DuplicatePolicy.DUPLICATE_POLICY_ALLOW",
+  "DuplicatePolicy.DUPLICATE_POLICY_CANCEL",
   "DuplicatePolicy.DUPLICATE_POLICY_DROP",
   "DuplicatePolicy.DUPLICATE_POLICY_KEEP",
   "DuplicatePolicy.DUPLICATE_POLICY_REPLACE",

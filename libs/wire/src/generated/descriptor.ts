@@ -2394,7 +2394,8 @@ const schema: unknown = {
                 "DUPLICATE_POLICY_KEEP": 1,
                 "DUPLICATE_POLICY_REPLACE": 2,
                 "DUPLICATE_POLICY_DROP": 3,
-                "DUPLICATE_POLICY_ALLOW": 280
+                "DUPLICATE_POLICY_ALLOW": 280,
+                "DUPLICATE_POLICY_CANCEL": 4
               }
             },
             "WaitReason": {

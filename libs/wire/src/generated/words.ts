@@ -75,6 +75,7 @@ export const ENUM_NAMES = {
     replace: 'DUPLICATE_POLICY_REPLACE',
     drop: 'DUPLICATE_POLICY_DROP',
     allow: 'DUPLICATE_POLICY_ALLOW',
+    cancel: 'DUPLICATE_POLICY_CANCEL',
   },
   WaitReason: {
     delay: 'WAIT_REASON_DELAY',

@@ -98,14 +98,17 @@ ParameterType: TypeAlias = Literal["string", "integer", "number", "boolean", "da
 - `date`: A day of the calendar, such as `2026-12-20`."""
 
 
-DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop", "allow"]
+DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop", "allow", "cancel"]
 """What happens to a submission whose unique key has an unfinished job.
 - `keep`: The job stays as it is, and the submission is dropped.
 - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
 - `drop`: Like KEEP, but the submission is also dropped while the key's job has started, unless that
 job is being cancelled. Needs feature level 13.
 - `allow`: The submission always adds a job, whose key serves only to find it. That job neither waits
-for the key nor holds it. Needs feature level 16."""
+for the key nor holds it. Needs feature level 16.
+- `cancel`: Like REPLACE, and the key's started job is cancelled. The new job starts after that job
+has stopped and cleaned up. Refused if the key is reserved, or a consumer holds it. Needs feature
+level 17."""
 
 
 JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"]
@@ -393,7 +396,7 @@ class JobSpec(TypedDict, total=False):
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
-    With DROP, it is also a duplicate of a job that has started."""
+    With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
@@ -894,7 +897,7 @@ class JobOptions(TypedDict, total=False):
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
-    With DROP, it is also a duplicate of a job that has started."""
+    With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
@@ -1022,7 +1025,7 @@ class WorkflowOptions(TypedDict, total=False):
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
     """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
-    With DROP, it is also a duplicate of a job that has started."""
+    With DROP, it is also a duplicate of a job that has started. With CANCEL, the newest job wins."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""

@@ -171,11 +171,12 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
   withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
-    const usedDays = await findUsedDayOf(session, await session.client.get(likeId, { loadResult: false }));
+    const original = await session.client.get(likeId, { loadResult: false });
+    const usedDays = await findUsedDayOf(session, original);
     const { jobId, duplicate, warnings } = await session.client.resubmit(likeId, flags);
     noteWarnings(session, { warnings });
     noteUsedDays(session, usedDays);
-    if (duplicate) session.note(await duplicateText(session.client, jobId));
+    if (duplicate) session.note(await duplicateText(session.client, jobId, original.spec));
     await session.show({ jobId, ...(duplicate && { duplicate }), ...(warnings && { warnings }) }, () => `${jobId}\n`);
   });
 }

@@ -23,6 +23,7 @@ import {
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
 import { abandoningCall, journalRetryModules, prepareJournalRetry } from './journal-retry.js';
+import { refuseDroppedFields } from './older-edits.js';
 import { checkHoldable } from './plan-jobs.js';
 import { checkUpstreamsOfRun } from '../schedules/index.js';
 
@@ -77,6 +78,7 @@ async function withCorrection(
   await checkStepsInSlices(wire, queueDefaults(view));
   const { spec: given, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view), job);
   checkSpec(call, given);
+  if (job !== undefined) refuseDroppedFields(job, given, call);
   const spec = job === undefined ? given : withKnownPayloads(view, given, job.spec);
   const sizeProblem = spec === given ? undefined : specSizeProblem(spec);
   if (sizeProblem !== undefined) {

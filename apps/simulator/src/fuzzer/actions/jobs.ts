@@ -22,6 +22,13 @@ export const JOB_ACTIONS: ActionTypes = {
     return job === undefined ? {} : { spec: editMessage(situation, 'JobSpec', jobSpecToWire(job.spec)) };
   }),
 
+  submitNewerJob: rpcAction('submitJob', ifAnyJob(holdsKey, 3), (situation) => {
+    const job = someJob(situation, holdsKey);
+    if (job === undefined) return {};
+    const newer = { onDuplicate: 'DUPLICATE_POLICY_CANCEL', uniqueForMs: 0, consumer: false };
+    return { spec: { ...jobSpecToWire(job.spec), ...newer } };
+  }),
+
   submitJobs: rpcAction('submitJobs', whileThereIsRoom(2)),
 
   resubmitJob: rpcAction('resubmitJob', whileThereIsRoom(2), (situation) => ({

@@ -7,6 +7,7 @@ import { checkCleanUp } from './clean-ups.js';
 import { checkFinishedSteps } from './finished-steps.js';
 import type { JobChange, LogEntry } from './job-changes.js';
 import { checkMessages } from './messages.js';
+import { checkNewestWins } from './newest-wins.js';
 import { checkSuccessors } from './successors.js';
 
 /** An entry that both replicas have just applied. */
@@ -31,6 +32,7 @@ const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
   checkTwin,
   checkBoundedWork,
   checkHandlerJobs,
+  checkNewestWins,
   checkSuccessors,
 ];
 

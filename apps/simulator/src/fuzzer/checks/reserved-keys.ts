@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { hasUniqueKey } from '@synod/jobs';
+import { hasUniqueKey, replacesPending } from '@synod/jobs';
 import type { Command, CommandEnd, CommandReply, JobEvent, JobId, JobRecord, JobSpec } from '@synod/jobs';
 import type { LogEntry } from './job-changes.js';
 
@@ -62,7 +62,7 @@ export class ReservedKeysModel {
         const isNew = !reply.duplicates?.includes(position);
         this.answered(spec, jobId, isNew);
         const hasChanged = events.some((event) => event.type === 'jobChanged' && event.jobId === jobId);
-        if (!isNew && hasChanged && spec.onDuplicate === 'replace') this.replaced(jobId, spec);
+        if (!isNew && hasChanged && replacesPending(spec)) this.replaced(jobId, spec);
       }
     } else if (command.type === 'sendMessage' && command.job !== undefined) {
       if (reply.type === 'messageSent' && !reply.replayed) this.answered(command.job, reply.jobId, reply.created);

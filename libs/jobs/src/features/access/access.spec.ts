@@ -5,6 +5,8 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { MAX_AUDIT_RECORDS } from '../../model/tables/audit-table.js';
 import type { NewToken } from '../../model/records/cluster/tokens.js';
 import { afterWaits, aRunWait } from '../run-waits/run-waits.spec-support.js';
+import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import type { InnerSpec } from '../../model/records/jobs/job.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 
 const submit = (...specs: Parameters<typeof aSpec>[0][]): Command => ({
@@ -175,6 +177,15 @@ describe('a duplicate', () => {
     const unique = { queue: 'red', uniqueKey: 'k', onDuplicate: 'replace' } as const;
     as('all', submit({ ...unique, onFailure: aSpec({ queue: 'blue' }) }));
     expect(as('red', submit(unique))).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
+  });
+
+  it("can't cancel a started job that uses a queue outside its token", () => {
+    const { as } = group();
+    const unique = { queue: 'red', uniqueKey: 'k' };
+    as('all', submit({ ...unique, ...aWorkflow(aStep('a', {}, { job: aSpec({ queue: 'blue' }) as InnerSpec })) }));
+    const newest = submit({ ...unique, onDuplicate: 'cancel' });
+    expect(as('red', newest)).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
+    expect(as('red', submit(unique))).toMatchObject({ type: 'jobsSubmitted' });
   });
 });
 

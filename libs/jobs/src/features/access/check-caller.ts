@@ -78,7 +78,7 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
   }
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
-    ...('specs' in command ? command.specs.filter(hasUniqueKey).map((it) => originalOf(state, it)?.job?.spec) : []),
+    ...('specs' in command ? command.specs.filter(hasUniqueKey).flatMap((it) => specsOfKey(state, it)) : []),
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
     command.type === 'sendMessage' ? command.job : undefined,
@@ -90,6 +90,11 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
   const named = 'queue' in command ? command.queue : undefined;
   const ofSteps = specs.flatMap((spec) => (spec === undefined ? [] : stepsOf(spec))).map(({ job }) => job.queue);
   return [named, ...ofSteps, ...specs.flatMap((spec) => [spec?.queue, spec?.onFailure?.queue])];
+}
+
+/** Returns the specs of the jobs that a submission with a unique key would be merged into, or would cancel. */
+function specsOfKey(state: JobsState, spec: JobSpec): readonly (JobSpec | undefined)[] {
+  return [originalOf(state, spec)?.job?.spec, state.jobs.unique.cancelTarget(spec)?.spec];
 }
 
 /** Returns the queues of the schedules that the command's new definitions wait for. Waiting needs the right to read. */

@@ -10,7 +10,7 @@ import { chargedBytes } from '../../model/records/values/bundle.js';
 import type { StageBundle } from '../../model/records/values/bundle.js';
 import type { JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import { journalBytesOfNote } from '../../model/records/journals/kept-journals.js';
-import { exclusiveKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
@@ -109,7 +109,7 @@ export function submissionGrowth(state: JobsState, specs: readonly JobSpec[]): n
       const original = pendingByKey.has(key) ? undefined : originalOf(state, spec);
       if (original !== undefined && !replacesOriginal(spec, original)) continue;
       const pending = pendingByKey.get(key) ?? original?.job?.spec;
-      if (pending !== undefined && spec.onDuplicate !== 'replace') continue;
+      if (pending !== undefined && !replacesPending(spec)) continue;
       if (pending !== undefined) growth -= specCharge(pending);
       pendingByKey.set(key, spec);
     }

@@ -19,6 +19,7 @@ import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
 import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
+import { refuseCancelPolicy } from '../unique-jobs/refuse-cancel-policy.js';
 import { refuseLossOfMessages } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
 import { refuseSubmittedValues } from '../values/check-specs.js';
@@ -50,6 +51,7 @@ export function submitJobs(
     refuseSubmittedBundles(state, command, { caller }) ??
     refuseSubmittedValues(state, command, { caller }) ??
     refuseUngrantedSecrets(state, command.specs) ??
+    refuseCancelPolicy(state, command.specs) ??
     (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
@@ -105,10 +107,11 @@ function createJobs(
   return undefined;
 }
 
-/** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. Changes nothing. */
+/** Returns why a unique key, the backlog or a queue can't take these jobs, or undefined if they fit. Changes nothing. */
 export function submissionRefusal(state: JobsState, specs: SubmitJobs['specs']): CommandRefusal | undefined {
   const newSpecs = withoutDuplicates(state, specs);
   const reply =
+    refuseCancelPolicy(state, specs) ??
     refuseOverJobLimit(state, newSpecs.length) ??
     refusalByBudget(state, specs, []) ??
     refusalByCaps(state, newSpecs, []);

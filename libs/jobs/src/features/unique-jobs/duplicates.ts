@@ -1,6 +1,7 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { notBeforeMs, startTimeMs } from '../../model/records/jobs/job-times.js';
@@ -13,7 +14,7 @@ import { beginJob, endWait, waitUntil } from '../../life-cycle/transitions.js';
 import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { isParent } from '../../model/records/jobs/is-parent.js';
 import type { DuplicateJobs } from '../../model/records/jobs/unique-job.js';
-import { exclusiveKey, hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, hasUniqueKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
@@ -36,7 +37,8 @@ export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): 
 
 /**
  * Creates the jobs of a submission, in order. A spec whose unique key has a job to merge into is a duplicate: it is
- * dropped, or replaces that job. Returns the duplicates, or undefined if there were none.
+ * dropped, or replaces that job. A spec with the policy `cancel` also cancels its key's started job. Returns the
+ * duplicates, or undefined if there were none.
  */
 export function createOrMergeJobs(
   state: JobsState,
@@ -59,8 +61,11 @@ function mergeJobs(
   const created = new Set<JobEntry>();
   const replaced = new Set<JobEntry>();
   const replacedRuns: Firing[] = [];
+  const superseded = new Set<JobEntry>();
   for (const [position, shared] of specs.entries()) {
     const { spec } = shared;
+    const started = state.jobs.unique.cancelTarget(spec);
+    if (started !== undefined) superseded.add(started);
     const original = originalOf(state, spec);
     if (original === undefined) {
       const job = createJob(state, entry, shared, origin);
@@ -83,7 +88,14 @@ function mergeJobs(
   for (const job of created) beginJob(state, entry, job);
   for (const job of replaced) reschedule(state, entry, job);
   for (const firing of replacedRuns) resumeAfterReplacedRun(state, entry, firing);
+  // A cancelled job may end at once and pass its key on, so its successor must be waiting by now.
+  for (const job of superseded) cancelSuperseded(state, entry, job);
   return duplicates;
+}
+
+function cancelSuperseded(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const successor = state.jobs.unique.pending(job.terms) as JobEntry;
+  cancelUnfinished(state, entry, job, `the newer job ${successor.jobId} with its unique key takes its place`, false);
 }
 
 /** A replacement may change how long its key is reserved, but can't end the reservation. */
@@ -136,5 +148,5 @@ function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void 
  */
 export function acceptsEarlierPlan(job: JobEntry): boolean {
   if (job.journal?.mailbox !== undefined) return true;
-  return job.terms.onDuplicate === 'replace' && job.attempts.length === 0;
+  return replacesPending(job.terms) && job.attempts.length === 0;
 }

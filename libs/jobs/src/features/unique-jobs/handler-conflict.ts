@@ -2,7 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
-import { exclusiveKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { exclusiveKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { handlerHashOf, originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
 
 /** The handler name that is reported for a finished job, because a key's reservation stores only the name's hash. */
@@ -27,7 +27,7 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
     const pending = earlierSpecs.get(key) ?? original?.job?.spec;
     if (pending === undefined) earlierSpecs.set(key, spec);
     if (pending === undefined || handlerOf(pending) === handlerOf(spec)) continue;
-    const replaced = original ? replacesOriginal(spec, original) : spec.onDuplicate === 'replace';
+    const replaced = original ? replacesOriginal(spec, original) : replacesPending(spec);
     return { uniqueKey, handler: handlerOf(spec), pendingHandler: handlerOf(pending), replaced };
   }
   return undefined;

@@ -2,6 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { obstacleToMessages } from '../../model/records/journals/mailbox.js';
+import { replacesPending } from '../../model/tables/jobs/unique-keys.js';
 import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
 
@@ -21,7 +22,7 @@ export function refuseTakenKey(state: JobsState, key: KeyInQueue, jobId: JobId):
 /** Refuses to replace a job that has unread messages with a job that could never receive them. */
 export function refuseLossOfMessages(state: JobsState, specs: readonly JobSpec[]): StoredReply | undefined {
   for (const spec of specs) {
-    if (spec.onDuplicate !== 'replace' || obstacleToMessages(spec) === undefined) continue;
+    if (!replacesPending(spec) || obstacleToMessages(spec) === undefined) continue;
     const pending = state.jobs.unique.pending(spec);
     if (pending?.journal?.mailbox === undefined) continue;
     return { type: 'refused', refusal: { code: 'uniqueKeyTaken', jobId: pending.jobId, queue: spec.queue } };

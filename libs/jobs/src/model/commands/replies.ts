@@ -2,7 +2,18 @@ import { definitionConflict } from '../records/cluster/definition.js';
 import { memoryKind } from '../records/queues/backlog.js';
 import { jobState } from '../records/jobs/job.js';
 import type { JobId } from '../records/jobs/job.js';
-import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../../record-declarations/cells.js';
+import {
+  added,
+  count,
+  flag,
+  integer,
+  only,
+  optional,
+  orUndefined,
+  text,
+  texts,
+  word,
+} from '../../record-declarations/cells.js';
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../records/schedules/schedule.js';
@@ -134,6 +145,16 @@ const commandRefusal = choice('code', {
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** A job can't be retried or moved, because its unique key in `queue` is reserved for the job `jobId`. */
   uniqueKeyReserved: record({ code: only('uniqueKeyReserved'), jobId: text, queue: text }),
+  /**
+   * A submission with the policy `cancel` has a key that is reserved for the job `jobId`, or held by that consumer.
+   * `jobId` is unset if that job is part of the same submission. Available since feature level 17.
+   */
+  keyNotCancellable: record({
+    code: only('keyNotCancellable'),
+    queue: text,
+    cause: word('reserved', 'consumer'),
+    jobId: optional(text),
+  }),
   /** `queue` is set if there is still room, but only for other queues. That is available since feature level 17. */
   uniqueKeysFull: record({ code: only('uniqueKeysFull'), limit: count, queue: added(text) }),
   /** Applying or pruning the definition would overwrite somebody else's work. */

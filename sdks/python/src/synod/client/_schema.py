@@ -14,7 +14,7 @@ ENUMS: dict[str, list[str]] = {
     "ExecutionMode": ["oneLiveHolder", "atLeastOnce", "atMostOnce"],
     "Backoff": ["fixed", "linear", "exponential"],
     "ParameterType": ["string", "integer", "number", "boolean", "date"],
-    "DuplicatePolicy": ["keep", "replace", "drop", "allow"],
+    "DuplicatePolicy": ["keep", "replace", "drop", "allow", "cancel"],
     "JobState": ["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"],
     "JobView": ["full", "summary"],
     "LogStream": ["stdout", "stderr"],

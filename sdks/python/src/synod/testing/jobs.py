@@ -37,7 +37,7 @@ from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
 from synod.testing.parameters import check_values
-from synod.testing.reserved_keys import ReservedKeys, exclusive_key
+from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
@@ -92,6 +92,8 @@ class InMemoryJobs:
         with self._lock:
             self.learn_tasks(jobs)
             earlier = self._earlier_use_of(key, specs)
+            if not earlier:
+                self._check_cancel_policy(specs)
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)
@@ -255,17 +257,43 @@ class InMemoryJobs:
     def _has_started(self, job: Job) -> bool:
         return job.state == "running" or bool(job.attempts)
 
+    def _is_consumer(self, job: Job) -> bool:
+        return bool(job.spec.get("consumer"))
+
+    def _check_cancel_policy(self, specs: list[JobSpec]) -> None:
+        """Refuses the policy `cancel` for a key that is reserved or held by a consumer, or would be by these specs."""
+        protected = {key_in_queue(spec) for spec in specs if spec.get("unique_for") or spec.get("consumer")}
+        for spec in specs:
+            if spec.get("on_duplicate") != "cancel":
+                continue
+            is_protected = key_in_queue(spec) in protected or self._reserved_keys.holder_of(spec) is not None
+            if is_protected or any(map(self._is_consumer, self._with_key_of(spec))):
+                raise ConflictError(
+                    f"the unique key {spec['unique_key']!r} is reserved or held by a consumer, so "
+                    'on_duplicate="cancel" can\'t give it to a newer job: use another key',
+                    reason="UNIQUE_KEY_TAKEN",
+                )
+
+    def _cancel_superseded(self, spec: JobSpec, successor_id: str) -> None:
+        if spec.get("on_duplicate") != "cancel":
+            return
+        for job in self._with_key_of(spec):
+            if self._has_started(job) and not job.cancel_requested:
+                self.cancel(job.job_id, f"the newer job {successor_id} with its unique key takes its place")
+
     def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
         for job in self._with_key_of(spec):
             self._expire_if_late(job.job_id)
         if (target := self._merge_target(spec)) is not None:
             self._merge(spec, target)
+            self._cancel_superseded(spec, target.job_id)
             return JobId(target.job_id, duplicate=True)
         others = self._with_key_of(spec)
         job_id = self._add(spec)
         self._reserved_keys.reserve(spec, job_id)
         if others:
             self._update(job_id, state="waiting", wait_reason="uniqueKey")
+        self._cancel_superseded(spec, job_id)
         self._expire_if_late(job_id)
         return JobId(job_id)
 
@@ -281,7 +309,7 @@ class InMemoryJobs:
 
     def _merge(self, spec: JobSpec, target: Job) -> None:
         is_pending = target.finished_at is None and not self._has_started(target)
-        replaces = is_pending and spec.get("on_duplicate") == "replace"
+        replaces = is_pending and spec.get("on_duplicate") in ("replace", "cancel")
         if replaces:
             self._update(target.job_id, spec=self._reserved_keys.apply_replacement(spec))
         self._reserved_keys.reserve(spec, target.job_id)

@@ -58,7 +58,7 @@ class InMemoryMailboxes(InMemoryJournals):
         holder = self._reserved_keys.holder_of(spec)
         candidates = [holder] if holder else [job for job in self._with_key_of(spec) if not job.cancel_requested]
         if not candidates:
-            return self.submit([spec], None)[0]
+            return self._add_or_merge(spec)
         job = next(filter(self._has_started, reversed(candidates)), candidates[0])
         if _handler_of(job.spec) != _handler_of(spec):
             raise _undeliverable(job, "has this unique key, but another handler")

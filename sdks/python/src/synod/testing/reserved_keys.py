@@ -23,7 +23,7 @@ class ReservedKeys:
 
     def holder_of(self, spec: JobSpec) -> Job | None:
         """Returns the job that has reserved the spec's key. That job may have finished, but has not been deleted."""
-        reservation = self._reservations.get(_key_of(spec))
+        reservation = self._reservations.get(key_in_queue(spec))
         if reservation is None or (job := self._jobs.get(reservation.job_id)) is None:
             return None
         if job.finished_at is None or datetime.now(timezone.utc) < job.finished_at + reservation.duration:
@@ -33,7 +33,7 @@ class ReservedKeys:
     def reserve(self, spec: JobSpec, job_id: str) -> None:
         """Reserves a free key for the job that has answered a submission or a send, if the spec asks for that."""
         if (duration := spec.get("unique_for")) and self.holder_of(spec) is None:
-            self._reservations[_key_of(spec)] = _Reservation(job_id, duration)
+            self._reservations[key_in_queue(spec)] = _Reservation(job_id, duration)
 
     def apply_replacement(self, given: JobSpec) -> JobSpec:
         """Returns the spec that a pending job gets from `replace`, which may change a reservation but can't end it."""
@@ -41,8 +41,8 @@ class ReservedKeys:
             return given
         spec = given.copy()
         spec.pop("consumer", None)
-        spec["unique_for"] = given.get("unique_for") or self._reservations[_key_of(spec)].duration
-        self._reservations[_key_of(spec)] = _Reservation(holder.job_id, spec["unique_for"])
+        spec["unique_for"] = given.get("unique_for") or self._reservations[key_in_queue(spec)].duration
+        self._reservations[key_in_queue(spec)] = _Reservation(holder.job_id, spec["unique_for"])
         return spec
 
     def check_retry(self, job: Job) -> None:
@@ -54,11 +54,11 @@ class ReservedKeys:
     def renew(self, job: Job) -> None:
         """Must be called just before a finished job is reopened. An expired reservation starts again from its spec."""
         if self.holder_of(job.spec) is None:
-            self._reservations.pop(_key_of(job.spec), None)
+            self._reservations.pop(key_in_queue(job.spec), None)
             self.reserve(job.spec, job.job_id)
 
 
-def _key_of(spec: JobSpec) -> tuple[str, str | None]:
+def key_in_queue(spec: JobSpec) -> tuple[str, str | None]:
     return spec["queue"], exclusive_key(spec)
 
 

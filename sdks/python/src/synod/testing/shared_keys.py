@@ -53,6 +53,14 @@ class InMemorySharedKeys(InMemoryMailboxes):
     def _has_started(self, job: Job) -> bool:
         return self._shares_key(job) or super()._has_started(job)
 
+    def _is_consumer(self, job: Job) -> bool:
+        if self._shares_key(job) or super()._is_consumer(job):
+            return True
+        record = self._records.get(job.job_id)
+        if record is None or job.cancel_requested or not self._has_started(job):
+            return False
+        return any(id(message) in record.sent_by_key for message in record.mailbox)
+
     def _shares_key(self, job: Job) -> bool:
         return job.job_id in self._records and self._records[job.job_id].shares_key
 

@@ -5,9 +5,13 @@ import { sinceWords } from '../../../record-declarations/since.js';
 
 /**
  * With `keep`, a duplicate of the job that has never started is dropped, and with `replace` it replaces that job. With
- * `drop`, a duplicate of the started job is dropped too. With `allow`, the key serves only to find the job.
+ * `drop`, a duplicate of the started job is dropped too. With `allow`, the key serves only to find the job. The
+ * policy `cancel` is like `replace`, and also cancels the started job.
  */
-export const duplicatePolicy = sinceWords({ drop: 13, allow: 16 }, word('keep', 'replace', 'drop', 'allow'));
+export const duplicatePolicy = sinceWords(
+  { drop: 13, allow: 16, cancel: 17 },
+  word('keep', 'replace', 'drop', 'allow', 'cancel'),
+);
 
 export const duplicateJobs = labels;
 /** Maps the position of each duplicate in a submission to the id of the job that it was merged into. */

@@ -20,6 +20,11 @@ export function hasUniqueKey(key: KeyInQueue): boolean {
   return exclusiveKey(key) !== undefined;
 }
 
+/** Whether a duplicate with this policy gives its spec to the key's pending job. */
+export function replacesPending({ onDuplicate }: Pick<JobSpec, 'onDuplicate'>): boolean {
+  return onDuplicate === 'replace' || onDuplicate === 'cancel';
+}
+
 function hasKey({ terms }: JobEntry, { queue, uniqueKey }: KeyInQueue): boolean {
   return terms.uniqueKey === uniqueKey && terms.queue === queue;
 }
@@ -124,6 +129,11 @@ export class UniqueKeys {
     const joinsStarted = spec.onDuplicate === 'drop' || spec.uniqueForMs !== undefined;
     if (pending !== undefined || !joinsStarted) return pending;
     return this.newestStarted(spec);
+  }
+
+  /** Returns the started job that a submission would cancel. */
+  cancelTarget(spec: JobSpec): JobEntry | undefined {
+    return spec.onDuplicate === 'cancel' ? this.newestStarted(spec) : undefined;
   }
 
   /** Whether another job with this job's key has started and is unfinished or, if they share the key, is active. */

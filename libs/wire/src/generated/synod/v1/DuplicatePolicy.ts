@@ -6,6 +6,7 @@ export const DuplicatePolicy = {
   DUPLICATE_POLICY_REPLACE: 'DUPLICATE_POLICY_REPLACE',
   DUPLICATE_POLICY_DROP: 'DUPLICATE_POLICY_DROP',
   DUPLICATE_POLICY_ALLOW: 'DUPLICATE_POLICY_ALLOW',
+  DUPLICATE_POLICY_CANCEL: 'DUPLICATE_POLICY_CANCEL',
 } as const;
 
 export type DuplicatePolicy =
@@ -19,5 +20,7 @@ export type DuplicatePolicy =
   | 3
   | 'DUPLICATE_POLICY_ALLOW'
   | 280
+  | 'DUPLICATE_POLICY_CANCEL'
+  | 4
 
 export type DuplicatePolicy__Output = typeof DuplicatePolicy[keyof typeof DuplicatePolicy]
