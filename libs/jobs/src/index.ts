@@ -249,7 +249,7 @@ export type { StoredValue, ValueStoreSettings, ValuesView } from './features/val
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/workers/worker-hold.js';
 export { USER_KEYS_SHARE } from './model/key-capacity.js';
-export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
+export type { KeyPoolUsage, KeysView, ReservationsUsage } from './features/idempotency-keys/keys-view.js';
 export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/jobs/idempotency-key.js';
 export type { KeyDrops, KeyKind } from './model/records/jobs/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';
@@ -446,7 +446,7 @@ export {
   resolveParameters,
   withInputs,
 } from './features/parameters/run-inputs.js';
-export { hasUniqueKey } from './model/tables/jobs/unique-keys.js';
+export { hasUniqueKey, replacesPending } from './model/tables/jobs/unique-keys.js';
 export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle/clean-up-clock.js';
 export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';
 export { HOST_LABEL, launcherRefusal, podObstacle } from './features/placement/pod-fit.js';
