@@ -12,7 +12,7 @@ const READ =
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker RecordedOutcome
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ResetTimeResponse ShowPlacementResponse SimulatePlacementResponse
   GetDependentsResponse ListScheduleDaysResponse BackfillPlan GetCallerResponse GetAccessReportResponse SignalJobResponse SendMessageResponse AuditRecord PlanDefinitionsResponse
-  SsoProvider SignInProvider BeginSignInResponse FinishSignInResponse`.split(/\s+/);
+  SsoProvider SignInProvider BeginSignInResponse FinishSignInResponse RevokeSessionsResponse`.split(/\s+/);
 
 /**
  * The protobuf messages for which an encoding function is generated. Messages nested in these are included
@@ -300,8 +300,10 @@ function readIfSet(field) {
     return `if (${value}) read.${name} = ${readValue(field).split(' ? ')[1].split(' : ')[0]};`;
   if (isEnum(field)) {
     const others = pathOf(field) in UNSET ? [undefined, UNSET[pathOf(field)]] : [undefined];
-    const isSet = others.map((word) => `${name} !== ${literal(word)}`).join(' && ');
-    return `const ${name} = ${snakeCase(field.resolvedType.name)}[${value}];\n  if (${isSet}) read.${name} = ${name};`;
+    // A keyword can name a property, but not a variable.
+    const variable = name === 'for' ? 'forWord' : name;
+    const isSet = others.map((word) => `${variable} !== ${literal(word)}`).join(' && ');
+    return `const ${variable} = ${snakeCase(field.resolvedType.name)}[${value}];\n  if (${isSet}) read.${name} = ${variable};`;
   }
   const given = INT64.has(field.type) ? `Number(${value})` : readValue(field);
   if (field.partOf != null) return `if (${value} !== undefined) read.${name} = ${given};`;

@@ -34,7 +34,7 @@ function realmFor(consoleUrl: string) {
     name: 'groups',
     protocol: 'openid-connect',
     protocolMapper: 'oidc-group-membership-mapper',
-    config: { 'claim.name': 'groups', 'full.path': 'false', 'id.token.claim': 'true' },
+    config: { 'claim.name': 'groups', 'full.path': 'true', 'id.token.claim': 'true' },
   };
   const client = {
     clientId: 'synod',
@@ -47,8 +47,8 @@ function realmFor(consoleUrl: string) {
   return {
     realm: 'company',
     enabled: true,
-    groups: [{ name: 'data' }, { name: 'sales' }],
-    users: [user('ann', 'data'), user('eve', 'sales')],
+    groups: [{ name: 'data' }, { name: 'sales', subGroups: [{ name: 'data' }] }],
+    users: [user('ann', '/data'), user('eve', '/sales/data')],
     clients: [client],
   };
 }
@@ -110,8 +110,8 @@ function startKeycloak(distribution: string, home: string, port: number, realm: 
     const isSettled = async () => keycloak.exitCode !== null || (await fetch(issuer)).ok || undefined;
     await untilWithin('Keycloak', isSettled, START_LIMIT_MS);
     if (keycloak.exitCode !== null) throw new Error(readFileSync(join(home, 'output.log'), 'utf8'));
-    const rule = { claims: { groups: 'data' }, role: 'submitter', queues: ['reports'] } as const;
-    await cluster.client.sso.set([{ name: 'company', issuer, audience: 'synod', rules: [rule] }]);
+    const rule = { claims: { groups: '/data' }, role: 'submitter', queues: ['reports'] } as const;
+    await cluster.client.sso.set([{ name: 'company', for: 'people', issuer, audience: 'synod', rules: [rule] }]);
   }, START_LIMIT_MS);
   afterAll(async () => {
     keycloak.kill('SIGKILL');
@@ -125,9 +125,9 @@ function startKeycloak(distribution: string, home: string, port: number, realm: 
     expect(page.url()).toBe(`${cluster.httpOf('c1')}/queues`);
   });
 
-  test('the console shows her groups to a person whom no rule admits', async () => {
+  test('the console refuses a member of a subgroup with the same name, and shows her groups', async () => {
     const page = await signInToConsole('eve');
-    await see(page.getByRole('alert'), 'groups = ["sales"]');
+    await see(page.getByRole('alert'), 'groups = ["/sales/data"]');
   });
 
   test('synod login --sso signs in with the browser, also while another login has its port', async () => {

@@ -58,6 +58,7 @@ if ('missing' in found) process.stderr.write(`skipped: signing in from Kubernete
     const file = `
 providers:
   kubernetes:
+    for: programs
     issuer: https://127.0.0.1:${plane.port}
     audience: synod
     ${keys}${RULES}`;

@@ -69,7 +69,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
   async function setProvider(client = 'audience: synod'): Promise<void> {
     const file = join(cluster.directory, 'sso.yaml');
     const rule = '{ claims: { groups: data }, role: submitter, queues: [reports], ttl: 12h }';
-    writeFileSync(file, `providers: { company: { issuer: "${issuer}", ${client}, rules: [${rule}] } }`);
+    writeFileSync(file, `providers: { company: { for: people, issuer: "${issuer}", ${client}, rules: [${rule}] } }`);
     const outcome = await cluster.cli(['sso', 'set', file, ...loginFlags()]);
     if (outcome.status !== 0) throw new Error(outcome.stderr);
   }
@@ -192,7 +192,7 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
   });
 
   test('an expired session leads back to the sign-in, and the person can sign in again', async () => {
-    const company = { name: 'company', issuer, audience: 'synod' };
+    const company = { name: 'company', for: 'people', issuer, audience: 'synod' } as const;
     const rule = { claims: { groups: 'data' }, role: 'reader', allQueues: true, ttlMs: 1_000 } as const;
     const page = await beginInConsole('/queues');
     await logInAtProvider(page, 'ann');
@@ -209,6 +209,29 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
     await press(page, 'Sign in with company', 'Continue');
     await see(page.getByRole('banner'), 'ann@example.com');
     expect(page.url()).toBe(`${consoleUrl}/queues`);
+  });
+
+  test('a sign-in in a second tab ends the session whose cookie it replaces', async () => {
+    const first = await beginInConsole();
+    await logInAtProvider(first, 'ann');
+    const replaced = await sessionOf(first);
+    const second = await first.context().newPage();
+    // The tab gets its sign-in page, as if it had been opened before the first tab had a session.
+    const cookies = await first.context().cookies(`${consoleUrl}/v1`);
+    await first.context().clearCookies({ domain: CONSOLE_HOST });
+    await second.goto(consoleUrl);
+    await press(second, 'Sign in with company');
+    await second.waitForURL(`${issuer}/**`);
+    await first.context().addCookies(cookies);
+    await press(second, 'Continue');
+    expect(await sessionOf(second)).not.toBe(replaced);
+    await expectEnded(replaced);
+  });
+
+  test('a sign-in may return to loopback by HTTPS, as the console on a forwarded port does', async () => {
+    const redirectUri = 'https://localhost:7501/sign-in';
+    const { url } = await anonymous.sso.beginSignIn('company', { redirectUri });
+    expect(new URL(url).searchParams.get('redirect_uri')).toBe(redirectUri);
   });
 
   test('markup in the claims stays text, in a refusal and in the header', async () => {

@@ -5,7 +5,9 @@ import { SynodClient, SynodWorker } from '@synod/client';
 import type { SsoProvider, SsoRule, SynodWorkerOptions } from '@synod/client';
 import { SignJWT, UnsecuredJWT } from 'jose';
 import { callEndpoint, closedCluster, CONFIDENTIAL } from '../harness/closed-cluster.js';
+import { METHODS } from '../harness/raw-caller.js';
 import { appMain, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
+import { Terminal } from './terminal.js';
 import { AUDIENCE, TokenIssuer } from './token-issuer.js';
 
 const CLIENT_SECRET = 'client-secret-5c1e';
@@ -76,6 +78,7 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
   });
   afterEach(async () => {
     issuer.isDown = false;
+    issuer.person = undefined;
     await Promise.all(cleanUps.splice(0).map((cleanUp) => cleanUp()));
     await cluster.client.access.set('tokens');
   });
@@ -147,8 +150,8 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
   test('a change of the rules ends only the sessions that it might decide differently', async () => {
     const data = await exchange(ANN);
     const staff = await exchange({ sub: '1002', groups: ['staff'] });
-    expect(await setRules(DATA, STAFF, BY_EMAIL)).toEqual({ endedSessions: 0 });
-    expect(await setRules(DATA, BY_EMAIL, STAFF)).toEqual({ endedSessions: 1 });
+    expect(await setRules(DATA, STAFF, BY_EMAIL)).toMatchObject({ endedSessions: 0 });
+    expect(await setRules(DATA, BY_EMAIL, STAFF)).toMatchObject({ endedSessions: 1 });
     await expect(callerOf(staff.token)).rejects.toMatchObject(reason('TOKEN_REVOKED'));
     await expect(callerOf(data.token)).resolves.toBeDefined();
   });
@@ -161,8 +164,88 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
     await expect(exchange(ANN, cluster.token)).rejects.toMatchObject(ended);
     await expect(exchange({ ...ANN, sub: '1002' }, token)).rejects.toMatchObject(ended);
     await expect(exchange({ ...ANN, groups: ['staff'] }, token)).rejects.toMatchObject(ended);
-    expect(await cluster.client.sso.revokeSessions('ann@example.com')).toEqual({ endedSessions: 1 });
+    expect(await cluster.client.sso.revokeSessions('ann@example.com')).toEqual({ endedSessions: 1, createdTokens: [] });
     await expect(exchange(ANN, token)).rejects.toMatchObject(ended);
+  });
+
+  test('a provider for people refuses an exchange and a renewal, and one for programs refuses people', async () => {
+    issuer.person = ANN;
+    await setRules(DATA);
+    const { token } = await exchange(ANN);
+    expect(await cluster.client.sso.set([{ ...provider(DATA), for: 'people' }])).toMatchObject({ endedSessions: 1 });
+    await expect(exchange(ANN)).rejects.toMatchObject(reason('NOT_FOR_PROGRAMS'));
+    await expect(exchange(ANN, token)).rejects.toMatchObject(reason('NOT_FOR_PROGRAMS'));
+    const { handle } = await anonymous.sso.beginSignIn('company');
+    expect(await anonymous.sso.finishSignIn(handle)).toHaveProperty('session.token');
+
+    await cluster.client.sso.set([{ ...provider(DATA), for: 'programs' }]);
+    issuer.requests.length = 0;
+    expect(await anonymous.sso.providers()).toMatchObject([{ forPeople: false }]);
+    await expect(anonymous.sso.beginSignIn('company')).rejects.toMatchObject(reason('NOT_FOR_PEOPLE'));
+    await expect(anonymous.sso.finishSignIn(handle)).rejects.toMatchObject(reason('NOT_FOR_PEOPLE'));
+    expect(issuer.requests).toEqual([]);
+    await expect(exchange(ANN)).resolves.toBeDefined();
+  });
+
+  test("a client that doesn't know the key for can't drop it from a provider, but can remove the provider", async () => {
+    const method = METHODS.get('setSso');
+    const setAsOlderClient = (request: object) =>
+      method && closed.ann.grpc(method.path, method.requestSerialize(request), cluster.token);
+    const edited = { ...provider(), rules: [{ claims: { groups: 'a' }, role: 'TOKEN_ROLE_READER', allQueues: true }] };
+    await cluster.client.sso.set([{ ...provider(DATA), for: 'people' }]);
+    for (const change of [{}, { name: 'renamed' }, { audience: 'other' }]) {
+      expect(await setAsOlderClient({ providers: [{ ...edited, ...change }] })).toMatchObject({
+        reason: 'CLIENT_TOO_OLD',
+      });
+    }
+    expect(await cluster.client.sso.get()).toMatchObject([{ for: 'people' }]);
+    await setAsOlderClient({ disable: true });
+    expect(await cluster.client.sso.get()).toEqual([]);
+  });
+
+  test('sso set names the providers that it removes, and warns of a missing for and of a wildcard', async () => {
+    const file = join(cluster.directory, 'other.yaml');
+    const set = (settings: string, email: string) => {
+      const rules = `[{ claims: { email: '${email}' }, role: reader }]`;
+      writeFileSync(
+        file,
+        `providers: { other: { ${settings} issuer: '${issuer.url}', audience: a, rules: ${rules} } }`,
+      );
+      return cli(['sso', 'set', file], { SYNOD_TOKEN: cluster.token });
+    };
+    await exchange(ANN);
+    const { stdout, stderr } = await set('', '*@example.com');
+    expect(stdout).toBe('single sign-on has 1 provider; removed company; 1 session ended\n');
+    expect(stderr).toMatch(/provider other: it can serve both.*\n.*provider other: "\*@example.com" is no wildcard/);
+    expect(await set('for: people,', 'ann@example.com')).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  test("sso revoke ends a person's sessions under every name, and lists the tokens that stay valid", async () => {
+    const root = { sub: '1', email: 'root@example.com', email_verified: true };
+    const unverified = await exchange({ sub: '1', preferred_username: 'root', groups: ['staff'] });
+    const { id } = await clientWith(await exchange(root)).access.createToken({ role: 'operator', name: 'deploy' });
+    const { stdout } = await cli(['sso', 'revoke', 'Root@Example.com'], { SYNOD_TOKEN: cluster.token });
+    expect(stdout).toMatch(new RegExp(`^2 sessions ended\\n1 token stays valid.*\\n +${id} +deploy, role operator`));
+    await expect(callerOf(unverified.token)).rejects.toMatchObject(reason('TOKEN_REVOKED'));
+  });
+
+  test('a second login ends the session that it replaces, and a failed one ends none', async () => {
+    issuer.person = ANN;
+    await setRules(DATA);
+    const { addresses, security } = connection();
+    const terminal = new Terminal(cluster.directory, { SYNOD_ADDRESS: addresses[0], SYNOD_TLS_CA: security.tlsCaFile });
+    await terminal.run('login', '--sso', '--device');
+    const first = terminal.savedToken();
+    await terminal.run('login', '--sso', '--device');
+    const second = terminal.savedToken();
+    await expect(callerOf(first)).rejects.toMatchObject(reason('TOKEN_REVOKED'));
+
+    issuer.person = { sub: 'nobody' };
+    expect((await terminal.run('login', '--sso', '--device')).stderr).toContain('No rule');
+    expect(await terminal.run('login', '--token', second)).toMatchObject({ status: 0 });
+    await expect(callerOf(second)).resolves.toBeDefined();
+    await terminal.run('login', '--token', cluster.token);
+    expect(await cluster.client.sso.sessions()).toEqual([]);
   });
 
   test('a worker runs one job through three renewals, a new key of the provider, and a change of the rules', async () => {

@@ -72,7 +72,7 @@ export class TokenIssuer {
   private async answer({ pathname, searchParams }: URL): Promise<object> {
     if (pathname === '/keys') return this.publicKeys();
     if (pathname === '/device')
-      return { device_code: 'd', user_code: 'u', verification_uri: this.url, expires_in: 600 };
+      return { device_code: 'd', user_code: 'u', verification_uri: this.url, expires_in: 600, interval: 0.1 };
     if (pathname === '/token')
       return { token_type: 'Bearer', access_token: 'a', id_token: await this.sign({ iat: 1, ...this.person }) };
     if (pathname !== '/actions') {

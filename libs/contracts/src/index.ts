@@ -186,6 +186,9 @@ export {
   tokenToWire,
 } from './cluster/access.js';
 export {
+  claimPath,
+  hasOwnKeySource,
+  isLoopbackUrl,
   isPlainLoopback,
   isProviderUrl,
   revokeSessionsFromWire,

@@ -49,6 +49,7 @@ export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
   SSO_LEVEL,
+  SSO_USERS_LEVEL,
   ASSIGN_ON_SUBMISSION_LEVEL,
   JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
@@ -351,10 +352,14 @@ export type {
   CommandCaller,
   NewToken,
   SignIn,
+  SsoUsers,
   TokenRecord,
   TokenRole,
 } from './model/records/cluster/tokens.js';
+export { servesUsers } from './model/records/cluster/sso.js';
 export type { SsoProvider, SsoProviderRecord, SsoRule } from './model/records/cluster/sso.js';
+export type { RevokeSessions, SetSso } from './model/commands/sso-commands.js';
+export { sessionsOfUser, userMatcher } from './features/access/sessions-of-user.js';
 export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/records/workers/constraints.js';
 export type { InnerSpec, Step, WorkflowTask } from './model/records/jobs/job.js';
 export type { DayUser, HeldStep, Outdated } from './features/outdated-runs/outdated.js';

@@ -43,6 +43,7 @@ export type CliErrorCode =
   | 'jobUnknown'
   | 'contextUnknown'
   | 'recordUnknown'
+  | 'signInFailed'
   | 'tokenUnknown'
   | 'waitedTooLong';
 
@@ -106,6 +107,8 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
 function clientLine(error: SynodClientError, command: Command | undefined): string {
   const { addresses, violations } = error.facts;
   if (error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
+  // The cluster itself is healthy.
+  if (error.facts.reason === 'PROVIDER_UNREACHABLE') return causeLine(error);
   if (error.code === 'unavailable' && addresses.length > 0) {
     const tried = addresses.join(', ');
     return error.facts.reason === 'UNREACHABLE'

@@ -69,6 +69,9 @@ export const GLOBAL_OPTIONS = {
 
 export const KEYS_OF_FILE = Object.entries(GLOBAL_OPTIONS).map(([key, definition]) => optionName(key, definition));
 
+/** The values in the file of a saved context. */
+export type ContextFile = ReturnType<typeof readConfigFile>;
+
 /** How long to try to reach any coordinator before reporting an error. It is short because a user is waiting. */
 const CONNECT_DEADLINE_MS = 3_000;
 
@@ -126,12 +129,13 @@ export class CliSession {
     this.opened = undefined;
   }
 
-  /** Uses only this context's connection and token for all further calls, whatever flags and variables say. */
-  useContext(name: string): void {
-    const file = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
+  /** Uses only the connection and token of a context's file for all further calls, whatever flags and variables say. */
+  useContext(file: ContextFile): void {
     const withoutFlags = new UsageCommand('synod');
     addFlags(withoutFlags, GLOBAL_OPTIONS);
     this.resolved = { ...resolveFlags(withoutFlags, GLOBAL_OPTIONS, { env: {}, file }), output: this.globals.output };
+    this.opened?.close();
+    this.opened = undefined;
   }
 
   /** Whether the output format is JSON or YAML instead of a table. */

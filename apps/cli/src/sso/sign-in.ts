@@ -9,13 +9,12 @@ import type { NewSession } from '@synod/client';
 import { UsageError } from '@synod/config';
 import { CliError, EXIT } from '../errors/failure.js';
 import type { CliSession } from '../session/session.js';
+import { pollForSession } from './device-polls.js';
 
 /** Some providers return only to a port that was registered with them. */
 const CALLBACK_PORT = 7480;
 const CALLBACK_PATH = '/sign-in';
 const SIGN_IN_TIMEOUT_MS = 15 * 60_000;
-/** What the device flow adds to its interval when the provider asks for that. */
-const SLOW_DOWN_MS = 5_000;
 
 export interface SignInFlags {
   readonly provider?: string;
@@ -48,22 +47,23 @@ async function signInOnDevice(session: CliSession, provider: string, signal: Abo
   const { sso } = session.client;
   const { url, userCode, handle, pollIntervalMs } = await sso.beginSignIn(provider);
   session.note(`to sign in, open ${url} on any device, and confirm the code ${userCode}`);
-  let intervalMs = pollIntervalMs;
-  while (true) {
-    await sleep(intervalMs, undefined, { signal });
-    const outcome = await sso.finishSignIn(handle);
-    if (outcome.session) return outcome.session;
-    if (outcome.slowDown) intervalMs += SLOW_DOWN_MS;
-  }
+  return pollForSession(pollIntervalMs, {
+    poll: () => sso.finishSignIn(handle, { signal }),
+    sleep: (delayMs) => sleep(delayMs, undefined, { signal }),
+    note: (line) => session.note(line),
+  });
 }
 
 async function signInInBrowser(session: CliSession, provider: string, signal: AbortSignal): Promise<NewSession> {
   const { sso } = session.client;
   const server = await listenOnLoopback();
   try {
-    const redirectUri = `http://127.0.0.1:${(server.address() as AddressInfo).port}${CALLBACK_PATH}`;
+    const { port } = server.address() as AddressInfo;
+    const redirectUri = `http://127.0.0.1:${port}${CALLBACK_PATH}`;
     const { url, handle } = await sso.beginSignIn(provider, { redirectUri });
     const callback = awaitCallback(server, new URL(url).searchParams.get('state'), signal);
+    if (session.io.env['SSH_CONNECTION'])
+      session.note(`a browser on another host needs a forwarded port, as with ssh -L ${port}:127.0.0.1:${port}`);
     session.note(`to sign in, open ${url}`);
     openBrowser(session, url);
     const { callbackQuery, response } = await callback;

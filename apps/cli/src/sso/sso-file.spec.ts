@@ -16,7 +16,9 @@ describe('the file of synod sso set', () => {
 
   it('is read back unchanged from what synod sso show prints', async () => {
     const rule = '{ claims: { groups: data }, role: submitter, queues: [reports], ttl: 12h }';
-    const { providers } = await read(withRule(rule, '    scopes: [email]\n    clientSecret: (hidden)\n'));
+    const { providers } = await read(
+      withRule(rule, '    for: people\n    scopes: [email]\n    clientSecret: (hidden)\n'),
+    );
     expect((await read(JSON.stringify(ssoFileContent(providers)))).providers).toEqual(providers);
   });
 
@@ -30,6 +32,7 @@ describe('the file of synod sso set', () => {
     [withRule('{ claims: { groups: [a, b] }, role: reader }'), ':6: groups must have one value: write a rule for each'],
     [withRule('{ claims: { a: b }, role: root }'), ':6: role must be one of'],
     [withRule('{ claims: { a: b }, role: reader, ttl: 1y }'), ':6: ttl must be a duration'],
+    [withRule('{}', '    for: humans\n'), ':5: for must be people or programs'],
     [withRule('{}', '    clientId: x\n'), ':5: clientId is an unknown key'],
   ])('%j is refused with its line and cause', async (text, message) => {
     await expect(read(text)).rejects.toThrow(message);

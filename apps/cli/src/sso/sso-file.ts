@@ -1,6 +1,6 @@
 // Reads and writes the file of `synod sso set`. The cluster checks the values, and this checks the file's form.
 import { dirname, resolve } from 'node:path';
-import type { SsoProvider, SsoRule, TokenRole } from '@synod/client';
+import type { SsoProvider, SsoRule, SsoUsers, TokenRole } from '@synod/client';
 import { formatDuration, Literal, nearestName, option, readYaml, suggestionText, UsageError } from '@synod/config';
 import type { YamlPath } from '@synod/config';
 import { ENUM_NAMES, SESSION_TTL_MAX_MS } from '@synod/wire';
@@ -9,10 +9,11 @@ import { nameOfFile, readText } from '../io/text-file.js';
 
 /** These keys hold text, which `KEYFile` may take from a file instead. */
 const DOCUMENT_KEYS = ['clientSecret', 'ca', 'jwks'] as const;
-const PROVIDER_KEYS = ['issuer', 'audience', 'rules', 'scopes', 'jwksUri', 'inCluster'].concat(
+const PROVIDER_KEYS = ['for', 'issuer', 'audience', 'rules', 'scopes', 'jwksUri', 'inCluster'].concat(
   DOCUMENT_KEYS.flatMap((key) => [key, `${key}File`]),
 );
 const RULE_KEYS = ['claims', 'role', 'queues', 'ttl'];
+const USERS = Object.keys(ENUM_NAMES.SsoUsers);
 const ROLES = Object.keys(ENUM_NAMES.TokenRole);
 const TTL = option.durationMs({ summary: '', minMs: 1_000, maxMs: SESSION_TTL_MAX_MS });
 
@@ -112,7 +113,10 @@ async function readProvider(
   const inCluster = entry.at('inCluster');
   if (inCluster.isGiven && !['true', 'false'].includes(inCluster.text()))
     throw inCluster.error('must be true or false');
+  const users = entry.at('for');
+  if (users.isGiven && !USERS.includes(users.text())) throw users.error(`must be ${USERS.join(' or ')}`);
   return {
+    ...(users.isGiven && { for: users.text() as SsoUsers }),
     issuer: entry.at('issuer').text(),
     audience: entry.at('audience').text(),
     rules: entry.at('rules').items().map(readRule),

@@ -55,7 +55,7 @@ export async function signOut(): Promise<void> {
 }
 
 /** Ends a session of single sign-on. That needs a leader, and the cookies must be removed even if there is none. */
-async function endSession(): Promise<void> {
+export async function endSession(): Promise<void> {
   const stops = [AbortSignal.timeout(END_SESSION_TIMEOUT_MS)];
   await send(current.peek() + withBase('/v1/sso:signOut'), { method: 'POST' }, stops).catch(() => undefined);
 }

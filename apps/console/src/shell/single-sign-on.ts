@@ -3,7 +3,7 @@ import { signal } from '@preact/signals';
 import { messageOf } from '../api/problem.js';
 import { withBase } from '../api/public-url.js';
 import { change, needsToken, read } from '../api/requests.js';
-import { signIn } from '../api/session.js';
+import { endSession, signIn } from '../api/session.js';
 import type { BegunSignIn, FinishedSignIn, SignInProviderList } from '../api/types.js';
 import { address, replaceAddress } from './router.js';
 
@@ -54,6 +54,8 @@ export async function finishSignIn(): Promise<void> {
   try {
     const request = { handle, callbackQuery: search.slice(1) };
     const { session } = await change<FinishedSignIn>('POST', '/v1/sso:finish', request);
+    // Another tab may have signed in meanwhile, and the new session replaces its cookie.
+    await endSession();
     await signIn(session?.token ?? '');
   } catch (error) {
     refusal.value = messageOf(error);

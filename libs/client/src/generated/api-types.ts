@@ -50,6 +50,7 @@ export type {
   PlacementVerdict,
   PullPolicy,
   SignalOutcome,
+  SsoUsers,
   TokenRole,
   WebhookSkipAnswer,
   WebhookVerification,
@@ -1903,20 +1904,43 @@ export interface PendingSignIn {
   readonly pollIntervalMs: number;
 }
 
+/** What a revocation has done. */
+export interface SessionsRevocation {
+  /** How many valid sessions have ended. */
+  readonly endedSessions: number;
+  /** The valid stored tokens that the user has created, directly or with another such token. They are not revoked. */
+  readonly createdTokens: readonly AccessToken[];
+}
+
 /** The outcome of a sign-in. */
 export interface SignInOutcome {
   /** Unset while a device flow still waits for the person. */
   readonly session: NewSession | undefined;
-  /** True if the provider asks for 5 seconds more between the calls. */
+  /** True if the caller must wait at least 5 seconds more between the calls. */
   readonly slowDown: boolean;
+  /**
+   * In the device flow, why the provider has not answered this poll. The caller should double its interval. If
+   * the next poll fails with CODE_REFUSED, this is the cause.
+   */
+  readonly problem?: string;
 }
 
 /** What anyone may know about a provider. */
 export interface SignInProvider {
   readonly name: string;
   readonly issuer: string;
-  /** False if the provider only issues tokens to programs, and has no page on which people sign in. */
+  /** False if the provider is for programs, or has no page on which people sign in. */
   readonly forPeople: boolean;
+}
+
+/** What a change of the providers has done. */
+export interface SsoChange {
+  /** How many valid sessions the change has ended. */
+  readonly endedSessions: number;
+  /** The names of the providers that the cluster had, and that the request has left out. */
+  readonly removedProviders: readonly string[];
+  /** Settings that are valid, but probably don't do what was meant. */
+  readonly warnings: readonly string[];
 }
 
 /**

@@ -261,6 +261,13 @@ export type PullPolicy = 'missing' | 'always' | 'never';
 export type SignalOutcome = 'delivered' | 'kept' | 'repeated' | 'unknown';
 
 /**
+ * Who signs in with a provider.
+ * - `people`: Sessions start only in a browser or by the device flow.
+ * - `programs`: Sessions start only by the exchange of an identity token.
+ */
+export type SsoUsers = 'people' | 'programs';
+
+/**
  * What the holder of a token may do.
  * - `reader`: May read jobs, their output and the cluster's status.
  * - `submitter`: May read, and also submit and change jobs and schedules.
@@ -1074,6 +1081,11 @@ export interface SsoProvider {
    * API server, with their own service account. Only programs can sign in.
    */
   readonly inCluster?: boolean;
+  /**
+   * Who signs in with the provider. If unset, it serves both, and a person can present an ID token as a program
+   * would. Needs feature level 17.
+   */
+  readonly for?: SsoUsers;
 }
 
 /** Gives a role to the tokens that have certain claims. */

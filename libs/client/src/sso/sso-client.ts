@@ -1,9 +1,10 @@
-import { callUnary } from '@synod/rpc';
+import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import {
   readAccessToken,
   readBeginSignInResponse,
   readFinishSignInResponse,
   readNewSession,
+  readRevokeSessionsResponse,
   readSignInProvider,
   readSsoProvider,
   writeSetSsoRequest,
@@ -12,12 +13,16 @@ import {
 import type { CallOptions, Calls } from '../connection/calls.js';
 import { wholeList } from '../connection/whole-list.js';
 import { checked } from '../convert/checks.js';
+import { mayHaveTakenEffect, toClientError } from '../connection/faults.js';
+import { clientError, type SynodClientError } from '../errors.js';
 import type {
   AccessToken,
   NewSession,
   PendingSignIn,
+  SessionsRevocation,
   SignInOutcome,
   SignInProvider,
+  SsoChange,
   SsoProvider,
 } from '../generated/api-types.js';
 
@@ -33,13 +38,14 @@ export class SsoClient {
    * Replaces all providers and their rules, and ends each session that the new rules might decide differently. Each rule
    * needs either `queues` or `allQueues: true`.
    */
-  set(providers: readonly SsoProvider[], options: CallOptions = {}): Promise<{ readonly endedSessions: number }> {
+  set(providers: readonly SsoProvider[], options: CallOptions = {}): Promise<SsoChange> {
     const request = writeSetSsoRequest(checked('SetSsoRequest', { providers }));
-    return this.calls.change(({ sso }, once) => callUnary(sso, 'setSso', request, once), options);
+    const metadata = knownFieldsMetadata('SsoProvider');
+    return this.calls.change(({ sso }, once) => callUnary(sso, 'setSso', request, { ...once, metadata }), options);
   }
 
   /** Removes all providers, which ends all sessions. */
-  disable(options: CallOptions = {}): Promise<{ readonly endedSessions: number }> {
+  disable(options: CallOptions = {}): Promise<SsoChange> {
     return this.calls.change(({ sso }, once) => callUnary(sso, 'setSso', { disable: true }, once), options);
   }
 
@@ -58,14 +64,17 @@ export class SsoClient {
   }
 
   /**
-   * Ends all sessions that have this subject or name.
-   * @throws SynodClientError `notFound` if there are none
+   * Ends all sessions of the person or program with this subject or name. The stored tokens that they have created stay
+   * valid, and the result lists them.
+   * @throws SynodClientError `notFound` if the cluster knows no such user
    */
-  revokeSessions(
+  async revokeSessions(
     user: string,
     { provider = '', ...options }: CallOptions & { readonly provider?: string | undefined } = {},
-  ): Promise<{ readonly endedSessions: number }> {
-    return this.calls.change(({ sso }, once) => callUnary(sso, 'revokeSessions', { user, provider }, once), options);
+  ): Promise<SessionsRevocation> {
+    return readRevokeSessionsResponse(
+      await this.calls.change(({ sso }, once) => callUnary(sso, 'revokeSessions', { user, provider }, once), options),
+    );
   }
 
   /** Lists the providers that a caller can sign in with. It needs no token. */
@@ -97,12 +106,18 @@ export class SsoClient {
     { callbackQuery = '', ...options }: CallOptions & { readonly callbackQuery?: string } = {},
   ): Promise<SignInOutcome> {
     const request = { handle, callbackQuery };
-    return readFinishSignInResponse(
-      await this.calls.withFailover(({ sso }, once) => callUnary(sso, 'finishSignIn', request, once), {
-        ...PATIENT,
-        ...options,
-      }),
+    let firstFailure: SynodClientError | undefined;
+    const response = await this.calls.withFailover(
+      ({ sso }, once) =>
+        callUnary(sso, 'finishSignIn', request, once).catch((error: unknown) => {
+          const failure = toClientError(error);
+          if (firstFailure !== undefined && failure.facts.reason === 'CODE_REFUSED') throw interrupted(firstFailure);
+          if (mayHaveTakenEffect(failure)) firstFailure ??= failure;
+          throw failure;
+        }),
+      { ...PATIENT, ...options },
     );
+    return readFinishSignInResponse(response);
   }
 
   /**
@@ -125,4 +140,10 @@ export class SsoClient {
   async signOut(options: CallOptions = {}): Promise<void> {
     await this.calls.change(({ sso }, once) => callUnary(sso, 'signOut', {}, once), options);
   }
+}
+
+/** The error for a sign-in whose code was used up by a try that failed. */
+function interrupted(cause: SynodClientError): SynodClientError {
+  const message = `the sign-in was interrupted (${cause.message}): sign in again`;
+  return clientError('aborted', message, { reason: 'SIGN_IN_INTERRUPTED', cause });
 }

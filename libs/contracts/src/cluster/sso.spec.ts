@@ -21,6 +21,7 @@ const PROVIDER: WireSsoProvider = {
   jwksUri: '',
   jwks: '',
   inCluster: false,
+  for: 'SSO_USERS_UNSPECIFIED',
 };
 
 function set(change: Partial<WireSsoProvider>, present: readonly SsoProvider[] = []): readonly SsoProvider[] {
@@ -35,6 +36,9 @@ describe('the settings of single sign-on', () => {
     ['a discovery document as the issuer', { issuer: 'https://a.example/.well-known/openid-configuration' }, 'issuer'],
     ['a private key', { jwks: '{"keys": [{"kty": "EC", "d": "x"}]}' }, 'jwks'],
     ['two sources of keys', { jwksUri: 'https://a.example/keys', inCluster: true }, 'jwks'],
+    ['people, but no discovery document', { for: 'SSO_USERS_PEOPLE', inCluster: true }, 'for'],
+    ['users that only a later version knows', { for: 7 as never }, 'for'],
+    ['a pointer into the audience alone', { rules: [{ ...RULE, claims: { '/aud/0': 'synod' } }] }, 'claims'],
     ['no rule', { rules: [] }, 'rules'],
     ['a rule without claims', { rules: [{ ...RULE, claims: {} }] }, 'claims'],
     [

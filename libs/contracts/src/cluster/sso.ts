@@ -1,5 +1,6 @@
-import type { Command, SsoProvider, SsoRule } from '@synod/jobs';
+import type { RevokeSessions, SetSso, SsoProvider, SsoRule } from '@synod/jobs';
 import {
+  ENUM_NAMES,
   HIDDEN_CLIENT_SECRET,
   SESSION_TTL_DEFAULT_MS,
   SESSION_TTL_MAX_MS,
@@ -15,11 +16,14 @@ import type {
   WireSsoProviderInput,
   WireSsoRule,
 } from '@synod/wire';
+import { enumCodec } from '../enums.js';
 import { Violations } from '../validation/violations.js';
 import { readGrant, tokenRoles } from './access.js';
 
 // Validates SsoService requests and converts its responses. Each `…FromWire` function throws `invalidRequest` with all
 // violations.
+
+const ssoUsers = enumCodec(ENUM_NAMES.SsoUsers);
 
 const NAME_RULE = { maxCharacters: 64, pattern: /^[\w.-]+$/, form: 'letters, digits and . _ -' };
 const WORD_RULE = { maxCharacters: 256, pattern: /^[!-~]+$/, form: 'ASCII without spaces' };
@@ -31,7 +35,7 @@ const MAX_CLAIM_CHARACTERS = 512;
 const COMMON_CLAIMS = new Set(['iss', 'aud', 'email_verified']);
 
 /** `present` are the cluster's providers, whose secrets stay if the request has them in their hidden form. */
-export function setSsoFromWire(request: WireSetSsoRequest, present: readonly SsoProvider[]): Command {
+export function setSsoFromWire(request: WireSetSsoRequest, present: readonly SsoProvider[]): SetSso {
   const violations = new Violations();
   const given = violations.messages('', 'providers', request.providers, SSO_MAX_PROVIDERS) as WireSsoProvider[];
   const providers = given.map((wire, index) => readProvider(wire, `providers[${index}]`, present, violations));
@@ -61,6 +65,9 @@ function readProvider(
   const scopes = violations.list(prefix, 'scopes', wire.scopes, MAX_SCOPES);
   const rules = violations.messages(prefix, 'rules', wire.rules, SSO_MAX_RULES) as WireSsoRule[];
   if (rules.length === 0) violations.add(prefix, 'rules', 'is empty, so nobody could sign in: add a rule');
+  const users = ssoUsers.fromWire(wire.for);
+  if (users === undefined && wire.for !== 'SSO_USERS_UNSPECIFIED')
+    violations.add(prefix, 'for', 'must be people or programs');
   const provider = {
     name: violations.text(prefix, 'name', wire.name, { ...NAME_RULE, required: true }),
     issuer: violations.text(prefix, 'issuer', wire.issuer, { ...WORD_RULE, required: true }),
@@ -72,6 +79,7 @@ function readProvider(
     jwksUri: violations.text(prefix, 'jwks_uri', wire.jwksUri, WORD_RULE),
     jwks: violations.text(prefix, 'jwks', wire.jwks, DOCUMENT_RULE),
     inCluster: violations.flag(prefix, 'in_cluster', wire.inCluster),
+    ...(users && { for: users }),
   };
   checkConnection(provider, prefix, violations);
   if (provider.clientSecret !== HIDDEN_CLIENT_SECRET) return provider;
@@ -92,10 +100,21 @@ function checkConnection(provider: SsoProvider, prefix: string, violations: Viol
     violations.add(prefix, 'issuer', 'must be the claim iss, without a query or the path of a discovery document');
   if ([jwksUri, jwks, inCluster].filter(Boolean).length > 1)
     violations.add(prefix, 'jwks', 'jwks, jwks_uri and in_cluster exclude each other: give one');
+  if (provider.for === 'people' && hasOwnKeySource(provider))
+    violations.add(
+      prefix,
+      'for',
+      "can't be people with jwks, jwksUri or inCluster: people need the provider's discovery document",
+    );
   if (ca !== '' && (!ca.includes('-----BEGIN CERTIFICATE-----') || ca.includes('PRIVATE KEY')))
     violations.add(prefix, 'ca', 'must be PEM certificates, without a private key');
   if (jwks !== '' && !isPublicKeySet(jwks))
     violations.add(prefix, 'jwks', 'must be a JSON Web Key Set that has only public keys');
+}
+
+/** Whether the settings say where the keys come from. The provider's discovery document is then never read. */
+export function hasOwnKeySource({ jwks, jwksUri, inCluster }: SsoProvider): boolean {
+  return jwks !== '' || jwksUri !== '' || inCluster;
 }
 
 /** Whether a provider may be called at this URL. */
@@ -105,8 +124,23 @@ export function isProviderUrl(text: string): boolean {
   return url.username === '' && url.password === '' && (url.protocol === 'https:' || isPlainLoopback(url));
 }
 
-export function isPlainLoopback({ protocol, hostname }: URL): boolean {
-  return protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+export function isPlainLoopback(url: URL): boolean {
+  return url.protocol === 'http:' && isLoopbackUrl(url);
+}
+
+/** Whether this is an HTTP or HTTPS address on the host of whoever calls it. */
+export function isLoopbackUrl({ protocol, hostname }: URL): boolean {
+  return /^https?:$/.test(protocol) && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+}
+
+/** Returns the keys that lead to a rule's claim. A name that begins with `/` is a JSON Pointer (RFC 6901). */
+export function claimPath(name: string): readonly [string, ...string[]] {
+  if (!name.startsWith('/')) return [name];
+  const [first = '', ...rest] = name
+    .slice(1)
+    .split('/')
+    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+  return [first, ...rest];
 }
 
 function isPublicKeySet(text: string): boolean {
@@ -124,7 +158,7 @@ function readRule(wire: WireSsoRule, prefix: string, violations: Violations): Ss
     const isTooLong = Math.max(name.length, value.length) > MAX_CLAIM_CHARACTERS;
     return isTooLong ? `must have at most ${MAX_CLAIM_CHARACTERS} characters` : undefined;
   });
-  if (Object.keys(claims).every((name) => COMMON_CLAIMS.has(name.replace(/^\//, ''))))
+  if (Object.keys(claims).every((name) => COMMON_CLAIMS.has(claimPath(name)[0])))
     violations.add(prefix, 'claims', 'would match everybody: name a claim besides iss, aud and email_verified');
   const { role, queues } = readGrant(wire, prefix, violations);
   if (queues.length > 0 === wire.allQueues) violations.add(prefix, 'queues', 'give either queues or all_queues');
@@ -132,7 +166,7 @@ function readRule(wire: WireSsoRule, prefix: string, violations: Violations): Ss
   return { claims, role, queues, ttlMs: violations.integer(prefix, 'ttl_ms', Number(wire.ttlMs), ttlRule) };
 }
 
-export function revokeSessionsFromWire(request: WireRevokeSessionsRequest): Command {
+export function revokeSessionsFromWire(request: WireRevokeSessionsRequest): RevokeSessions {
   const violations = new Violations();
   const user = violations.text('', 'user', request.user, { maxCharacters: 256, required: true });
   const provider = violations.text('', 'provider', request.provider, NAME_RULE);
@@ -153,5 +187,6 @@ export function ssoProviderToWire(provider: SsoProvider): WireSsoProviderInput {
     jwksUri,
     jwks,
     inCluster,
+    for: provider.for ? ssoUsers.toWire[provider.for] : 'SSO_USERS_UNSPECIFIED',
   };
 }

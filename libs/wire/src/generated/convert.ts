@@ -146,6 +146,7 @@ import type {
   WireRetryPlan,
   WireRetryPolicy,
   WireRetryPolicyInput,
+  WireRevokeSessionsResponse,
   WireSchedule,
   WireScheduleDay,
   WireScheduleInput,
@@ -260,6 +261,7 @@ const TOKEN_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenRole);
 const TOKEN_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.TokenState);
 const SIGNAL_OUTCOME = /* @__PURE__ */ wordsByName(ENUM_NAMES.SignalOutcome);
 const AUDIT_SUBJECT = /* @__PURE__ */ wordsByName(ENUM_NAMES.AuditSubject);
+const SSO_USERS = /* @__PURE__ */ wordsByName(ENUM_NAMES.SsoUsers);
 
 /** Accepts bytes or base64 text. An empty value is treated as unset. */
 function bytes(given: Uint8Array | string | undefined): Uint8Array | undefined {
@@ -3083,6 +3085,7 @@ export interface ReadSsoProvider {
   readonly jwksUri?: string;
   readonly jwks?: string;
   readonly inCluster?: boolean;
+  readonly for?: Word<'SsoUsers'>;
 }
 
 export function readSsoProvider(wire: WireSsoProvider): ReadSsoProvider {
@@ -3093,6 +3096,8 @@ export function readSsoProvider(wire: WireSsoProvider): ReadSsoProvider {
   if (wire.jwksUri) read.jwksUri = wire.jwksUri;
   if (wire.jwks) read.jwks = wire.jwks;
   if (wire.inCluster) read.inCluster = wire.inCluster;
+  const forWord = SSO_USERS[wire.for];
+  if (forWord !== undefined) read.for = forWord;
   return read;
 }
 
@@ -3145,12 +3150,14 @@ export function readBeginSignInResponse(wire: WireBeginSignInResponse): ReadBegi
 export interface ReadFinishSignInResponse {
   readonly session: ReadNewSession | undefined;
   readonly slowDown: boolean;
+  readonly problem: string;
 }
 
 export function readFinishSignInResponse(wire: WireFinishSignInResponse): ReadFinishSignInResponse {
   return {
     session: wire.session ? readNewSession(wire.session) : undefined,
     slowDown: wire.slowDown,
+    problem: wire.problem,
   };
 }
 
@@ -3165,6 +3172,18 @@ export function readNewSession(wire: WireNewSession): ReadNewSession {
     token: wire.token,
     id: wire.id,
     ttlMs: Number(wire.ttlMs),
+  };
+}
+
+export interface ReadRevokeSessionsResponse {
+  readonly endedSessions: number;
+  readonly createdTokens: readonly (ReadAccessToken)[];
+}
+
+export function readRevokeSessionsResponse(wire: WireRevokeSessionsResponse): ReadRevokeSessionsResponse {
+  return {
+    endedSessions: wire.endedSessions,
+    createdTokens: wire.createdTokens.map(readAccessToken),
   };
 }
 
@@ -5132,6 +5151,7 @@ export interface GivenSsoProvider {
   readonly jwksUri?: string | undefined;
   readonly jwks?: string | undefined;
   readonly inCluster?: boolean | undefined;
+  readonly for?: Word<'SsoUsers'> | undefined;
 }
 
 export function writeSsoProvider(given: GivenSsoProvider): WireSsoProviderInput {
@@ -5146,6 +5166,7 @@ export function writeSsoProvider(given: GivenSsoProvider): WireSsoProviderInput 
     jwksUri: given.jwksUri,
     jwks: given.jwks,
     inCluster: given.inCluster,
+    for: given.for && ENUM_NAMES.SsoUsers[given.for],
   };
 }
 

@@ -12968,6 +12968,13 @@ const schema: unknown = {
                 }
               }
             },
+            "SsoUsers": {
+              "values": {
+                "SSO_USERS_UNSPECIFIED": 0,
+                "SSO_USERS_PEOPLE": 1,
+                "SSO_USERS_PROGRAMS": 2
+              }
+            },
             "SsoProvider": {
               "fields": {
                 "name": {
@@ -13011,6 +13018,10 @@ const schema: unknown = {
                 "inCluster": {
                   "type": "bool",
                   "id": 10
+                },
+                "for": {
+                  "type": "SsoUsers",
+                  "id": 11
                 }
               }
             },
@@ -13058,6 +13069,16 @@ const schema: unknown = {
                 "endedSessions": {
                   "type": "uint32",
                   "id": 1
+                },
+                "removedProviders": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
                 }
               }
             },
@@ -13115,6 +13136,11 @@ const schema: unknown = {
                 "endedSessions": {
                   "type": "uint32",
                   "id": 1
+                },
+                "createdTokens": {
+                  "rule": "repeated",
+                  "type": "AccessToken",
+                  "id": 2
                 }
               }
             },
@@ -13199,6 +13225,10 @@ const schema: unknown = {
                 "slowDown": {
                   "type": "bool",
                   "id": 2
+                },
+                "problem": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },

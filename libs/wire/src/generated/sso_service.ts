@@ -344,6 +344,7 @@ export interface ProtoGrpcType {
       SsoProvider: MessageTypeDefinition<_synod_v1_SsoProvider, _synod_v1_SsoProvider__Output>
       SsoRule: MessageTypeDefinition<_synod_v1_SsoRule, _synod_v1_SsoRule__Output>
       SsoService: SubtypeConstructor<typeof grpc.Client, _synod_v1_SsoServiceClient> & { service: _synod_v1_SsoServiceDefinition }
+      SsoUsers: EnumTypeDefinition
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
       StepHistory: MessageTypeDefinition<_synod_v1_StepHistory, _synod_v1_StepHistory__Output>

@@ -481,6 +481,7 @@ export type { DeleteSecretResponse as WireDeleteSecretResponseInput, DeleteSecre
 export type { RekeySecretsRequest as WireRekeySecretsRequestInput, RekeySecretsRequest__Output as WireRekeySecretsRequest } from './synod/v1/RekeySecretsRequest.js';
 export type { RekeySecretsResponse as WireRekeySecretsResponseInput, RekeySecretsResponse__Output as WireRekeySecretsResponse } from './synod/v1/RekeySecretsResponse.js';
 export type { SsoServiceClient, SsoServiceDefinition } from './synod/v1/SsoService.js';
+export type { SsoUsers as WireSsoUsersInput, SsoUsers__Output as WireSsoUsers } from './synod/v1/SsoUsers.js';
 export type { SsoProvider as WireSsoProviderInput, SsoProvider__Output as WireSsoProvider } from './synod/v1/SsoProvider.js';
 export type { SsoRule as WireSsoRuleInput, SsoRule__Output as WireSsoRule } from './synod/v1/SsoRule.js';
 export type { SetSsoRequest as WireSetSsoRequestInput, SetSsoRequest__Output as WireSetSsoRequest } from './synod/v1/SetSsoRequest.js';

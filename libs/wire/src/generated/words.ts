@@ -269,6 +269,10 @@ export const ENUM_NAMES = {
     registry: 'NODE_KIND_REGISTRY',
     worker: 'NODE_KIND_WORKER',
   },
+  SsoUsers: {
+    people: 'SSO_USERS_PEOPLE',
+    programs: 'SSO_USERS_PROGRAMS',
+  },
 } as const;
 
 /** The fields that use all 64 bits, which a JavaScript number can't hold. They are always decimal strings. */

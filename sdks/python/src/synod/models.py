@@ -196,6 +196,12 @@ leadership and read the audit log.
 - `runner`: May read, and also trigger schedules as they are defined. Needs feature level 10."""
 
 
+SsoUsers: TypeAlias = Literal["people", "programs"]
+"""Who signs in with a provider.
+- `people`: Sessions start only in a browser or by the device flow.
+- `programs`: Sessions start only by the exchange of an identity token."""
+
+
 AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"]
 """The state of an attempt.
 - `snoozed`: The attempt put its job back to run again later. It counts neither as a failure nor as a
@@ -1686,6 +1692,9 @@ class SsoProvider(TypedDict, total=False):
     in_cluster: bool
     """If true, the keys are those of the Kubernetes cluster that the coordinators run in. They read them
     from its API server, with their own service account. Only programs can sign in."""
+    for_: SsoUsers
+    """Who signs in with the provider. If unset, it serves both, and a person can present an ID token as a
+    program would. Needs feature level 17."""
 
 
 class SsoRule(TypedDict, total=False):
@@ -3535,6 +3544,10 @@ class SsoChange:
 
     ended_sessions: int = 0
     """How many valid sessions the change has ended."""
+    removed_providers: Sequence[str] = dataclasses.field(default_factory=list)
+    """The names of the providers that the cluster had, and that the request has left out."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """Settings that are valid, but probably don't do what was meant."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3563,6 +3576,9 @@ class SessionsRevocation:
 
     ended_sessions: int = 0
     """How many valid sessions have ended."""
+    created_tokens: Sequence[AccessToken] = dataclasses.field(default_factory=list)
+    """The valid stored tokens that the user has created, directly or with another such token. They are not
+    revoked."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3572,7 +3588,7 @@ class SignInProvider:
     name: str = ""
     issuer: str = ""
     for_people: bool = False
-    """False if the provider only issues tokens to programs, and has no page on which people sign in."""
+    """False if the provider is for programs, or has no page on which people sign in."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -3596,7 +3612,10 @@ class SignInOutcome:
     session: NewSession | None = None
     """Unset while a device flow still waits for the person."""
     slow_down: bool = False
-    """True if the provider asks for 5 seconds more between the calls."""
+    """True if the caller must wait at least 5 seconds more between the calls."""
+    problem: str = ""
+    """In the device flow, why the provider has not answered this poll. The caller should double its
+    interval. If the next poll fails with CODE_REFUSED, this is the cause."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

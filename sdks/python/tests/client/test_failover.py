@@ -67,6 +67,25 @@ def test_a_lost_answer_creates_no_second_job(synod_cluster: LocalCluster, lossy_
         assert [job.job_id for job in client.list(queue=name)] == [job_id]
 
 
+def test_a_sign_in_whose_code_a_failed_try_has_spent_reports_that_try() -> None:
+    refusals = [(503, "OUTCOME_UNKNOWN", "the leader was lost")] + 2 * [(401, "CODE_REFUSED", "the code is used up")]
+
+    class Coordinator(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            status, code, detail = refusals.pop(0)
+            self.send_response(status)
+            self.end_headers()
+            problem = {"type": "urn:synod:problem:x", "status": status, "code": code, "detail": detail}
+            self.wfile.write(json.dumps(problem).encode())
+
+    with serve(Coordinator) as url, Client(url) as client:
+        with pytest.raises(errors.UnavailableError, match="the leader was lost"):
+            client.sso.finish_sign_in("handle")
+        with pytest.raises(errors.UnauthenticatedError, match="used up"):
+            client.sso.finish_sign_in("handle")
+
+
 def test_a_submission_in_doubt_reports_its_key(client: Client, lossy_url: str, name: str) -> None:
     job: JobSpec = {**LATER, "queue": name}
     with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:

@@ -196,6 +196,9 @@ def test_the_client_manages_providers_and_sessions(cluster: Cluster, file: Path)
     cluster.set_rule("reader", timedelta(minutes=5))
     (provider,) = cluster.admin.sso.get()
     assert provider["rules"][0]["ttl"] == timedelta(minutes=5)
+    provider["for_"] = "programs"
+    assert cluster.admin.sso.set([provider]).warnings == []
+    assert cluster.admin.sso.get() == [provider]
     with cluster.client(token="") as anonymous:
         assert [(it.name, it.for_people) for it in anonymous.sso.providers()] == [("pods", False)]
         session = anonymous.sso.exchange(file.read_text())

@@ -6,7 +6,7 @@ import { checked, withExamples } from '../../flags/flags.js';
 import { readAll } from '../../io/io.js';
 import { localTime } from '../../output/times.js';
 import { CONTEXT_NAME } from '../../session/contexts.js';
-import { KEYS_OF_FILE, type CliSession } from '../../session/session.js';
+import { KEYS_OF_FILE, type CliSession, type ContextFile } from '../../session/session.js';
 import { signIn, type SignInFlags } from '../../sso/sign-in.js';
 
 const contextName = checked('the name', option.string({ summary: '', ...CONTEXT_NAME }));
@@ -52,7 +52,8 @@ export function addLoginCommands(root: UsageCommand, session: CliSession): void 
   withExamples(logout, [['synod logout', 'later commands use the local cluster again']]);
   logout.action(async (given?: string) => {
     const name = given ?? session.globals.context ?? session.contexts.current() ?? 'default';
-    await signOut(session, name);
+    const saved = savedSession(session, name);
+    if (saved !== undefined) await signOut(session, saved, 'the session');
     session.contexts.remove(name);
     await session.show({ context: name }, () => `the context ${name} is forgotten\n`);
   });
@@ -136,19 +137,29 @@ async function logIn(
     ...(insecure ? { insecure } : {}),
     ...(token === undefined ? {} : { token }),
   };
+  const replaced = contexts.names().includes(name) ? savedSession(session, name) : undefined;
   await contexts.save(name, options, { isSession: token !== undefined && caller.token?.provider !== undefined });
   await contexts.use(name);
+  if (replaced !== undefined && replaced.get('token')?.value !== token) {
+    await signOut(session, replaced, 'the earlier session of this context');
+  }
   await session.show({ context: name, ...caller }, (shown) => `the context is ${name}: ${callerText(shown)}`);
 }
 
-/** Ends the session that a context holds. The context is removed all the same if its cluster doesn't answer at once. */
-async function signOut(session: CliSession, name: string): Promise<void> {
-  if (!session.contexts.isSession(name)) return;
-  session.useContext(name);
-  await session.client.sso.signOut({ deadlineMs: SIGN_OUT_DEADLINE_MS }).catch((error: unknown) => {
+/** Returns a context's file if its token is a session. */
+function savedSession({ contexts }: CliSession, name: string): ContextFile | undefined {
+  return contexts.isSession(name) ? readConfigFile(contexts.fileOf(name), KEYS_OF_FILE) : undefined;
+}
+
+/** Ends the session in a context's file. The command goes on all the same if that cluster doesn't answer at once. */
+async function signOut(session: CliSession, file: ContextFile, description: string): Promise<void> {
+  try {
+    session.useContext(file);
+    await session.client.sso.signOut({ deadlineMs: SIGN_OUT_DEADLINE_MS });
+  } catch (error) {
     if (error instanceof SynodClientError && error.code === 'unauthenticated') return;
-    session.note(`the session lasts until it expires, because it could not be ended: ${(error as Error).message}`);
-  });
+    session.note(`${description} lasts until it expires, because it could not be ended: ${(error as Error).message}`);
+  }
 }
 
 function callerText({ access, principal, token }: Caller): string {

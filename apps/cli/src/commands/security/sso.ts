@@ -1,4 +1,4 @@
-import { SynodClientError, type AccessToken } from '@synod/client';
+import { SynodClientError, type AccessToken, type SessionsRevocation } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
 import { withExamples } from '../../flags/flags.js';
 import { toYaml } from '../../output/json.js';
@@ -24,8 +24,8 @@ export function addSsoCommand(root: UsageCommand, session: CliSession): void {
     .command('set')
     .summary('set the providers and their rules')
     .description(
-      'Replaces all providers and rules with those of the file, and ends each session that the new rules might ' +
-        'decide differently. A file with "providers: {}" turns single sign-on off.',
+      'Replaces all providers and rules with those of the file, so a provider that the file leaves out is removed. ' +
+        'Ends each session that the new rules might decide differently. A file with "providers: {}" turns single sign-on off.',
     )
     .argument('<file>', 'YAML or JSON file; - reads stdin');
   withExamples(set, [['synod sso set sso.yaml', 'let the accounts that match a rule sign in']]);
@@ -45,12 +45,15 @@ export function addSsoCommand(root: UsageCommand, session: CliSession): void {
   const revoke = sso
     .command('revoke')
     .summary('end all sessions of one person or program')
-    .description('They can sign in again for as long as the provider and a rule admit them.')
+    .description(
+      'They can sign in again for as long as the provider and a rule admit them. The stored tokens that they have ' +
+        'created stay valid, and are listed.',
+    )
     .argument('<user>', 'name or subject, as shown by `synod sso sessions`')
     .option('--provider <name>', 'end only the sessions from this provider');
   withExamples(revoke, [['synod sso revoke ann@example.com', 'sign somebody out everywhere']]);
   revoke.action(async (user: string, { provider }: { readonly provider?: string }) => {
-    await session.show(await session.client.sso.revokeSessions(user, { provider }), endedText);
+    await session.show(await session.client.sso.revokeSessions(user, { provider }), revocationText);
   });
 }
 
@@ -65,7 +68,20 @@ async function setProviders(session: CliSession, path: string): Promise<void> {
   );
   const outcome =
     file.providers.length === 0 ? 'is off' : `has ${counted(file.providers.length, 'provider', 'providers')}`;
-  await session.show(result, (shown) => `single sign-on ${outcome}; ${endedText(shown)}`);
+  for (const warning of result.warnings) session.note(`warning: ${warning}`);
+  await session.show(result, (shown) => {
+    const removed = shown.removedProviders.length === 0 ? '' : `removed ${shown.removedProviders.join(', ')}; `;
+    return `single sign-on ${outcome}; ${removed}${endedText(shown)}`;
+  });
+}
+
+function revocationText(revocation: SessionsRevocation): string {
+  const lines = revocation.createdTokens.map(
+    ({ id, name, role, createdBy }) => `  ${id}  ${name}, role ${role}, made by ${createdBy}\n`,
+  );
+  if (lines.length === 0) return endedText(revocation);
+  const heading = `${counted(lines.length, 'token stays', 'tokens stay')} valid until you run synod token revoke ID:\n`;
+  return endedText(revocation) + heading + lines.join('');
 }
 
 function endedText({ endedSessions }: { readonly endedSessions: number }): string {

@@ -1,7 +1,7 @@
 import { ALL_FIELDS } from '@synod/rpc';
 import { addedFieldsOf, FROZEN_FIELDS } from '@synod/wire';
 
-const DEFINITION_FIELDS = new Set(['ScheduleSpec', 'QueueSettings'].flatMap(addedFieldsOf));
+const DEFINITION_FIELDS = new Set(['ScheduleSpec', 'QueueSettings', 'SsoProvider'].flatMap(addedFieldsOf));
 
 /** The fields of definitions that each released Python library knows, by its `User-Agent`. */
 const KNOWN_BY_USER_AGENT: ReadonlyMap<string, string> = new Map(

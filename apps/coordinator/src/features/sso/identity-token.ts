@@ -1,4 +1,6 @@
+import { servesUsers } from '@synod/jobs';
 import type { SsoProviderRecord } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
 import { IDENTITY_TOKEN_MAX_BYTES } from '@synod/wire';
 import { quoted, refused } from './claims.js';
 import type { Claims } from './claims.js';
@@ -12,9 +14,18 @@ export function providerOfToken(providers: readonly SsoProviderRecord[], token: 
     throw refused('ISSUER_UNKNOWN', `No provider has the issuer ${issuer}: an admin adds one with \`synod sso set\`.`);
   }
   const audiences = [aud].flat().filter((audience) => typeof audience === 'string');
-  const provider = ofIssuer.find(({ audience }) => audiences.includes(audience));
+  const forPrograms = ofIssuer.filter((candidate) => servesUsers(candidate, 'programs'));
+  const provider = forPrograms.find(({ audience }) => audiences.includes(audience));
   if (provider !== undefined) return provider;
-  const wanted = ofIssuer.map(({ audience }) => audience).join(' or ');
+  const forPeople = ofIssuer.find(({ audience }) => forPrograms.length === 0 || audiences.includes(audience));
+  if (forPeople !== undefined) {
+    const advice = 'sign in with `synod login --sso`, or ask an admin for a provider with "for: programs"';
+    throw failedPrecondition(
+      'NOT_FOR_PROGRAMS',
+      `The provider ${forPeople.name} is for people, and takes no identity token: ${advice}.`,
+    );
+  }
+  const wanted = forPrograms.map(({ audience }) => audience).join(' or ');
   const message = `The identity token is for the audience ${quoted(audiences.join(' '))}: get one for ${wanted}.`;
   throw refused('AUDIENCE_MISMATCH', message);
 }

@@ -15,9 +15,9 @@ export interface SsoOptions {
 
 /** Single sign-on: exchanges the tokens of OpenID Connect providers for sessions (ADR 0101). */
 export function ssoFeature(kernel: Kernel, { propose, proxy, consoleOrigins }: SsoOptions) {
-  const { view, reads, clock } = kernel;
+  const { view, reads, clock, timers } = kernel;
   const modules = { view, reads, propose, clock };
-  const providers = new Providers({ clock, proxy });
+  const providers = new Providers({ clock, timers, proxy });
   const rpcs: ReturnType<typeof ssoRpcs> & ReturnType<typeof signInRpcs> = {
     ...ssoRpcs(modules),
     ...signInRpcs({ ...modules, providers, consoleOrigins }),

@@ -1,4 +1,5 @@
-import type { SsoProviderRecord } from '@synod/jobs';
+import { hasOwnKeySource } from '@synod/contracts';
+import type { SsoProvider, SsoProviderRecord } from '@synod/jobs';
 import { resourceExhausted } from '@synod/rpc';
 import type { Provider, ProviderModules } from './oidc/provider.js';
 
@@ -11,6 +12,10 @@ interface Connection {
   pendingCalls: number;
 }
 
+export function isOnlyForPrograms(settings: SsoProvider): boolean {
+  return settings.for === 'programs' || hasOwnKeySource(settings);
+}
+
 /** Holds what this coordinator has fetched from each provider. A change of the settings starts afresh. */
 export class Providers {
   private readonly connections = new WeakMap<SsoProviderRecord, Connection>();
@@ -18,8 +23,7 @@ export class Providers {
   constructor(private readonly modules: ProviderModules) {}
 
   async use<Result>(settings: SsoProviderRecord, action: (provider: Provider) => Promise<Result>): Promise<Result> {
-    const connection = this.connections.get(settings) ?? { provider: this.load(settings), pendingCalls: 0 };
-    this.connections.set(settings, connection);
+    const connection = this.connectionTo(settings);
     if (connection.pendingCalls >= MAX_PENDING_CALLS) {
       throw resourceExhausted('OVERLOADED', `Too many sign-ins wait for ${settings.name}: try again.`, RETRY_AFTER_MS);
     }
@@ -29,6 +33,18 @@ export class Providers {
     } finally {
       connection.pendingCalls -= 1;
     }
+  }
+
+  /** Whether people are offered this provider. It answers promptly, even if the provider hangs. */
+  async isOfferedToPeople(settings: SsoProviderRecord): Promise<boolean> {
+    if (isOnlyForPrograms(settings)) return false;
+    return settings.for === 'people' || (await this.connectionTo(settings).provider).mayHaveSignInPage();
+  }
+
+  private connectionTo(settings: SsoProviderRecord): Connection {
+    const connection = this.connections.get(settings) ?? { provider: this.load(settings), pendingCalls: 0 };
+    this.connections.set(settings, connection);
+    return connection;
   }
 
   /** The libraries for OpenID Connect are loaded only here, so that a cluster without providers never pays for them. */

@@ -1,6 +1,7 @@
 import type { Clock } from '@synod/base';
 import { CommandRefusedError } from '@synod/contracts';
-import type { Command } from '@synod/jobs';
+import { SSO_USERS_LEVEL } from '@synod/jobs';
+import type { Command, SsoUsers } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { WireNewSessionInput } from '@synod/wire';
 import { callerOf, setCaller } from '../../api/access/caller.js';
@@ -8,7 +9,7 @@ import { userName } from '../../api/access/judge.js';
 import { digestOf, newSecret } from '../../api/access/token-secrets.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
-import type { Admission } from './claims.js';
+import type { Admission } from './admission.js';
 
 export interface SsoModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
   readonly clock: Clock;
@@ -17,14 +18,16 @@ export interface SsoModules extends Pick<RpcContext, 'view' | 'reads' | 'propose
 export async function startSession(
   modules: SsoModules,
   admission: Admission,
+  users: SsoUsers,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { name, signIn, rule } = admission;
+  const { name, signIn, grant } = admission;
   const secret = newSecret();
-  const expiresAtMs = modules.clock.wallMs() + rule.ttlMs;
-  const token = { ...digestOf(secret), name, role: rule.role, queues: rule.queues, expiresAtMs };
-  await proposeAs(modules, admission, { type: 'startSession', token, signIn }, call);
-  return { token: secret, id: token.tokenId, ttlMs: rule.ttlMs };
+  const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
+  const token = { ...digestOf(secret), name, role: grant.role, queues: grant.queues, expiresAtMs };
+  const way = modules.view.featureLevel >= SSO_USERS_LEVEL && { for: users };
+  await proposeAs(modules, admission, { type: 'startSession', token, signIn, ...way }, call);
+  return { token: secret, id: token.tokenId, ttlMs: grant.ttlMs };
 }
 
 /** The replica must be up to date, so that it knows the session. */
@@ -34,12 +37,12 @@ export async function renewSession(
   secret: string,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { signIn, rule } = admission;
+  const { signIn, grant } = admission;
   const { tokenId, hash } = digestOf(secret);
   if (modules.view.access.token(tokenId)?.hash !== hash) throw new CommandRefusedError({ code: 'sessionEnded' });
-  const expiresAtMs = modules.clock.wallMs() + rule.ttlMs;
+  const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
   await proposeAs(modules, admission, { type: 'renewSession', tokenId, signIn, expiresAtMs }, call);
-  return { token: secret, id: tokenId, ttlMs: rule.ttlMs };
+  return { token: secret, id: tokenId, ttlMs: grant.ttlMs };
 }
 
 /** Proposes a command in the name of the verified user, who needs no access token for it. */

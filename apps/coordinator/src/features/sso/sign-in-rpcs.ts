@@ -1,14 +1,17 @@
-import { isPlainLoopback } from '@synod/contracts';
+import { isLoopbackUrl } from '@synod/contracts';
 import type { SsoProviderRecord } from '@synod/jobs';
-import { invalidArgument, notFound, rpcError, unary } from '@synod/rpc';
+import { failedPrecondition, invalidArgument, notFound, rpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
 import { ANY_TOKEN, SIGN_IN } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { admit, quoted } from './claims.js';
+import { admit } from './admission.js';
+import { quoted } from './claims.js';
 import { providerOfToken, readJsonObject } from './identity-token.js';
+import { notRetried } from './not-retried.js';
 import type { SignInState } from './oidc/flows.js';
+import { isOnlyForPrograms } from './providers.js';
 import type { Providers } from './providers.js';
 import { renewSession, startSession } from './sessions.js';
 import type { SsoModules } from './sessions.js';
@@ -34,8 +37,7 @@ export function signInRpcs(modules: SignInModules) {
         const listed = view.access.ssoProviders().map(async (settings) => ({
           name: settings.name,
           issuer: settings.issuer,
-          // A provider that is down is offered all the same, so that whoever tries it learns the cause.
-          forPeople: await providers.use(settings, (provider) => provider.isForPeople()).catch(() => true),
+          forPeople: await providers.isOfferedToPeople(settings),
         }));
         return { providers: await Promise.all(listed) };
       }),
@@ -53,7 +55,7 @@ export function signInRpcs(modules: SignInModules) {
         example: { provider: 'company', redirectUri: 'http://127.0.0.1:7480/sign-in' },
       },
       handler: unary(async ({ provider: name, redirectUri }, call) => {
-        const settings = await providerNamed(modules, name, call);
+        const settings = await providerForPeople(modules, name, call);
         if (redirectUri !== '') checkRedirectUri(modules, redirectUri);
         const { state, ...begun } = await providers.use(settings, (provider) => provider.beginSignIn(redirectUri));
         return { ...begun, handle: Buffer.from(JSON.stringify(state)).toString('base64url') };
@@ -73,11 +75,15 @@ export function signInRpcs(modules: SignInModules) {
       },
       handler: unary(async ({ handle, callbackQuery }, call) => {
         const state = stateIn(handle);
-        const settings = await providerNamed(modules, state.provider, call);
+        const settings = await providerForPeople(modules, state.provider, call);
         if (state.deviceCode === undefined) checkRedirectUri(modules, state.redirectUri ?? '');
         const progress = await providers.use(settings, (provider) => provider.finishSignIn(state, callbackQuery));
         if ('slowDown' in progress) return progress;
-        return { session: await startSession(modules, admit(settings, progress.claims), call) };
+        try {
+          return { session: await startSession(modules, admit(settings, progress), 'people', call) };
+        } catch (error) {
+          throw notRetried(error);
+        }
       }),
     },
 
@@ -89,14 +95,16 @@ export function signInRpcs(modules: SignInModules) {
         tag,
         summary: 'Start or renew a session with an identity token',
         bodyRequired: true,
+        problems: [409],
         example: { identityToken: 'JWT' },
       },
       handler: unary(async ({ identityToken, renew }, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const token = identityToken.trim();
         const settings = providerOfToken(view.access.ssoProviders(), token);
-        const admission = admit(settings, await providers.use(settings, (provider) => provider.verify(token)));
-        if (renew === '') return { session: await startSession(modules, admission, call) };
+        const claims = await providers.use(settings, (provider) => provider.verify(token));
+        const admission = admit(settings, { claims });
+        if (renew === '') return { session: await startSession(modules, admission, 'programs', call) };
         return { session: await renewSession(modules, admission, renew, call) };
       }),
     },
@@ -115,21 +123,29 @@ export function signInRpcs(modules: SignInModules) {
   });
 }
 
-async function providerNamed(
+async function providerForPeople(
   { view, reads }: SignInModules,
   name: string,
   call: CallContext,
 ): Promise<SsoProviderRecord> {
   await reads.pass(leaderWaitMs(call.remainingMs));
   const provider = view.access.ssoProviders().find((candidate) => candidate.name === name);
-  if (provider !== undefined) return provider;
-  throw notFound('PROVIDER_UNKNOWN', `There is no provider ${quoted(name)}: an admin adds one with \`synod sso set\`.`);
+  if (provider === undefined) {
+    throw notFound(
+      'PROVIDER_UNKNOWN',
+      `There is no provider ${quoted(name)}: an admin adds one with \`synod sso set\`.`,
+    );
+  }
+  if (isOnlyForPrograms(provider)) {
+    throw failedPrecondition('NOT_FOR_PEOPLE', `The provider ${name} is only for programs: choose another one.`);
+  }
+  return provider;
 }
 
 /** The provider sends the person's code to this address, so it must be the person's own host or this cluster. */
 function checkRedirectUri({ consoleOrigins }: SignInModules, redirectUri: string): void {
   const url = URL.canParse(redirectUri) ? new URL(redirectUri) : undefined;
-  if (url !== undefined && (isPlainLoopback(url) || consoleOrigins().includes(url.origin))) return;
+  if (url !== undefined && (isLoopbackUrl(url) || consoleOrigins().includes(url.origin))) return;
   const message = `A sign-in can't return to ${quoted(redirectUri)}, which is not this cluster's console. If it is, give the coordinators its URL as --console-url.`;
   throw rpcError('INVALID_ARGUMENT', 'REDIRECT_REFUSED', message);
 }

@@ -7,10 +7,14 @@ import { ADMIN } from '../../api/access/permissions.js';
 import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { tokensCreatedBy } from './created-tokens.js';
+import { refuseDroppedFor } from './older-edits.js';
 import type { SsoModules } from './sessions.js';
+import { warningsOf } from './warnings.js';
 
 const EXAMPLE_PROVIDER = {
   name: 'company',
+  for: 'people',
   issuer: 'https://login.example.com',
   audience: 'synod',
   rules: [{ claims: { groups: 'data' }, role: 'submitter', queues: ['reports'] }],
@@ -20,9 +24,8 @@ const EXAMPLE_PROVIDER = {
 export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
   const tag = 'sso';
 
-  async function endSessionsBy(command: Command, call: CallContext) {
-    const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
-    return { endedSessions: expectReply(reply, 'sessionsEnded').count };
+  function proposeFor(command: Command, call: CallContext) {
+    return propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   }
 
   return defineRpcs({
@@ -39,7 +42,16 @@ export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
       },
       handler: unary(async (request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return endSessionsBy(setSsoFromWire(request, view.access.ssoProviders()), call);
+        const stored = view.access.ssoProviders();
+        const command = setSsoFromWire(request, stored);
+        refuseDroppedFor(stored, command.providers, call);
+        const { count } = expectReply(await proposeFor(command, call), 'sessionsEnded');
+        const kept = new Set(command.providers.map(({ name }) => name));
+        return {
+          endedSessions: count,
+          removedProviders: stored.map(({ name }) => name).filter((name) => !kept.has(name)),
+          warnings: command.providers.flatMap(warningsOf),
+        };
       }),
     },
 
@@ -84,7 +96,15 @@ export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
         problems: [404, 409],
         example: { user: 'ann@example.com' },
       },
-      handler: unary((request, call) => endSessionsBy(revokeSessionsFromWire(request), call)),
+      handler: unary(async (request, call) => {
+        const command = revokeSessionsFromWire(request);
+        const reply = await proposeFor(command, call);
+        const nowMs = clock.wallMs();
+        const createdTokens = tokensCreatedBy(view.access, command, nowMs).map((token) => tokenToWire(token, nowMs));
+        const hasNoSessions = reply.type === 'refused' && reply.refusal.code === 'sessionsUnknown';
+        if (hasNoSessions && createdTokens.length > 0) return { endedSessions: 0, createdTokens };
+        return { endedSessions: expectReply(reply, 'sessionsEnded').count, createdTokens };
+      }),
     },
   });
 }

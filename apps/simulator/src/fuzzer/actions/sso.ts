@@ -1,4 +1,5 @@
-import type { SignIn, SsoRule } from '@synod/jobs';
+import { SSO_USERS_LEVEL } from '@synod/jobs';
+import type { SignIn, SsoRule, SsoUsers } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { QUEUES, TOKENS } from '../world.js';
 import { commandAction } from './action-type.js';
@@ -15,10 +16,18 @@ const RULES: readonly SsoRule[] = [
 
 /** The commands of single sign-on. Their RPC handlers call providers, and are left out. */
 export const SSO_ACTIONS: ActionTypes = {
-  setSso: commandAction(0.2, ({ dice }) => {
+  setSso: commandAction(0.2, (situation) => {
+    const { dice } = situation;
     const settings = { clientSecret: '', scopes: ['email'], ca: '', jwksUri: '', jwks: '', inCluster: false };
     const rules = dice.subset(RULES);
-    const provider = { name: 'company', issuer: ISSUER, audience: 'synod', rules, ...settings };
+    const provider = {
+      name: 'company',
+      issuer: ISSUER,
+      audience: 'synod',
+      rules,
+      ...settings,
+      ...someUsers(situation),
+    };
     return { type: 'setSso', providers: rules.length === 0 ? [] : [provider] };
   }),
 
@@ -37,7 +46,7 @@ export const SSO_ACTIONS: ActionTypes = {
         queues,
         expiresAtMs: nowMs + ttlMs,
       };
-      return { type: 'startSession', token, signIn };
+      return { type: 'startSession', token, signIn, ...someUsers(situation) };
     },
   ),
 
@@ -57,6 +66,11 @@ export const SSO_ACTIONS: ActionTypes = {
     provider: dice.pick(['', 'company']),
   })),
 };
+
+function someUsers({ dice, view }: Situation): { readonly for?: SsoUsers } {
+  if (view.featureLevel < SSO_USERS_LEVEL || dice.chance(0.2)) return {};
+  return { for: dice.pick<SsoUsers>(['people', 'programs']) };
+}
 
 /** Usually names one of the present rules, and sometimes one that is gone. */
 function someSignIn({ dice, view }: Situation): SignIn {

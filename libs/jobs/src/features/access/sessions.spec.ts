@@ -1,6 +1,7 @@
 import { KEEP_EXPIRED_SESSION_MS, MAX_SESSIONS, MAX_SESSIONS_PER_SUBJECT } from '../../model/records/cluster/sso.js';
-import type { SsoRule } from '../../model/records/cluster/sso.js';
-import { SSO_LEVEL } from '../../model/records/feature-levels.js';
+import type { SsoProvider, SsoRule } from '../../model/records/cluster/sso.js';
+import type { SsoUsers } from '../../model/records/cluster/tokens.js';
+import { SSO_LEVEL, SSO_USERS_LEVEL } from '../../model/records/feature-levels.js';
 import { aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 
 const HOUR_MS = 3_600_000;
@@ -16,10 +17,14 @@ beforeEach(() => {
 });
 
 function setRules(...rules: SsoRule[]) {
+  return setProvider({ rules });
+}
+
+function setProvider(settings: Pick<SsoProvider, 'rules' | 'for'>) {
   const unset = { clientSecret: '', scopes: [], ca: '', jwksUri: '', jwks: '', inCluster: false };
   return driver.command({
     type: 'setSso',
-    providers: [{ name: 'company', issuer: ISSUER, audience: 'synod', rules, ...unset }],
+    providers: [{ name: 'company', issuer: ISSUER, audience: 'synod', ...settings, ...unset }],
   });
 }
 
@@ -54,6 +59,64 @@ describe('a change of the rules', () => {
     setRules(ruleFor('a'));
     setRules(ruleFor('a'), ruleFor('b'));
     expect(start('s1')).toEqual(refused({ code: 'ssoRuleChanged' }));
+  });
+});
+
+describe('a provider for people or for programs', () => {
+  const setUsers = (users: SsoUsers) => setProvider({ rules: [ruleFor('a'), ruleFor('b')], for: users });
+  const startAs = (tokenId: string, users: SsoUsers) => driver.command({ ...startCommand(tokenId), for: users });
+
+  it('needs its feature level', () => {
+    expect(setUsers('people')).toMatchObject({ refusal: { code: 'featureLevelTooLow' } });
+  });
+
+  it('ends the sessions that are known to have begun in the other way, and refuses new ones', () => {
+    start('unrecorded');
+    driver.command({ type: 'setFeatureLevel', level: SSO_USERS_LEVEL });
+    startAs('person', 'people');
+    startAs('program', 'programs');
+    expect(setUsers('people')).toEqual({ type: 'sessionsEnded', count: 1 });
+    expect(driver.machine.access.token('program')).toMatchObject({ revoked: true });
+    expect(startAs('late', 'programs')).toEqual(refused({ code: 'ssoRuleChanged' }));
+  });
+});
+
+describe('a revocation', () => {
+  function revokedBy(user: string, provider = ''): string[] {
+    driver.command({ type: 'revokeSessions', user, provider });
+    return driver.machine.access
+      .sessions()
+      .flatMap(({ tokenId, revoked }) => (revoked ? tokenId : []))
+      .sort();
+  }
+
+  beforeEach(() => {
+    const sessions = [
+      ['first', 'jörg', signInOf('u1')],
+      ['renamed', 'jörg@example.com', signInOf('u1')],
+      ['second-client', 'u1', { ...signInOf('u1'), provider: 'intranet' }],
+      ['other-issuer', 'bob', { ...signInOf('u1'), issuer: 'https://other.example.com', provider: 'partner' }],
+      ['namesake', 'Jörg', signInOf('u2')],
+    ] as const;
+    for (const [tokenId, name, signIn] of sessions) {
+      driver.command({ type: 'startSession', token: { ...tokenOf(tokenId), name }, signIn });
+    }
+  });
+
+  it.each([
+    ['jörg', '', ['first', 'renamed', 'second-client']],
+    ['JÖRG@Example.com', '', ['first', 'renamed', 'second-client']],
+    ['jörg', 'company', ['first', 'renamed']],
+    ['Jörg', '', ['namesake']],
+    ['U1', '', []],
+  ])('of %s at the provider %j ends the sessions of that issuer and subject', (user, provider, tokenIds) => {
+    driver.command({ type: 'setFeatureLevel', level: SSO_USERS_LEVEL });
+    expect(revokedBy(user, provider)).toEqual(tokenIds);
+  });
+
+  it('below its feature level ends only the sessions with exactly that name', () => {
+    expect(revokedBy('JÖRG@Example.com')).toEqual([]);
+    expect(revokedBy('jörg')).toEqual(['first']);
   });
 });
 

@@ -2,25 +2,34 @@ import type { CommandEnvelope } from '../../model/commands/commands.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { RenewSession, RevokeSessions, StartSession } from '../../model/commands/sso-commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { KEEP_EXPIRED_SESSION_MS, MAX_SESSIONS, MAX_SESSIONS_PER_SUBJECT } from '../../model/records/cluster/sso.js';
+import {
+  KEEP_EXPIRED_SESSION_MS,
+  MAX_SESSIONS,
+  MAX_SESSIONS_PER_SUBJECT,
+  servesUsers,
+} from '../../model/records/cluster/sso.js';
 import { signIn as signInRecord, tokenState } from '../../model/records/cluster/tokens.js';
 import type { SignIn, TokenRecord } from '../../model/records/cluster/tokens.js';
+import { SSO_USERS_LEVEL } from '../../model/records/feature-levels.js';
 import { byAge } from '../../model/tables/access-table.js';
+import { sessionsOfUser } from './sessions-of-user.js';
 
 export function startSession(
   state: JobsState,
-  { token, signIn }: StartSession,
+  { token, signIn, for: users }: StartSession,
   { principal, stampMs }: CommandEnvelope,
 ): StoredReply {
   const { access } = state;
   if (access.token(token.tokenId) !== undefined) return { type: 'accessChanged', changed: false };
-  if (!access.sso.providers.some(({ ruleIds }) => ruleIds.includes(signIn.ruleId))) {
+  const provider = access.sso.providers.find(({ ruleIds }) => ruleIds.includes(signIn.ruleId));
+  if (provider === undefined || !servesUsers(provider, users)) {
     return { type: 'refused', refusal: { code: 'ssoRuleChanged' } };
   }
   // The state's time stands still while a restored cluster is held, but sessions go on expiring.
   const refusal = makeRoom(state, signIn, Math.max(state.timeMs, stampMs));
   if (refusal !== undefined) return { type: 'refused', refusal };
-  access.setToken({ ...token, createdAtMs: stampMs, createdBy: principal, revoked: false, signIn });
+  const session = { ...token, createdAtMs: stampMs, createdBy: principal, revoked: false, signIn };
+  access.setToken(users === undefined ? session : { ...session, for: users });
   return { type: 'accessChanged', changed: true };
 }
 
@@ -58,14 +67,17 @@ export function renewSession({ access }: JobsState, { tokenId, signIn, expiresAt
   return { type: 'accessChanged', changed: true };
 }
 
-export function revokeSessions(state: JobsState, { user, provider }: RevokeSessions): StoredReply {
-  const sessions = state.access
-    .sessions()
-    .filter(
-      ({ name, signIn }) => (name === user || signIn?.subject === user) && [signIn?.provider, ''].includes(provider),
-    );
+export function revokeSessions(state: JobsState, command: RevokeSessions): StoredReply {
+  const select = state.featureLevel < SSO_USERS_LEVEL ? sessionsNamedExactly : sessionsOfUser;
+  const sessions = select(state.access.sessions(), command);
   if (sessions.length === 0) return { type: 'refused', refusal: { code: 'sessionsUnknown' } };
   return endSessions(state, sessions);
+}
+
+function sessionsNamedExactly(sessions: readonly TokenRecord[], { user, provider }: RevokeSessions): TokenRecord[] {
+  return sessions.filter(
+    ({ name, signIn }) => (name === user || signIn?.subject === user) && [signIn?.provider, ''].includes(provider),
+  );
 }
 
 /** Revokes sessions, including expired ones, which could otherwise be renewed. The reply counts the valid ones. */

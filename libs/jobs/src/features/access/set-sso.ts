@@ -1,11 +1,11 @@
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { SetSso } from '../../model/commands/sso-commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { ssoRule } from '../../model/records/cluster/sso.js';
+import { servesUsers, ssoRule } from '../../model/records/cluster/sso.js';
 import type { SsoProvider, SsoProviderRecord, SsoRule } from '../../model/records/cluster/sso.js';
 import { endSessions } from './sessions.js';
 
-/** Replaces the providers, and ends the sessions whose rule has not kept its id. */
+/** Replaces the providers, and ends the sessions whose rule has not kept its id, or that began in a way now excluded. */
 export function setSso(state: JobsState, command: SetSso): StoredReply {
   const before = state.access.sso;
   let { lastRuleId } = before;
@@ -19,8 +19,11 @@ export function setSso(state: JobsState, command: SetSso): StoredReply {
   });
   state.access.setSso({ providers, lastRuleId });
 
-  const ruleIds = new Set(providers.flatMap((provider) => provider.ruleIds));
-  const outdated = state.access.sessions().filter(({ signIn }) => !ruleIds.has(signIn?.ruleId ?? 0));
+  const byRuleId = new Map(providers.flatMap((provider) => provider.ruleIds.map((ruleId) => [ruleId, provider])));
+  const outdated = state.access.sessions().filter((session) => {
+    const provider = byRuleId.get(session.signIn?.ruleId ?? 0);
+    return provider === undefined || !servesUsers(provider, session.for);
+  });
   return endSessions(state, outdated);
 }
 

@@ -1,16 +1,16 @@
-import { count, only, text } from '../../record-declarations/cells.js';
+import { added, count, only, text } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
 import { SSO_LEVEL } from '../records/feature-levels.js';
 import { ssoProvider } from '../records/cluster/sso.js';
-import { newToken, signIn } from '../records/cluster/tokens.js';
+import { newToken, signIn, ssoUsers } from '../records/cluster/tokens.js';
 
 const setSso = record({ type: only('setSso'), providers: list(ssoProvider) });
 /** Replaces all providers of single sign-on. */
 export type SetSso = ValueOf<typeof setSso>;
 
-const startSession = record({ type: only('startSession'), token: newToken, signIn });
+const startSession = record({ type: only('startSession'), token: newToken, signIn, for: added(ssoUsers, 'for') });
 /** Creates a token for a person or program whose identity the proposing coordinator has verified. */
 export type StartSession = ValueOf<typeof startSession>;
 

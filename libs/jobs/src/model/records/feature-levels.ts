@@ -414,6 +414,9 @@ export const DRAINING_HELLO_LEVEL = 16;
 /** The feature level from which people and programs can sign in, and a command can say that its caller needs a token. */
 export const SSO_LEVEL = 16;
 
+/** The feature level from which a provider is for people or for programs, and a revocation follows a user's subject. */
+export const SSO_USERS_LEVEL = 17;
+
 /** The feature level from which launchers run jobs in Kubernetes pods. */
 export const PODS_LEVEL = 16;
 

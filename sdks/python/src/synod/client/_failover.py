@@ -73,6 +73,7 @@ class Failover:
         self._tls_failures = 0
         self._last_refusal: SynodError | None = None
         self._may_have_taken_effect = False
+        self._first_failure: Exception | None = None
         self._was_slow = False
         self._stall_seconds = 0.0
         self._retry_at_by_index: dict[int, float] = {}
@@ -103,6 +104,7 @@ class Failover:
 
         Raises the call's error if another try can't help, is not safe, or would be too late.
         """
+        self._check_spent(failure)
         self._record(failure)
         self._allow_for_transfer(failure)
         self._move_on()
@@ -122,6 +124,15 @@ class Failover:
         pause_seconds = max(retry_after_seconds, min(self._next_pause(failure), self._seconds_left()))
         self._try_started_at = now + pause_seconds
         return pause_seconds
+
+    def _check_spent(self, failure: Exception) -> None:
+        """Raise the first failure in place of a refusal that only the repetition has caused."""
+        is_spent = isinstance(failure, SynodError) and failure.reason == self._request.spent_reason
+        if is_spent and self._first_failure is not None:
+            message = f"the sign-in was interrupted ({self._first_failure}): sign in again"
+            raise UnavailableError(message, reason="SIGN_IN_INTERRUPTED") from None
+        if self._first_failure is None and not isinstance(failure, ConnectError):
+            self._first_failure = failure
 
     def _record(self, failure: Exception) -> None:
         self._failed_tries += 1

@@ -60,6 +60,8 @@ class Request:
     """The key in the headers or the body, to report if the outcome is unknown."""
     is_repeatable: bool = True
     """Whether the request may be sent again after a try that may have taken effect."""
+    spent_reason: str | None = None
+    """The reason with which the cluster refuses the request if an earlier try has used up what it presents."""
     is_one_round: bool = False
     """Whether the call gives up once it has tried each coordinator, because its caller has a retry policy."""
     min_try_seconds: float = 0

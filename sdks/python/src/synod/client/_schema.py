@@ -25,6 +25,7 @@ ENUMS: dict[str, list[str]] = {
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "DayOffPolicy": ["skip", "next", "previous"],
     "TokenRole": ["reader", "submitter", "worker", "operator", "admin", "runner"],
+    "SsoUsers": ["people", "programs"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
     "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff", "valueStore", "stoppedHandler"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
@@ -562,6 +563,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "jwks_uri": Field("jwksUri", "string"),
         "jwks": Field("jwks", "string"),
         "in_cluster": Field("inCluster", "bool"),
+        "for_": Field("for", "SsoUsers"),
     },
     "SsoRule": {
         "claims": Field("claims", "string", is_map=True),
@@ -1364,6 +1366,8 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "SsoChange": {
         "ended_sessions": Field("endedSessions", "int32"),
+        "removed_providers": Field("removedProviders", "string", is_list=True),
+        "warnings": Field("warnings", "string", is_list=True),
     },
     "AccessToken": {
         "id": Field("id", "string"),
@@ -1379,6 +1383,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "SessionsRevocation": {
         "ended_sessions": Field("endedSessions", "int32"),
+        "created_tokens": Field("createdTokens", "AccessToken", is_list=True),
     },
     "SignInProvider": {
         "name": Field("name", "string"),
@@ -1394,6 +1399,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     "SignInOutcome": {
         "session": Field("session", "NewSession", has_presence=True),
         "slow_down": Field("slowDown", "bool"),
+        "problem": Field("problem", "string"),
     },
     "NewSession": {
         "token": Field("token", "string"),

@@ -2,13 +2,16 @@
 // steps, so any coordinator can finish what another has begun.
 import * as openid from 'openid-client';
 import { failedPrecondition } from '@synod/rpc';
-import { lacksClaims, refused } from '../claims.js';
-import type { Claims } from '../claims.js';
+import { refused } from '../claims.js';
+import type { Account } from '../claims.js';
+import { notRetried } from '../not-retried.js';
+import { accountOf } from './account.js';
+import { pollDevice, startDevice } from './device-flow.js';
+import type { PendingDevice } from './device-flow.js';
+import { ProviderUnreachable } from './provider-fetch.js';
 import type { Provider } from './provider.js';
 import { signInRefusal } from './refusals.js';
-
-const DEVICE_GRANT = 'urn:ietf:params:oauth:grant-type:device_code';
-const DEFAULT_POLL_SECONDS = 5;
+import { scopesOf } from './scopes.js';
 
 /** What the second step needs to know. Only the provider's checks of these values matter, so they need no signature. */
 export interface SignInState {
@@ -27,89 +30,72 @@ export interface BegunSignIn {
   readonly pollIntervalMs?: number;
 }
 
-/** The person's claims, or the provider's answer while it waits for the person to confirm a device. */
-export type Progress = { readonly claims: Claims } | { readonly slowDown: boolean };
+/** The person's account, or the outcome of a poll while the person has not yet confirmed the device. */
+export type Progress = Account | PendingDevice;
 
 /** Without a `redirectUri`, this starts the device flow. */
 export async function beginSignIn(provider: Provider, redirectUri: string): Promise<BegunSignIn> {
-  const { name } = provider.settings;
-  const configuration = await configurationForPeople(provider);
+  const { settings, client } = provider;
+  const server = await serverForPeople(provider);
   const codeVerifier = openid.randomPKCECodeVerifier();
+  const state = { provider: settings.name, codeVerifier };
   const parameters = {
-    scope: scopesOf(provider, configuration).join(' '),
+    scope: scopesOf(settings, server).join(' '),
     code_challenge: await openid.calculatePKCECodeChallenge(codeVerifier),
     code_challenge_method: 'S256',
   };
-  if (redirectUri === '' && configuration.serverMetadata().device_authorization_endpoint === undefined) {
-    throw failedPrecondition('NO_DEVICE_FLOW', `The provider ${name} has no device flow: sign in with a browser.`);
+  if (redirectUri === '') {
+    const { deviceCode, ...device } = await startDevice(provider, server, parameters);
+    return { ...device, state: { ...state, deviceCode } };
   }
   try {
-    if (redirectUri === '') {
-      const device = await openid.initiateDeviceAuthorization(configuration, parameters);
-      return {
-        url: device.verification_uri_complete ?? device.verification_uri,
-        state: { provider: name, codeVerifier, deviceCode: device.device_code },
-        userCode: device.user_code,
-        pollIntervalMs: Math.ceil((device.interval ?? DEFAULT_POLL_SECONDS) * 1_000),
-      };
-    }
     const checks = { state: openid.randomState(), nonce: openid.randomNonce() };
-    const url = openid.buildAuthorizationUrl(configuration, { ...parameters, ...checks, redirect_uri: redirectUri });
-    return { url: url.href, state: { provider: name, codeVerifier, redirectUri, ...checks } };
+    const query = { ...parameters, ...checks, redirect_uri: redirectUri };
+    const url = openid.buildAuthorizationUrl(client.configuration(server), query);
+    return { url: url.href, state: { ...state, redirectUri, ...checks } };
   } catch (error) {
-    throw signInRefusal(provider.settings, error);
+    throw signInRefusal(settings, server, error);
   }
 }
 
 export async function finishSignIn(provider: Provider, state: SignInState, callbackQuery: string): Promise<Progress> {
-  const configuration = await configurationForPeople(provider);
-  try {
-    const tokens = await redeem(configuration, state, callbackQuery);
-    if (tokens.id_token === undefined) throw new Error('it has no ID token');
-    const claims = await provider.verify(tokens.id_token);
-    // Many providers keep their ID tokens small, and give groups and addresses only on request.
-    if (!lacksClaims(provider.settings, claims) || !configuration.serverMetadata().userinfo_endpoint) return { claims };
-    const userInfo = await openid.fetchUserInfo(configuration, tokens.access_token, String(claims['sub']));
-    return { claims: withUserInfo(claims, userInfo) };
-  } catch (error) {
-    const answer = error instanceof openid.ResponseBodyError ? error.error : '';
-    if (answer === 'authorization_pending' || answer === 'slow_down') return { slowDown: answer === 'slow_down' };
-    throw signInRefusal(provider.settings, error);
-  }
+  const server = await serverForPeople(provider);
+  const { deviceCode, codeVerifier } = state;
+  const answer =
+    deviceCode === undefined
+      ? { tokens: await redeemCode(provider, server, state, callbackQuery) }
+      : await pollDevice(provider, server, deviceCode, codeVerifier);
+  if (!('tokens' in answer)) return answer;
+  return accountOf(provider, server, answer.tokens).catch((error: unknown) => {
+    throw notRetried(error);
+  });
 }
 
-function redeem(configuration: openid.Configuration, signIn: SignInState, callbackQuery: string) {
-  const { codeVerifier, deviceCode, redirectUri = '', state, nonce = '' } = signIn;
-  if (deviceCode !== undefined) {
-    return openid.genericGrantRequest(configuration, DEVICE_GRANT, {
-      device_code: deviceCode,
-      code_verifier: codeVerifier,
-    });
-  }
+async function redeemCode(
+  { settings, client }: Provider,
+  server: openid.ServerMetadata,
+  { codeVerifier, redirectUri = '', state, nonce = '' }: SignInState,
+  callbackQuery: string,
+): Promise<openid.TokenEndpointResponse> {
   const callback = Object.assign(new URL(redirectUri), { search: callbackQuery });
-  if (callback.searchParams.get('state') !== state) {
+  const query = callback.searchParams;
+  if (query.get('state') !== state) {
     throw refused('STATE_MISMATCH', 'This answer belongs to another sign-in: sign in again.');
   }
-  const checks = { pkceCodeVerifier: codeVerifier, expectedState: state, expectedNonce: nonce };
-  return openid.authorizationCodeGrant(configuration, callback, checks);
+  try {
+    // openid-client would first complain that a refusal lacks the parameter `iss`, which hides the cause.
+    if (query.get('error')) throw new openid.AuthorizationResponseError('the provider has refused', { cause: query });
+    const checks = { pkceCodeVerifier: codeVerifier, expectedState: state, expectedNonce: nonce };
+    return await client.send(server, (configuration) => openid.authorizationCodeGrant(configuration, callback, checks));
+  } catch (error) {
+    const refusal = signInRefusal(settings, server, error);
+    throw refusal instanceof ProviderUnreachable && refusal.mayHaveActed ? notRetried(refusal) : refusal;
+  }
 }
 
-/** The ID token's claims take precedence. An address counts as verified only if its own source says so. */
-function withUserInfo(claims: Claims, userInfo: Claims): Claims {
-  const isOneAddress = claims['email'] === userInfo['email'];
-  const sources = [claims, userInfo].filter((source) => 'email' in source).slice(0, isOneAddress ? 2 : 1);
-  const verified = sources.find((source) => 'email_verified' in source)?.['email_verified'];
-  return { ...userInfo, ...claims, email_verified: verified };
-}
-
-async function configurationForPeople(provider: Provider): Promise<openid.Configuration> {
-  if (await provider.isForPeople()) return provider.configuration();
-  const message = `The provider ${provider.settings.name} only issues tokens to programs: choose another one.`;
+async function serverForPeople(provider: Provider): Promise<openid.ServerMetadata> {
+  const server = await provider.metadata();
+  if (server.token_endpoint !== undefined) return server;
+  const message = `The provider ${provider.settings.name} has no page on which people sign in: choose another one.`;
   throw failedPrecondition('NOT_FOR_PEOPLE', message);
-}
-
-function scopesOf({ settings }: Provider, configuration: openid.Configuration): string[] {
-  const hasGroups = configuration.serverMetadata().scopes_supported?.includes('groups');
-  const scopes = settings.scopes.length > 0 ? settings.scopes : ['profile', 'email', ...(hasGroups ? ['groups'] : [])];
-  return [...new Set(['openid', ...scopes])];
 }

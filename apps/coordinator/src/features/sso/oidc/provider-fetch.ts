@@ -7,7 +7,8 @@ import { isPlainLoopback, isProviderUrl } from '@synod/contracts';
 import type { SsoProvider } from '@synod/jobs';
 import { proxyFor, refuseUpgrade, requestThrough, routeNote } from '@synod/outbound';
 import type { ProxySettings } from '@synod/outbound';
-import { unavailable } from '@synod/rpc';
+import { RpcError, unavailable } from '@synod/rpc';
+import { isObject } from '../claims.js';
 
 export const PROVIDER_TIMEOUT_MS = 5_000;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
@@ -15,6 +16,9 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const DOCUMENT_ADVICE = 'if it is a Kubernetes API server, which demands a token, give inCluster: true or jwksFile';
 const ACCOUNT_ADVICE =
   "the coordinator's service account needs a valid token for the API server, and the ClusterRole system:service-account-issuer-discovery";
+
+/** The errors of a request that has got no connection. */
+const NOT_CONNECTED = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
 
 interface ProviderRequest {
   readonly method: string;
@@ -26,8 +30,27 @@ interface ProviderRequest {
 export type ProviderFetch = (url: string, request: ProviderRequest) => Promise<Response>;
 
 /** The error for a provider that gives no usable answer. Another coordinator may reach it, so clients try again. */
-export function providerUnreachable({ name }: SsoProvider, cause: string): Error {
-  return unavailable('PROVIDER_UNREACHABLE', `The coordinator can't use the provider ${name}: ${cause}`);
+export class ProviderUnreachable extends RpcError {
+  /** `mayHaveActed` is false if the provider has certainly not processed the request. */
+  constructor(
+    { name }: SsoProvider,
+    readonly problem: string,
+    readonly mayHaveActed = true,
+  ) {
+    super(unavailable('PROVIDER_UNREACHABLE', `The coordinator can't use the provider ${name}: ${problem}`).facts);
+  }
+}
+
+/** An answer whose status is more useful in a message than its page. The libraries would not name the status. */
+class StatusError extends Error {
+  /** `advice` is added if the request lacked permission. */
+  constructor(
+    readonly status: number,
+    advice?: string,
+  ) {
+    const isDenied = status === 401 || status === 403;
+    super(`it has answered with status ${status}${isDenied && advice ? `; ${advice}` : ''}`);
+  }
 }
 
 /** Returns a `fetch` that heeds the provider's authority and the outbound proxy, and follows no redirect. */
@@ -39,11 +62,12 @@ export function providerFetch(provider: SsoProvider, proxy: ProxySettings | unde
     try {
       if (!isProviderUrl(address) || (url.protocol === 'http:' && !mayBePlain)) throw new Error('it needs https');
       const response = await send(url, request, provider.ca, proxyFor(url, proxy));
+      if (request.method === 'POST') return (await isOAuthError(response)) ? response : requireOk(response);
       // The discovery document and the keys are the only requests that carry neither a form nor a token.
-      const isForDocument = request.method === 'GET' && !new Headers(request.headers).has('authorization');
-      return isForDocument ? requireOk(response, DOCUMENT_ADVICE) : response;
+      return requireOk(response, new Headers(request.headers).has('authorization') ? undefined : DOCUMENT_ADVICE);
     } catch (error) {
-      throw providerUnreachable(provider, `${url.origin}${url.pathname}: ${causeOf(error)}${routeNote(url, proxy)}`);
+      const problem = `${url.origin}${url.pathname}: ${causeOf(error)}${routeNote(url, proxy)}`;
+      throw new ProviderUnreachable(provider, problem, !wasTurnedAway(error));
     }
   };
 }
@@ -59,15 +83,30 @@ export async function fetchClusterKeys(provider: SsoProvider): Promise<Response>
     const request = { method: 'GET', headers: { authorization: `Bearer ${token.trim()}` } };
     return requireOk(await send(url, request, ca, undefined), ACCOUNT_ADVICE);
   } catch (error) {
-    throw providerUnreachable(provider, causeOf(error));
+    throw new ProviderUnreachable(provider, causeOf(error));
   }
 }
 
-/** The libraries don't say which status they have received. `advice` is added if the request lacked permission. */
-function requireOk(response: Response, advice: string): Response {
+function requireOk(response: Response, advice?: string): Response {
   if (response.ok) return response;
-  const isDenied = response.status === 401 || response.status === 403;
-  throw new Error(`it has answered with status ${response.status}${isDenied ? `; ${advice}` : ''}`);
+  throw new StatusError(response.status, advice);
+}
+
+/** Providers send OAuth's errors with various statuses. With 429, any error but `slow_down` is a rate limit. */
+async function isOAuthError(response: Response): Promise<boolean> {
+  if (response.ok) return false;
+  const body: unknown = await response
+    .clone()
+    .json()
+    .catch(() => undefined);
+  const error = isObject(body) ? body['error'] : undefined;
+  return response.status === 429 ? error === 'slow_down' : typeof error === 'string';
+}
+
+/** Whether a request has certainly not been processed, so that it can be sent again. */
+function wasTurnedAway(error: unknown): boolean {
+  if (error instanceof StatusError) return error.status === 429 || error.status === 503;
+  return NOT_CONNECTED.has((error as NodeJS.ErrnoException).code ?? '');
 }
 
 function causeOf(error: unknown): string {
@@ -104,7 +143,7 @@ async function responseOf(message: IncomingMessage): Promise<Response> {
     chunks.push(chunk);
   }
   const { statusCode: status = 0, headers } = message;
-  // Only these statuses can carry an answer of OAuth. Any other one is more useful in the message than its page.
-  if (![200, 400, 401, 403, 428].includes(status)) throw new Error(`it has answered with status ${status}`);
+  // Only these statuses can carry an answer of OAuth.
+  if (status !== 200 && (status < 400 || status > 499)) throw new StatusError(status);
   return new Response(Buffer.concat(chunks), { status, headers: { 'content-type': headers['content-type'] ?? '' } });
 }

@@ -1,10 +1,12 @@
 // Turns the errors of jose and openid-client into errors for callers. Theirs may carry tokens, so none is passed on.
 import { errors } from 'jose';
 import { AuthorizationResponseError, ResponseBodyError } from 'openid-client';
+import type { ServerMetadata } from 'openid-client';
 import type { SsoProvider } from '@synod/jobs';
 import { RpcError } from '@synod/rpc';
 import { quoted, refused } from '../claims.js';
-import { providerUnreachable } from './provider-fetch.js';
+import { ProviderUnreachable } from './provider-fetch.js';
+import { scopesAdvice } from './scopes.js';
 
 /** Returns the error of this coordinator's own `fetch`, which a library may have wrapped. */
 export function ownErrorIn(error: unknown): RpcError | undefined {
@@ -35,25 +37,52 @@ export function tokenRefusal(provider: SsoProvider, error: unknown): Error {
   if (error instanceof errors.JWTClaimValidationFailed && error.claim === 'nbf') {
     return refused('IDENTITY_NOT_YET_VALID', 'The identity token is not valid yet: check the clocks.');
   }
-  // jose reports an unusable answer to its request for the keys with these two classes.
-  if (error instanceof errors.JWKSInvalid || (error as Error).constructor === errors.JOSEError) {
-    return providerUnreachable(provider, `its keys can't be read: ${innermostMessage(error)}`);
+  // jose reports an unusable answer to its request for the keys with these classes.
+  if (
+    error instanceof errors.JWKSInvalid ||
+    error instanceof errors.JWKSTimeout ||
+    (error as Error).constructor === errors.JOSEError
+  ) {
+    return new ProviderUnreachable(provider, `its keys can't be read: ${innermostMessage(error)}`);
   }
   return ownErrorIn(error) ?? refused('IDENTITY_INVALID', `The identity token is invalid: ${innermostMessage(error)}.`);
 }
 
+/** Returns the code of the error with which a provider has answered a request, such as `invalid_client`. */
+export function oauthErrorOf(error: unknown): string | undefined {
+  return error instanceof ResponseBodyError ? error.error : undefined;
+}
+
 /** Says why a step of a person's sign-in has failed. */
-export function signInRefusal({ name }: SsoProvider, error: unknown): Error {
+export function signInRefusal(provider: SsoProvider, server: ServerMetadata, error: unknown): RpcError {
+  const { name } = provider;
   if (error instanceof AuthorizationResponseError || error instanceof ResponseBodyError) {
     const answer = quoted([error.error, error.error_description].filter(Boolean).join(': '));
     if (error.error === 'invalid_grant')
       return refused('CODE_REFUSED', `The code of this sign-in is used up or has expired: sign in again (${answer}).`);
-    return refused('PROVIDER_REFUSED', `The provider ${name} has refused the sign-in: ${answer}.`);
+    const advice = adviceAfter(error.error, provider, server);
+    return refused('PROVIDER_REFUSED', `The provider ${name} has refused the sign-in: ${answer}. ${advice}`);
   }
+  const own = ownErrorIn(error);
+  if (own !== undefined) return own;
   const problem = innermostMessage(error);
   if (problem.includes('"nonce"'))
     return refused('NONCE_MISMATCH', 'The ID token belongs to another sign-in: sign in again.');
   if (problem.includes('"iss"'))
     return refused('ISSUER_MISMATCH', `This answer doesn't name the provider ${name} as its issuer: sign in again.`);
-  return ownErrorIn(error) ?? refused('SIGN_IN_INVALID', `The answer of the provider ${name} is invalid: ${problem}.`);
+  return refused('SIGN_IN_INVALID', `The answer of the provider ${name} is invalid: ${problem}.`);
+}
+
+function adviceAfter(oauthError: string, provider: SsoProvider, server: ServerMetadata): string {
+  switch (oauthError) {
+    case 'invalid_scope':
+      return scopesAdvice(provider, server);
+    case 'invalid_client':
+    case 'unauthorized_client':
+      return 'An admin should compare audience and clientSecret with the client that is registered there.';
+    case 'expired_token':
+      return 'The code was not confirmed in time: sign in again.';
+    default:
+      return "Sign in again, or ask the provider's admin.";
+  }
 }

@@ -1,7 +1,8 @@
-import { count, flag, labels, text, texts } from '../../../record-declarations/cells.js';
+import { added, count, flag, labels, text, texts } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { tokenRole } from './tokens.js';
+import { ssoUsers, tokenRole } from './tokens.js';
+import type { SsoUsers } from './tokens.js';
 
 export const ssoRule = record({
   claims: labels,
@@ -13,7 +14,7 @@ export const ssoRule = record({
 /** Gives a role to the identity tokens that have all of its claims. */
 export type SsoRule = ValueOf<typeof ssoRule>;
 
-export const ssoProvider = record({
+const providerFields = {
   name: text,
   issuer: text,
   audience: text,
@@ -24,19 +25,27 @@ export const ssoProvider = record({
   jwksUri: text,
   jwks: text,
   inCluster: flag,
-});
+};
+
+export const ssoProvider = record({ ...providerFields, for: added(ssoUsers, 'for') });
 /** An OpenID Connect provider, as `SsoProvider` in the protos describes it. Only coordinators ever call it. */
 export type SsoProvider = ValueOf<typeof ssoProvider>;
 
 const ssoProviderRecord = record({
-  ...ssoProvider.fields,
+  ...providerFields,
   /** The id of each rule. A rule keeps its id for as long as it would decide its sessions in the same way. */
   ruleIds: list(count),
+  for: ssoProvider.fields.for,
 });
 export type SsoProviderRecord = ValueOf<typeof ssoProviderRecord>;
 
 export const ssoSettings = record({ providers: list(ssoProviderRecord), lastRuleId: count });
 export type SsoSettings = ValueOf<typeof ssoSettings>;
+
+/** Whether a provider's `for` allows a way of signing in. Either may be unset, which excludes nothing. */
+export function servesUsers(provider: SsoProvider, users: SsoUsers | undefined): boolean {
+  return provider.for === undefined || users === undefined || provider.for === users;
+}
 
 /** The most sessions that the cluster stores. They don't count against `MAX_TOKENS`. */
 export const MAX_SESSIONS = 20_000;

@@ -1,7 +1,8 @@
 import { added, count, flag, only, orUndefined, text, texts, word } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { sinceWords } from '../../../record-declarations/since.js';
+import { since, sinceWords } from '../../../record-declarations/since.js';
+import { SSO_USERS_LEVEL } from '../feature-levels.js';
 
 export const accessMode = word('open', 'tokens');
 /** With `open`, anyone who can connect may do everything. With `tokens`, users and programs need an access token. */
@@ -36,6 +37,10 @@ export const signIn = record({
 /** The person or program that a session belongs to, identified by the issuer and subject of its identity token. */
 export type SignIn = ValueOf<typeof signIn>;
 
+export const ssoUsers = since(SSO_USERS_LEVEL, word('people', 'programs'));
+/** People sign in with a browser or by the device flow, and programs by the exchange of an identity token. */
+export type SsoUsers = ValueOf<typeof ssoUsers>;
+
 export const tokenRecord = record({
   ...newToken.fields,
   createdAtMs: count,
@@ -43,6 +48,8 @@ export const tokenRecord = record({
   revoked: flag,
   /** Set if the token is a session of single sign-on. */
   signIn: added(signIn, 'signIn'),
+  /** The way in which a session was started. Sessions from before feature level 17 don't record it. */
+  for: added(ssoUsers, 'for'),
 });
 export type TokenRecord = ValueOf<typeof tokenRecord>;
 

@@ -3,8 +3,12 @@
 
 export interface SetSsoResponse {
   'endedSessions'?: (number) | undefined;
+  'removedProviders'?: readonly (string)[] | undefined;
+  'warnings'?: readonly (string)[] | undefined;
 }
 
 export interface SetSsoResponse__Output {
   'endedSessions': (number);
+  'removedProviders': (string)[];
+  'warnings': (string)[];
 }

@@ -1,6 +1,7 @@
 // Original file: synod/v1/sso_service.proto
 
 import type { SsoRule as _synod_v1_SsoRule, SsoRule__Output as _synod_v1_SsoRule__Output } from '../../synod/v1/SsoRule.js';
+import type { SsoUsers as _synod_v1_SsoUsers, SsoUsers__Output as _synod_v1_SsoUsers__Output } from '../../synod/v1/SsoUsers.js';
 
 export interface SsoProvider {
   'name'?: (string) | undefined;
@@ -13,6 +14,7 @@ export interface SsoProvider {
   'jwksUri'?: (string) | undefined;
   'jwks'?: (string) | undefined;
   'inCluster'?: (boolean) | undefined;
+  'for'?: (_synod_v1_SsoUsers) | undefined;
 }
 
 export interface SsoProvider__Output {
@@ -26,4 +28,5 @@ export interface SsoProvider__Output {
   'jwksUri': (string);
   'jwks': (string);
   'inCluster': (boolean);
+  'for': (_synod_v1_SsoUsers__Output);
 }

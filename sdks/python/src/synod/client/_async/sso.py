@@ -41,7 +41,11 @@ class AsyncSso:
         return [decode(models.AccessToken, session) for session in sessions]
 
     async def revoke_sessions(self, user: str, *, provider: str = "") -> models.SessionsRevocation:
-        """End all sessions that have this subject or name. Raises `NotFoundError` if there are none."""
+        """End all sessions of the person or program with this subject or name.
+
+        The stored tokens that they have created stay valid, and the result lists them. Raises `NotFoundError` if the
+        cluster knows no such user.
+        """
         request = Request("POST", "/v1/sso:revoke", {"user": user, "provider": provider})
         return decode(models.SessionsRevocation, await self._calls.send_patiently(request))
 
@@ -59,7 +63,9 @@ class AsyncSso:
     async def finish_sign_in(self, handle: str, *, callback_query: str = "") -> models.SignInOutcome:
         """Finish a sign-in with the query string that the browser has brought back, or ask how a device flow stands."""
         body = {"handle": handle, "callbackQuery": callback_query}
-        request = Request("POST", "/v1/sso:finish", body, min_try_seconds=_PROVIDER_TRY_SECONDS)
+        request = Request(
+            "POST", "/v1/sso:finish", body, min_try_seconds=_PROVIDER_TRY_SECONDS, spent_reason="CODE_REFUSED"
+        )
         return decode(models.SignInOutcome, await self._calls.send(request))
 
     async def exchange(self, identity_token: str, *, renew: str = "") -> models.NewSession:
