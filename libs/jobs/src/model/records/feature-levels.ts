@@ -190,7 +190,11 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 17,
     starts: [
       'providers for people or for programs',
+      'a revocation of sessions follows the issuer and the subject',
       'whatever undoes or replaces a stopped handler waits until the handler has returned',
+      'a duplicate can cancel the started job of its unique key',
+      'a tenth of the room for reserved keys stays for other queues',
+      'small values that are uploaded together share one object',
     ],
   },
 ];
