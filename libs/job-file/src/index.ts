@@ -46,4 +46,5 @@ export {
   stepFields,
 } from './write/exported-file.js';
 export { isKnown } from './write/exported-tasks.js';
+export { isExportedFile } from './write/is-exported-file.js';
 export { yamlText } from './write/yaml-text.js';

@@ -4,6 +4,7 @@ import { FilePlace } from '../read/file-place.js';
 import { parseJobFile } from '../read/job-file.js';
 import { documentsOf, schemaErrors } from '../schema/job-schema.spec-support.js';
 import { exportedFile } from './exported-file.js';
+import { isExportedFile } from './is-exported-file.js';
 import { yamlText } from './yaml-text.js';
 
 const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => ({
@@ -60,10 +61,11 @@ const scheduleOf = (spec: Partial<ScheduleSpec>, more: Partial<Schedule> = {}): 
   ...more,
 });
 
-/** Exports a job file, and asserts that the JSON Schema accepts it. */
+/** Exports a job file, and asserts that the JSON Schema accepts it, and that a later export may replace it. */
 function fileOf(...parts: Parameters<typeof exportedFile>): string {
   const file = exportedFile(...parts) ?? '';
   expect(documentsOf(file).flatMap(schemaErrors)).toEqual([]);
+  if (parts[2] !== 'json') expect(isExportedFile(file)).toBe(true);
   return file;
 }
 

@@ -90,6 +90,9 @@ describe('cluster export to a file that exists', () => {
     ['a configuration', 'address: a:7401\n'],
     ['a file with jobs', 'queues: {}\nschedules: {}\njobs: [{ exec: ls }]\n'],
     ['a file with schedules alone', 'schedules:\n  nightly: { cron: 0 2 * * *, job: { exec: ls } }\n'],
+    ['an export with a comment', 'queues: {}\n# Ask Ann before you change this.\nschedules: {}\n'],
+    ['a handwritten file with the keys of an export', 'queues:\n  mail: { maxRunning: 4 }\nschedules: {}\n'],
+    ['a file with aliases', 'queues: &none {}\nschedules: *none\n'],
     ['a backup', 'synodBK1\0\0'],
   ])('replaces %s only with --force', async (_, content) => {
     writeFileSync(file, content);

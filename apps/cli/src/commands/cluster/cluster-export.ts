@@ -1,7 +1,8 @@
+import { readFileSync, statSync } from 'node:fs';
 import { VERSION } from '@synod/base';
 import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
-import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml, UsageError, type UsageCommand } from '@synod/config';
-import { exportedFile, isFields, isKnown } from '@synod/job-file';
+import { MAX_TEXT_BYTES, UsageError, type UsageCommand } from '@synod/config';
+import { exportedFile, isExportedFile, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
 import { withExamples } from '../../flags/flags.js';
 import { writeOut } from '../../io/io.js';
@@ -85,17 +86,8 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
   });
 }
 
-/** The export of every version is one mapping with `queues` and `schedules`, and perhaps `workdays`. */
 function isExport(path: string): boolean {
-  try {
-    const [document, second] = readYaml(decodeText(readBytes(path, MAX_TEXT_BYTES), path), path, ['binary']);
-    if (second !== undefined || !isFields(document?.value)) return false;
-    const keys = Object.keys(document.value).filter((key) => key !== 'workdays');
-    return keys.sort().join() === 'queues,schedules';
-  } catch (error) {
-    if (error instanceof UsageError || error instanceof RangeError) return false;
-    throw error;
-  }
+  return statSync(path).size <= MAX_TEXT_BYTES && isExportedFile(readFileSync(path, 'utf8'));
 }
 
 function reasonToLeaveOut({ spec: { job } }: Schedule): string | undefined {
