@@ -5,6 +5,9 @@ import { resolve } from 'node:path';
 import { CliError } from '../errors/failure.js';
 import { writeAtomically, writeFailure } from './atomic-write.js';
 
+/** The names of open file descriptors. They are links, which a rename would replace in place of their targets. */
+const DESCRIPTOR = /^\/(?:dev\/std(?:in|out|err)|(?:dev|proc\/(?:self|\d+))\/fd\/\d+)$/;
+
 /** What a command writes. */
 export interface OutputKind {
   /** The name for messages, such as `backup`. */
@@ -21,10 +24,10 @@ export function isStandardOutput(path: string): boolean {
   return named?.dev === output.dev && named.ino === output.ino;
 }
 
-/** Whether the path leads to a pipe or a device, which must be written to and never replaced. */
+/** Whether the path leads to a pipe, a device or an open file descriptor, which must be written to and never replaced. */
 export function isStream(path: string): boolean {
   const found = statOf(path);
-  return found !== undefined && !found.isFile() && !found.isDirectory();
+  return DESCRIPTOR.test(resolve(path)) || (found !== undefined && !found.isFile() && !found.isDirectory());
 }
 
 /** Throws if the path leads to a file that is neither empty nor of the given kind. @throws CliError `fileExists` */
@@ -40,7 +43,7 @@ export async function refuseUnrelatedFile(path: string, { name, matches }: Outpu
   throw new CliError('fileExists', `${path} exists and ${problem}: name another file, or replace it with --force`);
 }
 
-/** Writes to a pipe or a device directly, and to a file atomically. Returns the number of bytes. */
+/** Writes to a stream directly, and to a file atomically. Returns the number of bytes. */
 export async function writeOutputFile(
   path: string,
   chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,

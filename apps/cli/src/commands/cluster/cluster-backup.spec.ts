@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -74,6 +74,14 @@ describe('cluster backup', () => {
     const outcomes = await Promise.all([cli.run('cluster', 'backup', pipe), readFile(pipe, 'utf8')]);
     expect(outcomes).toEqual([0, 'a backup']);
     expect(statSync(pipe).isFIFO()).toBe(true);
+  });
+
+  it('writes to a file that the shell has opened as a descriptor', async () => {
+    const file = join(directory, 'b');
+    const descriptor = openSync(file, 'w');
+    const status = await cli.run('cluster', 'backup', `/dev/fd/${descriptor}`);
+    closeSync(descriptor);
+    expect([status, readFileSync(file, 'utf8')]).toEqual([0, 'a backup']);
   });
 
   it('adds no summary to a backup that goes to the standard output under another name', async () => {
