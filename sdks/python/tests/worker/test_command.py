@@ -71,3 +71,9 @@ def test_a_flag_with_one_value_that_is_given_twice_gets_a_warning(capsys: pytest
     arguments = "worker tasks --token=first --token=second --queues a --queues b --processes 1"
     assert parse_options(arguments.split(), {}).token == "second"
     assert capsys.readouterr().err == "warning: --token is given more than once, and only the last one counts\n"
+
+
+@pytest.mark.parametrize(("arguments", "flag"), [("--celery=b", "--celery"), ("-n a --hostname=b", "--hostname")])
+def test_celerys_flags_get_that_warning_too(arguments: str, flag: str, capsys: pytest.CaptureFixture[str]) -> None:
+    parse_options(["worker", "--celery=a", *arguments.split()], {})
+    assert capsys.readouterr().err == f"warning: {flag} is given more than once, and only the last one counts\n"

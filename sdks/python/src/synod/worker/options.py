@@ -46,10 +46,11 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
     worker.add_argument(
         "modules", nargs="*", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
     )
-    worker.add_argument("--celery", metavar="APP", help="run a Celery application's tasks, such as proj.celery:app")
+    worker.add_argument("--celery", action=SingleValue, metavar="APP", help="run a Celery application's tasks, such as proj.celery:app")
     worker.add_argument(
         "-n",
         "--hostname",
+        action=SingleValue,
         metavar="NAME",
         help="the node name with --celery, such as mail@%%h (default: celery@%%h, or celery2@%%h and so on for the "
         "further workers of a host)",
