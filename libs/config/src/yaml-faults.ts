@@ -12,7 +12,7 @@ const QUOTES = 'put the value in quotes';
 export const ALIAS = `an unquoted value can't start with * or &: ${QUOTES}`;
 const NOT_AN_ENTRY = 'this line is neither a key nor a list item: write "key: value" or "- item"';
 export const UNKNOWN_TAG = `an unquoted value can't start with !: ${QUOTES}`;
-const JSON_COMMENT = "JSON doesn't allow comments: remove them";
+export const JSON_COMMENT = "JSON doesn't allow comments: remove them";
 export const TOO_DEEP = 'lists and mappings are nested too deeply: use fewer levels';
 
 /**

@@ -108,6 +108,9 @@ describe('readYaml', () => {
     ['{"payload": {"n": 3// three\n}}', 1],
     ['{"payload": {"url": "http://a",\n "n": 3 /* don\'t\n change */,\n}}', 2],
     ["{exec: ['rm',\r\n // '-r',\r\n 'a']}", 2],
+    ['---\n{"exec": ["rm",\n // "-r",\n "a"]}', 3],
+    ['{"exec": ["rm",\n // "-r",\n "a"], "timeout": 5m}', 2],
+    ['env: {\n  /* on */ A: b }', 2],
   ])('refuses the comment in %j, whatever the name of the input', (text, line) => {
     expect(() => readYaml(text, 'input')).toThrow(new RegExp(`^input:${line}: .*doesn't allow comments`));
   });

@@ -1,7 +1,7 @@
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml';
 import { UsageError } from './usage-error.js';
-import { ALIAS, commentOfWholeJson, faultOf, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
+import { ALIAS, commentOfWholeJson, faultOf, JSON_COMMENT, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
 
 /**
@@ -120,6 +120,8 @@ class ValueReader {
     if (isAlias(node)) return this.aliased(node);
     // YAML drops a lone !, which would reverse the meaning of a command such as `! grep -q error log`.
     if (isNode(node) && this.hasLoneTag(node)) throw this.refuse({ offset: offsetOf(node), advice: UNKNOWN_TAG });
+    const comment = commentInBrackets(node);
+    if (comment !== undefined) throw this.refuse({ offset: offsetOf(comment), advice: JSON_COMMENT });
     const sized = isMap(node) ? this.mapping(node) : isSeq(node) ? this.list(node) : { value: scalarOf(node), size: 1 };
     if (isNode(node) && node.anchor !== undefined) {
       this.anchored.set(node.anchor, sized);
@@ -187,6 +189,13 @@ function isDoubtfulAnchor(name: string, node: Node): boolean {
   if (isCollection(node) && node.flow !== true) return false;
   const isEmpty = isScalar(node) && node.value === null && node.source === '';
   return isEmpty || !/^[\p{L}\p{N}_.-]+$/u.test(name);
+}
+
+/** Finds an item or a key in brackets that starts with a JavaScript comment, which YAML would read as part of it. */
+function commentInBrackets(node: unknown): unknown {
+  if (!isCollection(node) || node.flow !== true) return undefined;
+  const starts: unknown[] = isMap(node) ? node.items.map(({ key }) => key) : node.items;
+  return starts.find((start) => isScalar(start) && start.type === 'PLAIN' && /^\/[/*]\s/.test(start.source ?? ''));
 }
 
 function isMapping(value: unknown): value is object {
