@@ -125,12 +125,6 @@ export const WORKFLOWS = [
         ' after the grace period; then it goes on, and the stopped job needs attention',
       ],
       [
-        "Called jobs whose grace periods an ended caller's successors wait for",
-        'the first ',
-        count('libs/jobs/src/life-cycle/orphaned-handlers.ts', 'MAX_VISITED_CALLED_JOBS'),
-        ' unfinished ones',
-      ],
-      [
         "How far waiting for attempts puts off a clean-up's deadline",
         duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_CLEAN_UP_DELAY_MS'),
       ],

@@ -88,3 +88,23 @@
     - resume: creating
     - wait: $next
     - ran: [creating, next]
+
+- name: the newest job of a key waits for the clean-up of a job that the cancelled job has called
+  except: { python: its test client lets no job wait for a stopped handler }
+  actions:
+    - submit:
+        uniqueKey: a
+        script:
+          - call: machine
+            job:
+              cleanUpTimeoutMs: 600000
+              script: [{ cancellable: [{ step: build, tries: [{ pause: building }] }], cleanUp: [{ pause: undoing }] }]
+      as: old
+    - untilRan: [build, building]
+    - { submit: { uniqueKey: a, onDuplicate: cancel, script: [{ note: newest }] }, as: new }
+    - { wait: $old, expect: { state: cancelled } }
+    - untilRan: [build, building, undoing]
+    - { get: $new, expect: *waiting }
+    - resume: undoing
+    - { wait: $new, expect: { state: succeeded } }
+    - { list: { needsAttention: true }, expect: [] }

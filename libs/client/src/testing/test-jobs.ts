@@ -122,10 +122,7 @@ export class TestJobs {
   });
   private nextToken = 1;
   private nextJobNumber = 1;
-  private readonly successors = new TestSuccessors(
-    (jobId) => this.jobs.get(jobId),
-    () => this.runner.refs(),
-  );
+  private readonly successors = new TestSuccessors((jobId) => this.jobs.get(jobId));
   /** The jobs whose clean-ups wait for stopped handlers. */
   private readonly heldCleanUps = new Set<TestJob>();
   private stopSweep: (() => void) | undefined;
@@ -219,6 +216,7 @@ export class TestJobs {
     else if (needsCleanUp) this.journals.cancelWaits(found);
     if (children === undefined) this.stop(found);
     else this.parents.advance(found);
+    if (!hasFinished(found)) this.successors.noteStopping(found);
     return false;
   }
 

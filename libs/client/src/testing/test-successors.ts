@@ -1,5 +1,5 @@
 import { STOPPED_HANDLER_WAIT_MAX_MS } from '@synod/wire';
-import type { WireAttemptRefInput } from '@synod/wire';
+import type { WireStoppedHandler } from '@synod/wire';
 import { StoppedHandlers } from '../worker/core/stopped-handlers.js';
 import { earlierSteps } from './child-inputs.js';
 import { competesForKey } from './reserved-keys.js';
@@ -17,13 +17,12 @@ interface RunningHandler {
 export class TestSuccessors {
   readonly stoppedHandlers = new StoppedHandlers(() => this.update());
   private running = new Map<string, RunningHandler>();
+  /** The called jobs that are still stopping or cleaning up after their callers have finished. */
+  private orphaned: RunningHandler[] = [];
   /** The jobs that wait, each with the time up to which its deadlines have been put off. */
   private readonly waiting = new Map<TestJob, number>();
 
-  constructor(
-    private readonly lookUp: (jobId: string) => TestJob | undefined,
-    private readonly activeAttempts: () => readonly WireAttemptRefInput[],
-  ) {}
+  constructor(private readonly lookUp: (jobId: string) => TestJob | undefined) {}
 
   get hasWaitingJobs(): boolean {
     return this.waiting.size > 0;
@@ -35,7 +34,7 @@ export class TestSuccessors {
     found.postponedMs = (found.postponedMs ?? 0) + nowMs - (this.waiting.get(found) ?? nowMs);
     this.waiting.delete(found);
     this.update();
-    const handlers = [...this.running.values()].filter((handler) => isSuccessor(found, handler));
+    const handlers = this.handlers.filter((handler) => isSuccessor(found, handler));
     const untilMs = Math.max(0, ...handlers.map(({ awaitedUntilMs }) => awaitedUntilMs));
     const { job } = found;
     if (untilMs > nowMs) {
@@ -59,30 +58,37 @@ export class TestSuccessors {
 
   /** Ends the waits for the handlers of a job, of its child jobs and of its called jobs. */
   endWaitsFor(found: TestJob): void {
-    for (const handler of this.running.values()) if (handler.lineage.includes(found)) handler.awaitedUntilMs = 0;
+    for (const handler of this.handlers) if (handler.lineage.includes(found)) handler.awaitedUntilMs = 0;
+  }
+
+  /** Call this for a job that has been cancelled, but is unfinished. Its finished caller's successors wait for it. */
+  noteStopping(found: TestJob): void {
+    const { caller, spec } = found;
+    if (caller === undefined || !hasFinished(caller)) return;
+    const waitMs = Number(spec.killGraceMs ?? 0) + Number(spec.cleanUpTimeoutMs) + STOPPED_HANDLER_WAIT_MAX_MS;
+    this.orphaned.push({ lineage: lineageOf(found), awaitedUntilMs: testTime.wallMs() + waitMs });
+  }
+
+  private get handlers(): RunningHandler[] {
+    return [...this.running.values(), ...this.orphaned];
   }
 
   private update(): void {
+    this.orphaned = this.orphaned.filter(({ lineage: [found] }) => !hasFinished(found));
     const known = this.running;
     this.running = new Map();
-    const orphaned = this.activeAttempts().filter(({ jobId = '' }) => isOrphaned(this.lookUp(jobId)));
-    for (const stopped of [...this.stoppedHandlers.current(), ...orphaned]) {
+    for (const stopped of this.stoppedHandlers.current()) {
       const key = `${stopped.jobId} ${stopped.attempt}`;
       const handler = known.get(key) ?? this.describe(stopped);
       if (handler !== undefined) this.running.set(key, handler);
     }
   }
 
-  private describe({ jobId = '' }: WireAttemptRefInput): RunningHandler | undefined {
+  private describe({ jobId }: WireStoppedHandler): RunningHandler | undefined {
     const found = this.lookUp(jobId);
     const awaitedUntilMs = found?.isForced ? 0 : testTime.wallMs() + STOPPED_HANDLER_WAIT_MAX_MS;
     return found && { lineage: lineageOf(found), awaitedUntilMs };
   }
-}
-
-/** Whether a job is being cancelled because its caller has ended, so that its handler may be in its grace period. */
-function isOrphaned(found: TestJob | undefined): boolean {
-  return found?.caller !== undefined && hasFinished(found.caller) && !found.isForced && !found.attemptCleansUp;
 }
 
 function lineageOf(found: TestJob): [TestJob, ...TestJob[]] {
@@ -95,7 +101,8 @@ function isSuccessor(found: TestJob, { lineage }: RunningHandler): boolean {
   if (isCleaningUp(found)) return false;
   if (lineage.includes(found)) {
     const called = lineage.find(({ caller }) => caller === found);
-    return Number(spec.cleanUpTimeoutMs) > 0 && called !== undefined && called.job.state !== 'JOB_STATE_SUCCEEDED';
+    const hasFailed = called !== undefined && hasFinished(called) && called.job.state !== 'JOB_STATE_SUCCEEDED';
+    return Number(spec.cleanUpTimeoutMs) > 0 && hasFailed;
   }
   if (place?.step?.always) return lineage.some((step) => earlierSteps(found).has(step));
   return (

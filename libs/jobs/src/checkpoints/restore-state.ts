@@ -85,6 +85,7 @@ export class StateRestore {
     yield* state.keptJobs.finishRestore();
     state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
+    state.orphanedJobs.finishRestore();
     state.secrets.finishRestore();
     state.deletions.finishRestore();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
@@ -166,6 +167,10 @@ export class StateRestore {
           });
         case 'w':
           return rows.workers.restore(number, value, (row) => this.restoreWorker(row));
+        case 'wa':
+          return rows.orphanedJobs.restore(number, value, (row) =>
+            requireRestored(this.state.orphanedJobs.restore(row)),
+          );
         case 'u':
           return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
         case 'i':

@@ -17,7 +17,8 @@ import { endWait, finishJob, loseAttempt, lostEnd } from './transitions.js';
 import { isStoppingCall } from '../model/records/journals/journal.js';
 import { replaceJournal } from './replace-journal.js';
 import { isActiveAttemptHung } from './stopped-handlers.js';
-import { endWaitsFor } from './shorten-waits.js';
+import { shortenWaits } from './shorten-waits.js';
+import { handlersUnder } from './successors.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
@@ -36,8 +37,10 @@ export function cancelUnfinished(
   }
   if (job.isCleaningUp && !withoutGrace) return;
   closeCleanUp(state, job, 'aborted');
+  // The called jobs that only now become orphans are still awaited. They get no grace period, so that wait is short.
+  const forced = withoutGrace ? handlersUnder(state, [job.jobId]) : [];
   stopJob(state, entry, job, reason || job.cancelReason, withoutGrace);
-  if (withoutGrace) endWaitsFor(state, entry, job.jobId);
+  if (forced.length > 0) shortenWaits(state, entry, forced, entry.timeMs);
 }
 
 /** Handles the timer of a job whose time for cleaning up is over. */

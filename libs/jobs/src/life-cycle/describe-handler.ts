@@ -1,6 +1,7 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { SUCCESSORS_WAIT_LEVEL } from '../model/records/feature-levels.js';
+import type { JobId } from '../model/records/jobs/job.js';
 import type { HandlerOrigin, ListedHandler, StoppedHandler } from '../model/records/workers/stopped-handler.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -14,19 +15,34 @@ export function describeHandler(
   workerId: string,
   handler: StoppedHandler,
 ): ListedHandler | undefined {
-  const { jobs } = state;
-  const job = jobs.find(handler.jobId);
+  const job = state.jobs.find(handler.jobId);
   const attempt = job?.attempts.find((it) => it.attempt === handler.attempt && it.workerId === workerId);
   if (job === undefined || attempt === undefined) return undefined;
-  const callers: string[] = [];
-  for (let call = job.calledBy; call !== undefined; call = jobs.find(call.jobId)?.calledBy) callers.push(call.jobId);
-  const listed = { ...handler, workerId, callers };
+  const listed = { ...handler, workerId, callers: callersOf(state, job) };
   if (state.featureLevel < SUCCESSORS_WAIT_LEVEL) return listed;
-  const origin = originOf(state, jobs.find(callers.at(-1) ?? job.jobId) ?? job);
-  return { ...listed, origin, awaitedUntilMs: endOfWaitMs(job, attempt, timeMs) };
+  const latestMs = state.orphanedJobs.get(job.jobId)?.awaitedUntilMs ?? Infinity;
+  const awaitedUntilMs = Math.min(endOfWaitMs(job, attempt, timeMs), latestMs);
+  return { ...listed, origin: originOf(state, job), awaitedUntilMs };
 }
 
-function originOf({ jobs }: JobsState, job: JobEntry): HandlerOrigin {
+/** Returns the job's caller, that job's caller, and so on, as far as the state knows them. */
+export function callersOf(state: JobsState, job: JobEntry): readonly JobId[] {
+  const orphaned = state.orphanedJobs.get(job.jobId);
+  if (orphaned !== undefined) return orphaned.callers;
+  if (job.calledBy === undefined) return [];
+  const caller = state.jobs.find(job.calledBy.jobId);
+  return [job.calledBy.jobId, ...(caller === undefined ? [] : callersOf(state, caller))];
+}
+
+/** Returns where the job comes from, or where its outermost caller does. */
+export function originOf(state: JobsState, job: JobEntry): HandlerOrigin {
+  const remembered = state.orphanedJobs.get(job.jobId)?.origin;
+  if (remembered !== undefined) return remembered;
+  const caller = job.calledBy && state.jobs.find(job.calledBy.jobId);
+  return caller === undefined ? ownOriginOf(state, job) : originOf(state, caller);
+}
+
+function ownOriginOf({ jobs }: JobsState, job: JobEntry): HandlerOrigin {
   const parents: string[] = [];
   let outermost = job;
   let step: number | undefined;
@@ -60,6 +76,6 @@ function endOfWaitMs(job: JobEntry, attempt: AttemptEntry, nowMs: number): numbe
 }
 
 /** Whether the job was cancelled with `force`. The timeout of a clean-up leaves no grace period either, but doesn't count. */
-export function isForced({ terminated, journal }: JobEntry): boolean {
+function isForced({ terminated, journal }: JobEntry): boolean {
   return terminated && journal?.cleanUp?.state !== 'timedOut';
 }

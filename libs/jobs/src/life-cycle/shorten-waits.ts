@@ -19,7 +19,13 @@ export function shortenWaits(
   untilMs: number,
 ): void {
   const shortened = new Set(handlers.filter(({ awaitedUntilMs = 0 }) => awaitedUntilMs > untilMs));
-  for (const workerId of new Set([...shortened].map((handler) => handler.workerId))) {
+  const workerIds = new Set<string>();
+  for (const handler of shortened) {
+    const orphaned = state.orphanedJobs.get(handler.jobId);
+    if (orphaned === handler) state.orphanedJobs.set({ ...orphaned, awaitedUntilMs: untilMs });
+    else workerIds.add(handler.workerId);
+  }
+  for (const workerId of workerIds) {
     const worker = state.workers.get(workerId) as WorkerEntry;
     const listed = worker.stoppedHandlers.map((it) => (shortened.has(it) ? { ...it, awaitedUntilMs: untilMs } : it));
     state.workers.setStoppedHandlers(worker, listed);

@@ -87,7 +87,7 @@ export function hasAwaitedHandler({ workers }: JobsState, jobId: JobId): boolean
 /** Whether the worker of the job's active attempt has said that it can't stop that attempt. */
 export function isActiveAttemptHung(state: JobsState, job: JobEntry): boolean {
   return handlersUnder(state, [job.jobId]).some(
-    ({ jobId, attempt, isOrphaned }) => !isOrphaned && jobId === job.jobId && attempt === job.activeAttempt?.attempt,
+    ({ jobId, attempt }) => jobId === job.jobId && attempt === job.activeAttempt?.attempt,
   );
 }
 

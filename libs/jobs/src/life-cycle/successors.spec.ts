@@ -180,6 +180,15 @@ describe('what doesn’t wait for a stopped handler', () => {
     expect(scene.statusOf(caller.jobId)).toBe('ready');
   });
 
+  it('a caller with cleanUpTimeoutMs goes on while its called job is being retried', () => {
+    const retry = { maxAttempts: 2, backoff: 'fixed', initialMs: 0, maxMs: 0, jitterPercent: 0 } as const;
+    const caller = scene.startCaller({ cleanUpTimeoutMs: 1_000 });
+    scene.call(caller, [{ ...WORK, retry: { ...retry, notRetriedExitCodes: [], notRetriedErrors: [] } }]);
+    scene.hang(scene.childrenOf(caller.jobId)[0] ?? '');
+    scene.finish('w', caller, anEnd('failed', { snoozeMs: 0 }));
+    expect(scene.statusOf(caller.jobId)).toBe('ready');
+  });
+
   it.each(['skip', 'terminateOther'] as const)('a run with %s starts at once', (overlap) => {
     scene.hang(scene.trigger('cancelOther'));
     expect(scene.statusOf(scene.trigger(overlap))).toBe('ready');
@@ -345,5 +354,91 @@ describe('the job of a stopped handler', () => {
     scene.finish('w', next);
     scene.retry(first);
     expect(scene.needingAttention()).toEqual([]);
+  });
+});
+
+describe('a called job that outlives its caller', () => {
+  /** Makes an assigned caller wait for a job that runs, and returns the attempt of that job. */
+  function callRunningJob(callerId: JobId, called = WORK) {
+    const [jobId = ''] = scene.callAndWait(scene.assign(callerId, 'w'), [called]);
+    return scene.assign(jobId, 'hung');
+  }
+
+  const CALLERS = {
+    'the newest job of the key'() {
+      return [callRunningJob(withKey()), withKey({ onDuplicate: 'cancel' })] as const;
+    },
+    'the newest workflow of the key, through another caller'() {
+      const [middle = ''] = scene.callAndWait(scene.assign(withKey(), 'w'), [WORK]);
+      return [callRunningJob(middle), withKey({ ...aWorkflow(CREATE), onDuplicate: 'cancel' })] as const;
+    },
+    'an always step'() {
+      const flow = scene.submitOne(aWorkflow(CREATE, DESTROY));
+      const called = callRunningJob(scene.child(flow, 0));
+      scene.cancel(flow);
+      return [called, scene.child(flow, 1)] as const;
+    },
+    'a run with cancelOther': () => [callRunningJob(scene.trigger('skip')), scene.trigger('cancelOther')] as const,
+  };
+
+  it.each(Object.entries(CALLERS))('%s waits until the called job has stopped', (_, begin) => {
+    const [called, successor] = begin();
+    expect(scene.statusOf(successor)).toBe('stoppedHandler');
+    expect(scene.restarted().awaitedHandler(successor)?.jobId).toBe(called.jobId);
+    scene.finish('hung', called, anEnd('cancelled'));
+    expect(['ready', 'running']).toContain(scene.statusOf(successor));
+    expect(scene.needingAttention()).toEqual([]);
+    expect(scene.machine.hasStoppedHandlers).toBe(false);
+  });
+
+  it('the next job of the key goes on waiting if the handler is then listed, although the caller was not kept', () => {
+    const called = callRunningJob(withKey({ keep: { cancelled: { maxJobs: 0 } } }));
+    const next = withKey({ onDuplicate: 'cancel' });
+    scene.list([{ jobId: called.jobId, attempt: called.attempt, steps: [] }]);
+    scene.finish('hung', called, anEnd('cancelled'));
+    expect(scene.statusOf(next)).toBe('stoppedHandler');
+    scene.list([]);
+    expect(scene.statusOf(next)).toBe('ready');
+  });
+
+  it('the next job of the key waits for the clean-up of the called job', () => {
+    const called = callRunningJob(withKey(), aHandlerJob({ cleanUpTimeoutMs: 60_000 }));
+    const next = withKey({ onDuplicate: 'cancel' });
+    scene.finish('hung', called, anEnd('timedOut'));
+    expect(scene.statusOf(next)).toBe('stoppedHandler');
+    scene.run([called.jobId]);
+    expect(scene.statusOf(next)).toBe('ready');
+  });
+
+  it('a clean-up waits for the running job of a called job that has no clean-up', () => {
+    const outermost = scene.startCaller({ cleanUpTimeoutMs: 60_000 });
+    const called = callRunningJob(scene.callAndWait(outermost, [WORK])[0] ?? '');
+    scene.cancel(outermost.jobId);
+    expect(scene.machine.handlersInTheWay(outermost.jobId)?.awaited?.jobId).toBe(called.jobId);
+    scene.finish('hung', called, anEnd('cancelled'));
+    expect(scene.machine.handlersInTheWay(outermost.jobId)).toBeUndefined();
+  });
+
+  it.each<[string, (callerId: JobId) => void]>([
+    ['when its time is up', () => scene.advance(WORK.killGraceMs + MAX_STOPPED_HANDLER_WAIT_MS)],
+    ['when the finished caller is cancelled with force', (callerId) => scene.force(callerId)],
+  ])('the wait for a called job ends %s, and that job needs attention', (_, end) => {
+    const caller = withKey();
+    const called = callRunningJob(caller);
+    const next = withKey({ onDuplicate: 'cancel' });
+    end(caller);
+    expect(scene.statusOf(next)).toBe('ready');
+    expect(scene.needingAttention()).toEqual([called.jobId]);
+  });
+
+  it('a called job that stops at once after force needs no attention, and its caller then moves to the history', () => {
+    const caller = withKey();
+    const called = callRunningJob(caller);
+    const next = withKey();
+    scene.force(caller);
+    scene.finish('hung', called, anEnd('cancelled'));
+    expect(scene.statusOf(next)).toBe('ready');
+    expect(scene.needingAttention()).toEqual([]);
+    expect(scene.machine.job(caller)).toBeUndefined();
   });
 });

@@ -94,8 +94,9 @@ function undoesInCleanUp({ jobId, journal }: JobEntry, handler: ListedHandler): 
 function undoesAfterFailedCall({ jobId, terms, journal }: JobEntry, handler: ListedHandler): boolean {
   if (terms.cleanUpTimeoutMs === undefined || journal === undefined) return false;
   const calledJobId = calledJobOf(jobId, handler);
-  return journal.entries.some(({ children }) =>
-    children?.some((child) => child.jobId === calledJobId && child.state !== 'succeeded'),
+  return journal.entries.some(
+    ({ state, children }) =>
+      state === 'failed' && children?.some((child) => child.jobId === calledJobId && child.state !== 'succeeded'),
   );
 }
 

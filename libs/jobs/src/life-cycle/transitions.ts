@@ -67,16 +67,10 @@ import type { WaitTask } from '../model/records/workflows/signal.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
 import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
 import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
-import { listOrphanedHandlers, unlistOrphanedHandler } from './orphaned-handlers.js';
+import { listOrphanedJobs, unlistOrphanedJob } from './orphaned-jobs.js';
 import { possibleSuccessorsOf } from './successors.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
-import {
-  hasAwaitedHandler,
-  letJobsLeave,
-  noteOvertaking,
-  resumeStartDeadlines,
-  waitForStoppedHandlers,
-} from './stopped-handlers.js';
+import { hasAwaitedHandler, noteOvertaking, resumeStartDeadlines, waitForStoppedHandlers } from './stopped-handlers.js';
 import { keepFinishedJob, limitKeyOfWorkflow } from './keep-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
@@ -501,7 +495,6 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     job.parts.pendingChange = undefined;
     state.parents.removeRunning(job);
   }
-  if (job.journal !== undefined) listOrphanedHandlers(state, entry, job);
   const own = job.journal?.cleanUp === undefined ? wanted : settleCleanUp(state, job, wanted);
   const final = job.part === undefined ? own : state.parents.childEnds(job, job.part, own, state.featureLevel);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
@@ -512,6 +505,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
   state.backlog.remove(job);
+  if (job.journal !== undefined) listOrphanedJobs(state, entry, job);
   const mustStay = state.workers.stoppedHandlers.size > 0 && hasAwaitedHandler(state, job.jobId);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder(), mustStay);
   if (job.part === undefined) state.bundles.release(job.spec);
@@ -523,6 +517,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
   // The caller learns of the outcome after the command. Loading it now makes the current loop's budget pay for that.
   if (job.calledBy !== undefined) state.jobs.find(job.calledBy.jobId);
+  if (state.workers.stoppedHandlers.size > 0) wakeSuccessors(state, entry, unlistOrphanedJob(state, job));
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
@@ -568,11 +563,6 @@ export function closeActiveAttempt(
     job.journal = withInferredCatches(job.journal, job.attempts, recordsCatches);
   }
   state.backlog.countAttempts(job, 1);
-  const orphaned = worker.stoppedHandlers.length > 0 ? unlistOrphanedHandler(state, worker, job) : undefined;
-  if (orphaned !== undefined) {
-    letJobsLeave(state, orphaned);
-    wakeSuccessors(state, entry, [orphaned]);
-  }
   if (job.leavesNoRecord) return;
   emitJobEvent(entry, job, {
     type: 'attemptFinished',

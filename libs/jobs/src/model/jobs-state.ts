@@ -35,6 +35,8 @@ import { IncidentTable } from './tables/incident-table.js';
 import { HOLD_ROWS, HoldRow } from './tables/hold-row.js';
 import type { Hold } from './tables/hold-row.js';
 import { keyDrops, keyDropsId } from './records/jobs/idempotency-key.js';
+import { orphanedJob } from './records/workers/stopped-handler.js';
+import { OrphanedJobs } from './tables/jobs/orphaned-jobs.js';
 import { KEY_ROWS } from './tables/keys/earlier-keys.js';
 import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
 import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
@@ -103,6 +105,7 @@ export type StateCounters = ValueOf<typeof stateCounters>;
 export class JobsState {
   private readonly hash = new HashSum();
   readonly rows = {
+    orphanedJobs: new RowTable(keyedRowKind('wa', orphanedJob), this.hash),
     sweeps: new RowTable(keyedRowKind('c', sweepRecord), this.hash),
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
     deletions: new RowTable(DELETION_ROWS, this.hash),
@@ -161,6 +164,7 @@ export class JobsState {
   readonly schedules: ScheduleTable;
   readonly jobs: JobTable;
   readonly workers: WorkerTable;
+  readonly orphanedJobs: OrphanedJobs;
   readonly nodes: NodeTable;
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
@@ -230,6 +234,7 @@ export class JobsState {
     this.schedules = new ScheduleTable(rows.schedules, store);
     this.jobs = new JobTable(options.groupId, this.jobRows, ready, this.queues, this.schedules);
     this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);
+    this.orphanedJobs = new OrphanedJobs(rows.orphanedJobs, this.workers.stoppedHandlers);
     this.nodes = new NodeTable(options.maxNodes, rows.nodes);
     this.sessions = new ClientSessions(rows.sessions);
     this.members = new MembersRow(rows.members);

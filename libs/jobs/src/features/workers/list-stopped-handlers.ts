@@ -20,18 +20,13 @@ export function listStoppedHandlers(
   hasProcessEnded: boolean,
 ): void {
   const known = new Map(worker.stoppedHandlers.map((handler) => [keyOf(handler), handler]));
-  const reportedKeys = new Set(reported.map(keyOf));
   const handlers = reported.flatMap((handler) => {
     const earlier = known.get(keyOf(handler));
     const isCurrent = state.featureLevel < SUCCESSORS_WAIT_LEVEL || earlier?.origin !== undefined;
     const described =
       earlier && isCurrent ? earlier : (describeHandler(state, entry, worker.workerId, handler) ?? earlier);
-    if (described === undefined) return [];
-    const { isOrphaned: _, ...listed } = described;
-    return [{ ...listed, steps: handler.steps }];
+    return described === undefined ? [] : [{ ...described, steps: handler.steps }];
   });
-  if (!hasProcessEnded)
-    handlers.push(...worker.stoppedHandlers.filter((it) => it.isOrphaned && !reportedKeys.has(keyOf(it))));
   const listedKeys = new Set(handlers.map(keyOf));
   const added = handlers.filter((handler) => !known.has(keyOf(handler)));
   const removed = worker.stoppedHandlers.filter((handler) => !listedKeys.has(keyOf(handler)));

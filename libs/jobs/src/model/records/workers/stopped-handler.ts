@@ -1,4 +1,4 @@
-import { added, count, only, optional, text, texts } from '../../../record-declarations/cells.js';
+import { added, count, optional, text, texts } from '../../../record-declarations/cells.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 
@@ -33,11 +33,13 @@ export const listedHandler = record({
   origin: added(handlerOrigin, 'origin'),
   /** Until when successors other than clean-ups wait for the handler. */
   awaitedUntilMs: added(count, 'awaitedUntilMs'),
-  /** Set if the cluster has listed the handler itself, for as long as its attempt is active. See `listOrphanedHandlers`. */
-  isOrphaned: added(only(true), 'isOrphaned'),
 });
 /** A stopped handler, as its worker's record keeps it. */
 export type ListedHandler = ValueOf<typeof listedHandler>;
+
+export const orphanedJob = record({ order: count, ...listedHandler.fields });
+/** A called job that is still stopping or cleaning up after its caller has finished. Available since feature level 17. */
+export type OrphanedJob = ValueOf<typeof orphanedJob>;
 
 /** Returns the ids of the handler's job and of all jobs that it works for. The outermost job is the last. */
 export function lineageOf({ jobId, callers, origin }: ListedHandler): string[] {

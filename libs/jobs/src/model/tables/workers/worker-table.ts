@@ -6,6 +6,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import type { PodWorker } from '../../records/workers/pod.js';
+import { StoppedHandlerIndex } from './stopped-handler-index.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
 import { termsOfHandler } from '../../records/workers/stopped-handler.js';
@@ -16,8 +17,8 @@ import type { ListedHandler } from '../../records/workers/stopped-handler.js';
  * and neither `records` nor `revision` covers them.
  */
 export class WorkerTable {
-  /** An index of the online workers' stopped handlers, by the jobs, unique keys and schedules that they work for. */
-  readonly stoppedHandlers = new Map<string, Set<ListedHandler>>();
+  /** An index of the online workers' stopped handlers. `OrphanedJobs` adds its jobs to it. */
+  readonly stoppedHandlers = new StoppedHandlerIndex();
   private readonly byId = new Map<string, WorkerEntry>();
   /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
   private sorted: WorkerEntry[] | undefined = undefined;
@@ -148,13 +149,7 @@ export class WorkerTable {
   }
 
   setStoppedHandlers(worker: WorkerEntry, handlers: readonly ListedHandler[]): void {
-    for (const handler of worker.stoppedHandlers) {
-      for (const term of termsOfHandler(handler)) {
-        const indexed = this.stoppedHandlers.get(term);
-        indexed?.delete(handler);
-        if (indexed?.size === 0) this.stoppedHandlers.delete(term);
-      }
-    }
+    for (const handler of worker.stoppedHandlers) this.stoppedHandlers.remove(handler, termsOfHandler(handler));
     worker.stoppedHandlers = handlers;
     this.indexStoppedHandlers(worker);
     this.rows.change(worker);
@@ -261,11 +256,7 @@ export class WorkerTable {
   }
 
   private indexStoppedHandlers(worker: WorkerEntry): void {
-    for (const handler of worker.stoppedHandlers) {
-      for (const term of termsOfHandler(handler)) {
-        this.stoppedHandlers.set(term, (this.stoppedHandlers.get(term) ?? new Set<ListedHandler>()).add(handler));
-      }
-    }
+    for (const handler of worker.stoppedHandlers) this.stoppedHandlers.add(handler, termsOfHandler(handler));
   }
 
   private addOffline(worker: WorkerEntry): void {
