@@ -81,6 +81,12 @@ describe('an account with an unknown claim', () => {
     expect(outcome([narrow, STAFF], account)).toBe('CLAIM_UNKNOWN');
   });
 
+  it('gets a session that records whether an earlier rule might have matched', () => {
+    const provider = providerWith([rule({ groups: 'admins' }, 'admin'), STAFF]);
+    expect(admit(provider, GROUPS_LEFT_OUT).signIn.hadUnknownClaim).toBe(true);
+    expect(admit(provider, known({})).signIn).not.toHaveProperty('hadUnknownClaim');
+  });
+
   it('gets no longer a session than a rule that might match would give', () => {
     const admins = { ...rule({ groups: 'admins' }, 'admin'), ttlMs: 1_000 };
     expect(admit(providerWith([admins, STAFF]), GROUPS_LEFT_OUT).grant).toMatchObject({

@@ -46,7 +46,13 @@ export function admit(provider: SsoProviderRecord, account: Account): Admission 
   const ttlMs = Math.min(rule.ttlMs, ...undecided.map((earlier) => earlier.ttlMs));
   return {
     name: nameIn(claims) ?? subject,
-    signIn: { provider: provider.name, issuer: provider.issuer, subject, ruleId: provider.ruleIds[index] ?? 0 },
+    signIn: {
+      provider: provider.name,
+      issuer: provider.issuer,
+      subject,
+      ruleId: provider.ruleIds[index] ?? 0,
+      ...(undecided.length > 0 && { hadUnknownClaim: true }),
+    },
     grant: { role: rule.role, queues: rule.queues, ttlMs },
   };
 }

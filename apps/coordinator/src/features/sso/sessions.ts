@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import { CommandRefusedError } from '@synod/contracts';
 import { SSO_USERS_LEVEL } from '@synod/jobs';
-import type { Command, SsoUsers } from '@synod/jobs';
+import type { Command, SignIn, SsoUsers } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import type { WireNewSessionInput } from '@synod/wire';
 import { callerOf, setCaller } from '../../api/access/caller.js';
@@ -21,7 +21,8 @@ export async function startSession(
   users: SsoUsers,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { name, signIn, grant } = admission;
+  const { name, grant } = admission;
+  const signIn = storedSignIn(modules, admission);
   const secret = newSecret();
   const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
   const token = { ...digestOf(secret), name, role: grant.role, queues: grant.queues, expiresAtMs };
@@ -37,12 +38,19 @@ export async function renewSession(
   secret: string,
   call: CallContext,
 ): Promise<WireNewSessionInput> {
-  const { signIn, grant } = admission;
+  const { grant } = admission;
+  const signIn = storedSignIn(modules, admission);
   const { tokenId, hash } = digestOf(secret);
   if (modules.view.access.token(tokenId)?.hash !== hash) throw new CommandRefusedError({ code: 'sessionEnded' });
   const expiresAtMs = modules.clock.wallMs() + grant.ttlMs;
   await proposeAs(modules, admission, { type: 'renewSession', tokenId, signIn, expiresAtMs }, call);
   return { token: secret, id: tokenId, ttlMs: grant.ttlMs };
+}
+
+/** Leaves out what the cluster can't store at its feature level. */
+function storedSignIn({ view }: SsoModules, { signIn }: Admission): SignIn {
+  const { provider, issuer, subject, ruleId } = signIn;
+  return view.featureLevel < SSO_USERS_LEVEL ? { provider, issuer, subject, ruleId } : signIn;
 }
 
 /** Proposes a command in the name of the verified user, who needs no access token for it. */

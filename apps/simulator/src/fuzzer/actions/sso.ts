@@ -75,5 +75,11 @@ function someUsers({ dice, view }: Situation): { readonly for?: SsoUsers } {
 /** Usually names one of the present rules, and sometimes one that is gone. */
 function someSignIn({ dice, view }: Situation): SignIn {
   const ruleIds = view.access.ssoProviders().flatMap((provider) => provider.ruleIds);
-  return { provider: 'company', issuer: ISSUER, subject: dice.pick(SUBJECTS), ruleId: dice.pick([1, ...ruleIds]) };
+  const signIn = {
+    provider: 'company',
+    issuer: ISSUER,
+    subject: dice.pick(SUBJECTS),
+    ruleId: dice.pick([1, ...ruleIds]),
+  };
+  return view.featureLevel >= SSO_USERS_LEVEL && dice.chance(0.4) ? { ...signIn, hadUnknownClaim: true } : signIn;
 }

@@ -55,6 +55,22 @@ describe('a change of the rules', () => {
     expect(setRules(...rules)).toEqual({ type: 'sessionsEnded', count });
   });
 
+  it.each([
+    ['nothing changes', [ruleFor('a'), ruleFor('b')], 0],
+    ['a later rule is added', [ruleFor('a'), ruleFor('b'), ruleFor('c')], 0],
+    ['an earlier rule gives less', [{ ...ruleFor('a'), role: 'reader' as const }, ruleFor('b')], 1],
+    ['an earlier rule gets a shorter lifetime', [{ ...ruleFor('a'), ttlMs: 1_000 }, ruleFor('b')], 1],
+  ])(
+    'in which %s ends the right number of sessions that an earlier rule might have matched',
+    (_change, rules, count) => {
+      driver.command({ type: 'setFeatureLevel', level: SSO_USERS_LEVEL });
+      start('certain');
+      driver.command({ ...startCommand('uncertain'), signIn: { ...signInOf('bob'), hadUnknownClaim: true } });
+      expect(setRules(...rules)).toEqual({ type: 'sessionsEnded', count });
+      expect(driver.machine.access.token('certain')).toMatchObject({ revoked: false });
+    },
+  );
+
   it('refuses a sign-in that was decided by a rule that is gone, even if that rule has come back', () => {
     setRules(ruleFor('a'));
     setRules(ruleFor('a'), ruleFor('b'));

@@ -20,11 +20,21 @@ export function setSso(state: JobsState, command: SetSso): StoredReply {
   state.access.setSso({ providers, lastRuleId });
 
   const byRuleId = new Map(providers.flatMap((provider) => provider.ruleIds.map((ruleId) => [ruleId, provider])));
+  const undisturbed = new Set(providers.flatMap((provider) => unchangedFirstRuleIds(before.providers, provider)));
   const outdated = state.access.sessions().filter((session) => {
+    // Such a session was checked against the rights of the earlier rules too.
+    if (session.signIn?.hadUnknownClaim && !undisturbed.has(session.signIn.ruleId)) return true;
     const provider = byRuleId.get(session.signIn?.ruleId ?? 0);
     return provider === undefined || !servesUsers(provider, session.for);
   });
   return endSessions(state, outdated);
+}
+
+/** Returns the ids of a provider's rules up to the first one that has changed or moved. */
+function unchangedFirstRuleIds(before: readonly SsoProviderRecord[], provider: SsoProviderRecord): readonly number[] {
+  const former = before.find((other) => isSameProvider(other, provider));
+  const firstChange = provider.ruleIds.findIndex((ruleId, index) => ruleId !== former?.ruleIds[index]);
+  return firstChange < 0 ? provider.ruleIds : provider.ruleIds.slice(0, firstChange);
 }
 
 /** How the provider is reached and where its keys come from don't change what its rules decide. */

@@ -33,6 +33,8 @@ export const signIn = record({
   subject: text,
   /** The rule that has given the session its role. */
   ruleId: count,
+  /** Set if an earlier rule might have matched too, because a claim was unknown. */
+  hadUnknownClaim: added(since(SSO_USERS_LEVEL, only(true)), 'hadUnknownClaim'),
 });
 /** The person or program that a session belongs to, identified by the issuer and subject of its identity token. */
 export type SignIn = ValueOf<typeof signIn>;
