@@ -74,6 +74,11 @@ describe('an account with an unknown claim', () => {
   });
 
   it.each<[string, SsoRule, Account]>([
+    [
+      'a member that the ID token lacks',
+      rule({ '/access/synod/roles': 'a' }),
+      withoutUserInfo({ access: { mail: {} } }),
+    ],
     ['a pointer into it', rule({ '/groups/0': 'a' }), GROUPS_LEFT_OUT],
     ['whether its address is verified', rule({ email: 'a@b' }), withoutUserInfo({ email: 'a@b' })],
     ['its address', rule({ email: 'a@b' }), withoutUserInfo({ email_verified: false })],

@@ -93,7 +93,7 @@ function mightMatch(rule: SsoRule, account: Account): boolean {
   const mayBeVerified = hasVerifiedEmail(claims) || isUnknown(account, 'email_verified') || isUnknown(account, 'email');
   if (namesEmail(rule) && !mayBeVerified) return false;
   return Object.entries(rule.claims).every(
-    ([name, wanted]) => hasValue(claims, name, wanted) || isUnknown(account, claimPath(name)[0]),
+    ([name, wanted]) => hasValue(claims, name, wanted) || isUnknown(account, name),
   );
 }
 
@@ -142,7 +142,7 @@ function unknownCause(rule: SsoRule, account: Account): string {
   }
   if (leftOut !== undefined)
     return `The provider has left the claim ${quoted(leftOut)} out: let it put that into the token.`;
-  const unknown = quoted(keys.find((key) => isUnknown(account, key)) ?? '');
+  const unknown = quoted(neededClaims(rule).find((name) => isUnknown(account, name)) ?? '');
   const failure = printable(account.userInfoFailure ?? '', MAX_FAILURE_CHARACTERS);
   return `The claim ${unknown} is unknown, because the userinfo request has failed (${failure}): sign in again, or let the provider put that claim into the ID token.`;
 }

@@ -50,9 +50,11 @@ export function isLeftOut(claims: Claims, key: string): boolean {
   return memberOf(claims['_claim_names'], key) !== undefined;
 }
 
-/** Whether a top-level claim is missing although the account may have it. */
-export function isUnknown({ claims, userInfoFailure }: Account, key: string): boolean {
-  return isLeftOut(claims, key) || (userInfoFailure !== undefined && memberOf(claims, key) === undefined);
+/** Whether the claim with this name or JSON Pointer is missing although the account may have it. */
+export function isUnknown({ claims, userInfoFailure }: Account, name: string): boolean {
+  return (
+    isLeftOut(claims, claimPath(name)[0]) || (userInfoFailure !== undefined && claimAt(claims, name) === undefined)
+  );
 }
 
 export function isObject(value: unknown): value is Claims {

@@ -35,14 +35,19 @@ export async function accountOf(
   }
 }
 
-/**
- * The ID token's claims take precedence. An address counts as verified only if its own source says so. Each source may
- * name claims that it has left out.
- */
+/** The ID token's claims take precedence. An address counts as verified only if its own source says so. */
 function withUserInfo(claims: Claims, userInfo: Claims): Claims {
   const isOneAddress = claims['email'] === userInfo['email'];
   const sources = [claims, userInfo].filter((source) => 'email' in source).slice(0, isOneAddress ? 2 : 1);
   const verified = sources.find((source) => 'email_verified' in source)?.['email_verified'];
-  const leftOut = [claims['_claim_names'], userInfo['_claim_names']].filter(isObject).flatMap(Object.entries);
-  return { ...userInfo, ...claims, email_verified: verified, _claim_names: Object.fromEntries(leftOut) };
+  return { ...merged(claims, userInfo), email_verified: verified };
+}
+
+/** Adds the members that `first` lacks, also in nested objects. Keycloak chooses the source of each nested claim. */
+function merged(first: Claims, second: Claims): Claims {
+  const members = Object.entries(first).map(([key, value]): [string, unknown] => {
+    const other = second[key];
+    return [key, isObject(value) && isObject(other) ? merged(value, other) : value];
+  });
+  return { ...second, ...Object.fromEntries(members) };
 }

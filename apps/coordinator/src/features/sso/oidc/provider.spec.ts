@@ -100,6 +100,15 @@ describe('a sign-in in the browser', () => {
   });
 });
 
+describe('the answer of the userinfo endpoint', () => {
+  it('adds the nested claims that the ID token lacks, and replaces none', async () => {
+    const idToken = await mock.sign({ access: { mail: { roles: ['own'] } } });
+    mock.answers.token = [[200, { token_type: 'Bearer', access_token: 'a', id_token: idToken }]];
+    mock.answers.userinfo = [[200, { sub: 'u1', access: { mail: { roles: ['other'] }, synod: { roles: ['guest'] } } }]];
+    expect(await onDevice()).toHaveProperty('claims.access', { mail: { roles: ['own'] }, synod: { roles: ['guest'] } });
+  });
+});
+
 describe('the device flow', () => {
   it.each<[Answer, object]>([
     [[400, { error: 'authorization_pending' }], { slowDown: false }],
