@@ -55,6 +55,11 @@ describe('a client with a secret', () => {
     expect(mock.tokenRequests).toEqual(['post', 'basic']);
   });
 
+  it('names the settings to check if a wrong secret is reported as access_denied', async () => {
+    mock.answers.token = [[401, { error: 'access_denied', error_description: 'Unauthorized' }]];
+    await expect(inBrowser(providerWith({ clientSecret: 's' }))).rejects.toThrow(/access_denied.*clientSecret/);
+  });
+
   it('reports invalid_client if that request has spent the code, and succeeds the next time', async () => {
     mock.clientMethod = 'basic';
     mock.answers.token = [[400, { error: 'invalid_grant' }]];
@@ -97,6 +102,8 @@ describe('a sign-in in the browser', () => {
     [['profile', 'email'], 'scopes: [openid]'],
   ])('with the scopes %j advises %s after invalid_scope', async (scopes, advice) => {
     await expect(inBrowser(providerWith({ scopes }), 'error=invalid_scope')).rejects.toThrow(advice);
+    const asCognito = 'error=invalid_request&error_description=invalid_scope';
+    await expect(inBrowser(providerWith({ scopes }), asCognito)).rejects.toThrow(advice);
   });
 });
 

@@ -60,7 +60,7 @@ export function signInRefusal(provider: SsoProvider, server: ServerMetadata, err
     const answer = quoted([error.error, error.error_description].filter(Boolean).join(': '));
     if (error.error === 'invalid_grant')
       return refused('CODE_REFUSED', `The code of this sign-in is used up or has expired: sign in again (${answer}).`);
-    const advice = adviceAfter(error.error, provider, server);
+    const advice = adviceAfter(standardCodeOf(error), provider, server);
     return refused('PROVIDER_REFUSED', `The provider ${name} has refused the sign-in: ${answer}. ${advice}`);
   }
   const own = ownErrorIn(error);
@@ -71,6 +71,15 @@ export function signInRefusal(provider: SsoProvider, server: ServerMetadata, err
   if (problem.includes('"iss"'))
     return refused('ISSUER_MISMATCH', `This answer doesn't name the provider ${name} as its issuer: sign in again.`);
   return refused('SIGN_IN_INVALID', `The answer of the provider ${name} is invalid: ${problem}.`);
+}
+
+/** Returns the code that RFC 6749 has for an error which a provider reports under another one. */
+function standardCodeOf(error: AuthorizationResponseError | ResponseBodyError): string {
+  // Cognito sends this code as the description of `invalid_request`.
+  if (error.error_description === 'invalid_scope') return 'invalid_scope';
+  // Status 401 is for a client that has failed to authenticate. Auth0 sends it with `access_denied`.
+  const isUnauthenticated = error instanceof ResponseBodyError && error.status === 401;
+  return isUnauthenticated && error.error === 'access_denied' ? 'invalid_client' : error.error;
 }
 
 function adviceAfter(oauthError: string, provider: SsoProvider, server: ServerMetadata): string {
