@@ -1,5 +1,5 @@
 import type { TokenRecord } from '@synod/jobs';
-import { tokensCreatedBy } from './created-tokens.js';
+import { tokensCreatedBy, usersLeftSignedIn } from './created-tokens.js';
 
 function token(tokenId: string, createdBy: string, changes: Partial<TokenRecord> = {}): TokenRecord {
   const grant = { role: 'admin', queues: [], expiresAtMs: undefined } as const;
@@ -39,5 +39,26 @@ describe("the list of a user's tokens", () => {
 
   it('keeps to the provider that is named', () => {
     expect(idsOf([SESSION], 'u1', 'partner')).toEqual(['other-provider']);
+  });
+});
+
+describe('the users that a revocation has left signed in', () => {
+  function subjectsOf(...sessions: TokenRecord[]): string[] {
+    const access = { sessions: () => sessions, tokens: () => TOKENS };
+    const users = usersLeftSignedIn(access, { type: 'revokeSessions', user: 'Ann@Example.com', provider: '' });
+    return users.map(({ subject }) => subject);
+  }
+  const RENAMED = { ...SESSION, name: 'ann.lee@example.com' };
+
+  it('include one whose former name only a token records', () => {
+    expect(subjectsOf(RENAMED)).toEqual(['u1']);
+  });
+
+  it('include one with a session under another name, once', () => {
+    expect(subjectsOf({ ...SESSION, revoked: true }, RENAMED)).toEqual(['u1']);
+  });
+
+  it('include nobody whose sessions are all revoked', () => {
+    expect(subjectsOf({ ...SESSION, revoked: true })).toEqual([]);
   });
 });

@@ -1,13 +1,13 @@
 import { revokeSessionsFromWire, setSsoFromWire, ssoProviderToWire, tokenToWire } from '@synod/contracts';
 import { tokenState } from '@synod/jobs';
-import type { Command } from '@synod/jobs';
+import type { Command, CommandReply } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { ADMIN } from '../../api/access/permissions.js';
 import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { tokensCreatedBy } from './created-tokens.js';
+import { tokensCreatedBy, usersLeftSignedIn } from './created-tokens.js';
 import { refuseDroppedFor } from './older-edits.js';
 import type { SsoModules } from './sessions.js';
 import { warningsOf } from './warnings.js';
@@ -98,13 +98,23 @@ export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
       },
       handler: unary(async (request, call) => {
         const command = revokeSessionsFromWire(request);
-        const reply = await proposeFor(command, call);
+        const replies = [await proposeFor(command, call)];
+        // The state machine knows no name that only a token records, and below feature level 17 it follows no subject.
+        for (const { provider, subject } of usersLeftSignedIn(view.access, command)) {
+          replies.push(await proposeFor({ type: 'revokeSessions', user: subject, provider }, call));
+        }
         const nowMs = clock.wallMs();
         const createdTokens = tokensCreatedBy(view.access, command, nowMs).map((token) => tokenToWire(token, nowMs));
-        const hasNoSessions = reply.type === 'refused' && reply.refusal.code === 'sessionsUnknown';
-        if (hasNoSessions && createdTokens.length > 0) return { endedSessions: 0, createdTokens };
-        return { endedSessions: expectReply(reply, 'sessionsEnded').count, createdTokens };
+        const isKnownUser = createdTokens.length > 0 || !replies.every(hasFoundNoSessions);
+        const endedSessions = replies
+          .filter((reply) => !(isKnownUser && hasFoundNoSessions(reply)))
+          .reduce((sum, reply) => sum + expectReply(reply, 'sessionsEnded').count, 0);
+        return { endedSessions, createdTokens };
       }),
     },
   });
+}
+
+function hasFoundNoSessions(reply: CommandReply): boolean {
+  return reply.type === 'refused' && reply.refusal.code === 'sessionsUnknown';
 }
