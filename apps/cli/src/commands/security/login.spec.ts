@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { useCli } from '../../testing/cli-bench.spec-support.js';
@@ -25,6 +25,14 @@ describe('contexts', () => {
     expect(await said('context list')).toMatch(/\nguest \* +127.*\nprod +127/);
     await said('logout prod');
     expect(await said('context use prod')).toBe('3 synod: no context prod: there is guest\n');
+  });
+
+  it('are repaired by a login if the file of their session is damaged', async () => {
+    await said('login guest');
+    const damaged = '# The token is a session of single sign-on.\naddress: [\n';
+    writeFileSync(join(HOME, '.config/synod/contexts/prod.yaml'), damaged);
+    expect(await said('login prod --token synod_secret')).toMatch(/^0 .*lasts until it expires/s);
+    expect(await said('whoami')).toMatch(/^0 token ann/);
   });
 
   it('keep no token that the cluster doesn’t know, and give none to another address', async () => {

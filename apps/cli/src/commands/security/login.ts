@@ -137,7 +137,7 @@ async function logIn(
     ...(insecure ? { insecure } : {}),
     ...(token === undefined ? {} : { token }),
   };
-  const replaced = contexts.names().includes(name) ? savedSession(session, name) : undefined;
+  const replaced = replacedSession(session, name);
   await contexts.save(name, options, { isSession: token !== undefined && caller.token?.provider !== undefined });
   await contexts.use(name);
   if (replaced !== undefined && replaced.get('token')?.value !== token) {
@@ -149,6 +149,17 @@ async function logIn(
 /** Returns a context's file if its token is a session. */
 function savedSession({ contexts }: CliSession, name: string): ContextFile | undefined {
   return contexts.isSession(name) ? readConfigFile(contexts.fileOf(name), KEYS_OF_FILE) : undefined;
+}
+
+/** Returns the session that a login replaces. A login also repairs a context whose file can't be read. */
+function replacedSession(session: CliSession, name: string): ContextFile | undefined {
+  if (!session.contexts.names().includes(name)) return undefined;
+  try {
+    return savedSession(session, name);
+  } catch (error) {
+    session.note(`the earlier session of this context lasts until it expires: ${(error as Error).message}`);
+    return undefined;
+  }
 }
 
 /** Ends the session in a context's file. The command goes on all the same if that cluster doesn't answer at once. */
