@@ -123,6 +123,17 @@ describe('a JSON Pointer in a rule', () => {
   });
 });
 
+it('the work on an account’s groups does not grow with the number of rules', () => {
+  const countReads = (ruleCount: number) => {
+    let reads = 0;
+    const groups = Object.defineProperty<string[]>([], 0, { enumerable: true, get: () => `read-${(reads += 1)}` });
+    const rules = Array.from({ length: ruleCount }, (_, index) => rule({ groups: `team-${index}` }));
+    expect(outcome(rules, known({ groups }))).toBe('NO_RULE_MATCHES');
+    return reads;
+  };
+  expect(countReads(500)).toBe(countReads(1));
+});
+
 describe('a refusal', () => {
   it('of an unverified address shows the claims', () => {
     const refuse = () => admit(providerWith([rule({ email: 'a@b' })]), known({ email: 'a@b', email_verified: false }));

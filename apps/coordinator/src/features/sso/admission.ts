@@ -4,6 +4,7 @@ import type { SignIn, SsoProvider, SsoProviderRecord, SsoRule, TokenRole } from 
 import { rpcError } from '@synod/rpc';
 import {
   claimAt,
+  hasValue,
   hasVerifiedEmail,
   isLeftOut,
   isUnknown,
@@ -11,7 +12,6 @@ import {
   printable,
   quoted,
   refused,
-  valuesOf,
 } from './claims.js';
 import type { Account, Claims } from './claims.js';
 import { withClaims } from './shown-claims.js';
@@ -80,10 +80,6 @@ function matches(rule: SsoRule, claims: Claims): boolean {
 
 function hasValues(rule: SsoRule, claims: Claims): boolean {
   return Object.entries(rule.claims).every(([name, wanted]) => hasValue(claims, name, wanted));
-}
-
-function hasValue(claims: Claims, name: string, wanted: string): boolean {
-  return valuesOf(claimAt(claims, name)).includes(wanted);
 }
 
 /** Whether the rule would match for some values of the unknown claims. */

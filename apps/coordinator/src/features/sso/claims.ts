@@ -67,6 +67,18 @@ export function valuesOf(claim: unknown): string[] {
   return [claim].flat().filter(isExact).map(String);
 }
 
+/** The values of each list claim, converted once. Hundreds of rules may each look among thousands of groups. */
+const valuesOfLists = new WeakMap<readonly unknown[], ReadonlySet<string>>();
+
+/** Whether the claim with this name is `wanted`, or is a list that contains it. */
+export function hasValue(claims: Claims, name: string, wanted: string): boolean {
+  const claim = claimAt(claims, name);
+  if (!Array.isArray(claim)) return valuesOf(claim).includes(wanted);
+  const values = valuesOfLists.get(claim) ?? new Set(valuesOf(claim));
+  valuesOfLists.set(claim, values);
+  return values.has(wanted);
+}
+
 /** Quotes text that a caller or a provider has chosen, for a message. */
 export function quoted(text: string): string {
   return JSON.stringify(printable(text, MAX_QUOTED_CHARACTERS));
