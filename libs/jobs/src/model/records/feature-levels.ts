@@ -190,8 +190,10 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 17,
     starts: [
       'providers for people or for programs',
+      'a session that began with an unknown claim ends when an earlier rule changes',
       'a revocation of sessions follows the issuer and the subject',
       'whatever undoes or replaces a stopped handler waits until the handler has returned',
+      'the successors of a caller wait for the called jobs that outlive it',
       'a duplicate can cancel the started job of its unique key',
       'a tenth of the room for reserved keys stays for other queues',
       'small values that are uploaded together share one object',
