@@ -1,7 +1,15 @@
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml';
 import { UsageError } from './usage-error.js';
-import { ALIAS, commentOfWholeJson, faultOf, JSON_COMMENT, jsonCommentIn, TOO_DEEP, UNKNOWN_TAG } from './yaml-faults.js';
+import {
+  ALIAS,
+  commentOfWholeJson,
+  faultOf,
+  JSON_COMMENT,
+  jsonCommentIn,
+  TOO_DEEP,
+  UNKNOWN_TAG,
+} from './yaml-faults.js';
 import type { YamlFault } from './yaml-faults.js';
 
 /**
