@@ -2,7 +2,7 @@
 import { SynodClientError, type NewSession, type SignInOutcome } from '@synod/client';
 import { CliError, EXIT } from '../errors/failure.js';
 
-/** What is added to the interval when the provider asks for that. */
+/** How much each `slow_down` from the provider lengthens the polling interval. */
 const SLOW_DOWN_MS = 5_000;
 /** The sign-in fails when the provider has left this many polls in a row unanswered. */
 const MAX_UNANSWERED_POLLS = 4;

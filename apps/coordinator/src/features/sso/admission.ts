@@ -23,7 +23,7 @@ export interface Admission {
   readonly grant: Pick<SsoRule, 'role' | 'queues' | 'ttlMs'>;
 }
 
-/** OpenID Connect's own limit. */
+/** The longest subject that OpenID Connect allows. */
 const MAX_SUBJECT_CHARACTERS = 255;
 const MAX_FAILURE_CHARACTERS = 200;
 /** Each of these roles has the rights of those before it. Only an admin has those of a worker. */

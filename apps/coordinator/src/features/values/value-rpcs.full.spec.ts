@@ -250,7 +250,7 @@ describe('a batch of values', () => {
       const earlier = objectsIn(store);
       await expect(client.submitMany([...jobs, beyondCap, beyondCap])).rejects.toThrow('closed');
       expect(await client.bulk.count({ queue: 'bulk' })).toMatchObject({ total: 0 });
-      // Of these payloads, 256 stay inline, and 64 fill a batch.
+      // At this size, 256 payloads stay inline, and 64 payloads fill a batch.
       expect(newObjects(earlier)).toHaveLength(Math.ceil((600 - 256) / 64));
 
       const [jobId = ''] = await client.submitMany(jobs);

@@ -9,7 +9,7 @@ const RULES = {
   falseAlarm: 'a job whose handler was waited for needs no attention',
 } as const;
 
-/** What is known about the handler of one trial. */
+/** The checker's observations of one trial's handler. */
 interface Work {
   readonly trial: Trial;
   readonly jobId: string;
