@@ -46,7 +46,9 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
     worker.add_argument(
         "modules", nargs="*", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
     )
-    worker.add_argument("--celery", action=SingleValue, metavar="APP", help="run a Celery application's tasks, such as proj.celery:app")
+    worker.add_argument(
+        "--celery", action=SingleValue, metavar="APP", help="run a Celery application's tasks, such as proj.celery:app"
+    )
     worker.add_argument(
         "-n",
         "--hostname",
