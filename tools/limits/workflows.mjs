@@ -128,12 +128,7 @@ export const WORKFLOWS = [
         "How far waiting for attempts puts off a clean-up's deadline",
         duration('libs/jobs/src/life-cycle/clean-up-clock.ts', 'MAX_CLEAN_UP_DELAY_MS'),
       ],
-      [
-        'Stopped handlers that the cluster knows of',
-        'the latest ',
-        count(WIRE, 'STOPPED_HANDLERS_MAX'),
-        ' of each worker',
-      ],
+      ['Stopped handlers that the cluster knows of', count(WIRE, 'STOPPED_HANDLERS_MAX'), ' of each worker'],
       [
         'The journal and the called jobs of a job that cleans up',
         count(WIRE, 'CLEAN_UP_ROOM_FACTOR'),

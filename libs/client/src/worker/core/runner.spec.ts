@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { ReportOutbox, WorkerLease, workerLeaseMs } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
+import { STOPPED_HANDLERS_MAX } from '@synod/wire';
 import type { WireAssignment, WireAttemptReportInput } from '@synod/wire';
 import type { Handler, HandlerContext } from '../handlers/context.js';
 import { AttemptRunner } from './runner.js';
@@ -278,6 +279,52 @@ describe('handlers that ignore their signals', () => {
     bench.pass(3_000);
     bench.pass(100);
     expect(bench.stoppedHandlers.current()).toEqual([{ jobId: 'j1', attempt: 1, steps: [] }]);
+  });
+
+  describe('with a full list of stopped handlers', () => {
+    const lastToken = STOPPED_HANDLERS_MAX + 1;
+    const listedJobIds = (bench: Bench) => bench.stoppedHandlers.current().map(({ jobId }) => jobId);
+
+    /** Cancels one handler more than the list holds, and lets their grace period pass. */
+    function overflowingBench(): Bench {
+      const bench = new Bench();
+      for (let token = 1; token <= lastToken; token += 1) {
+        bench.runner.assign(assignment(token, { killGraceMs: 100 }));
+        bench.runner.cancel({ fencingToken: String(token) });
+      }
+      bench.pass(100);
+      return bench;
+    }
+
+    it('a further attempt is reported only when a listed handler has returned', async () => {
+      const bench = overflowingBench();
+      expect(bench.ends()).toHaveLength(STOPPED_HANDLERS_MAX);
+      expect(listedJobIds(bench)).toContain('j1');
+
+      bench.running.get('j2')?.finish();
+      await new Promise(setImmediate);
+      expect(listedJobIds(bench)).not.toContain('j2');
+      bench.pass(100);
+      expect(bench.ends()).toHaveLength(lastToken);
+      expect(listedJobIds(bench)).toEqual(expect.arrayContaining(['j1', `j${lastToken}`]));
+    });
+
+    it('the oldest handler gives up its place once the cluster no longer waits for it', () => {
+      const bench = overflowingBench();
+      bench.pass(5 * 60_000);
+      expect(bench.ends()).toHaveLength(STOPPED_HANDLERS_MAX);
+      bench.pass(60_000);
+      expect(bench.ends()).toHaveLength(lastToken);
+      expect(listedJobIds(bench)).not.toContain('j1');
+    });
+
+    it('a forced cancellation is reported at once, and drops no listed handler', () => {
+      const bench = overflowingBench();
+      bench.runner.cancel({ fencingToken: String(lastToken) }, { force: true });
+      bench.pass(100);
+      expect(bench.ends()).toHaveLength(lastToken);
+      expect(listedJobIds(bench)).toContain('j1');
+    });
   });
 
   it('an evicted attempt is reported without its handler once its job is cancelled, and the handler stays listed', () => {

@@ -46,7 +46,7 @@ export interface RunnerModules {
   onDoubt(): void;
   /** Without a queue, as in a test client, each handler starts as soon as it is assigned. */
   readonly queue?: Pick<StartQueue, 'takeFreeSlot' | 'turnOf' | 'markOverdue' | 'release'>;
-  readonly stoppedHandlers?: Pick<StoppedHandlers, 'add'>;
+  readonly stoppedHandlers?: Pick<StoppedHandlers, 'add' | 'hasRoomFor'>;
   readonly safeguards?: readonly Safeguard[];
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit' | 'unrecorded'>;
@@ -207,7 +207,7 @@ export class AttemptRunner {
     if (stored !== undefined) end = await stored.catch((problem: StoreProblem) => endOfStoreProblem(attempt, problem));
     if (attempt.durableRun === undefined) return this.end(attempt, end);
     // After a misuse or an uncaught error, steps may have been abandoned while they were doing work to be undone.
-    if (isLastTryCutShort(attempt, end)) this.modules.stoppedHandlers?.add(attempt);
+    if (isLastTryCutShort(attempt, end)) this.modules.stoppedHandlers?.add(attempt, this.modules.clock.monotonicMs());
     this.endWithOpenTries(attempt, end);
   }
 
@@ -473,11 +473,13 @@ export class AttemptRunner {
     if (cause === 'uncaughtError') return;
     // The cluster doesn't wait for the report of an attempt that it has declared lost, so it must know at once.
     const mayBeLost = cause === 'leaseLapsed' || cause === 'outdated';
-    if (mayBeLost) this.modules.stoppedHandlers?.add(attempt);
-    if (!isForced && nowMs - askedAtMs < attempt.killGraceMs) return;
+    const hasRoom = this.modules.stoppedHandlers?.hasRoomFor(attempt, nowMs) ?? true;
+    if (mayBeLost && hasRoom) this.modules.stoppedHandlers?.add(attempt, nowMs);
+    // The successors of a handler that can't be listed yet are held back by its unreported attempt.
+    if (!isForced && (!hasRoom || nowMs - askedAtMs < attempt.killGraceMs)) return;
     attempt.markOverdue();
     this.modules.queue?.markOverdue(attempt);
-    this.modules.stoppedHandlers?.add(attempt);
+    if (hasRoom) this.modules.stoppedHandlers?.add(attempt, nowMs);
     if (!isForced) this.modules.warnings?.overdue(attempt);
     // A cancelled or timed-out attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.

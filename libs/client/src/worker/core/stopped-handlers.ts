@@ -3,26 +3,37 @@ import type { WireStoppedHandler } from '@synod/wire';
 import type { HeldAttempt } from './attempt.js';
 import { occupiesSlot } from './attempt-state.js';
 
+/** How long a handler keeps its place in a full list. This is a minute longer than the cluster waits for a handler. */
+const KEEP_LISTED_MS = 6 * 60_000;
+
 /** The handlers that are still running after they were told to stop. Their successors wait for them (ADR 0097). */
 export class StoppedHandlers {
-  private readonly attempts = new Set<HeldAttempt>();
+  /** When each attempt was listed, on the monotonic clock, oldest first. */
+  private readonly attempts = new Map<HeldAttempt, number>();
 
   constructor(private readonly onAdded?: () => void) {}
 
+  /** Whether the attempt can be listed without dropping a handler for which the cluster may still wait. */
+  hasRoomFor(attempt: HeldAttempt, nowMs: number): boolean {
+    if (this.attempts.size < STOPPED_HANDLERS_MAX || this.attempts.has(attempt)) return true;
+    const [oldestListedAtMs = nowMs] = this.attempts.values();
+    return nowMs - oldestListedAtMs >= KEEP_LISTED_MS;
+  }
+
   /** Lists the attempt until its handler and the functions of its steps have ended. Call this before its report. */
-  add(attempt: HeldAttempt): void {
+  add(attempt: HeldAttempt, nowMs: number): void {
     if (this.attempts.has(attempt) || !isRunning(attempt)) return;
-    this.attempts.add(attempt);
+    this.attempts.set(attempt, nowMs);
     // Steps that were abandoned take no slots, so the worker's capacity doesn't bound their number.
-    const [oldest = attempt] = this.attempts;
+    const [oldest = attempt] = this.attempts.keys();
     if (this.attempts.size > STOPPED_HANDLERS_MAX) this.attempts.delete(oldest);
     this.onAdded?.();
   }
 
   /** Returns the handlers that are running now, and forgets the others. */
   current(): WireStoppedHandler[] {
-    for (const attempt of this.attempts) if (!isRunning(attempt)) this.attempts.delete(attempt);
-    return Array.from(this.attempts, (it) => ({
+    for (const attempt of this.attempts.keys()) if (!isRunning(attempt)) this.attempts.delete(attempt);
+    return Array.from(this.attempts.keys(), (it) => ({
       jobId: it.jobId,
       attempt: it.attempt,
       steps: workingSteps(it).slice(0, STOPPED_STEPS_MAX),
