@@ -66,7 +66,15 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
     const durable = await openDurable({ ...storage, initialMembers }, options);
     const { formerClusterIds, joined } = durable.log.identity;
     const wasRestored = formerClusterIds !== undefined && joined === undefined;
-    if (restore === undefined || wasRestored) return durable;
+    if (restore === undefined) return durable;
+    if (wasRestored) {
+      // This is no error, because a unit file or a pod may keep the flag after the restore.
+      const warning =
+        `--restore ${restore} is not read, because --data ${directory} keeps the state of an earlier restore or recovery: ` +
+        'remove the flag, or restore the backup into an empty directory';
+      options.logger.warn({ warning }, 'a flag has no effect on this cluster');
+      return durable;
+    }
     await closeDurable(durable);
     const message = `--data ${directory} already belongs to a member of a group: restore the backup into an empty directory`;
     throw new UsageError({ code: 'invalidCombination', option: 'restore' }, message);

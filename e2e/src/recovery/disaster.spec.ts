@@ -60,6 +60,9 @@ describe('a cluster that has lost a majority of its coordinators', () => {
     await killInRestore('c4', file, key);
     await expect(cluster.startMember('c4')).rejects.toThrow(/restore into .* was interrupted/);
     await cluster.startMember('c4', ['--restore', file, ...key]);
+    await killAll('c4');
+    const restarted = await cluster.startMember('c4', ['--restore', `${file}.newer`]);
+    await until('the warning', () => restarted.stderr.includes(`--restore ${file}.newer is not read`) || undefined);
     await expect(cluster.client.submit(QUICK)).rejects.toMatchObject({ facts: { code: 'failedPrecondition' } });
     expect(await statesOf(done)).toEqual(new Set(['succeeded']));
     expect(await statesOf([...later, ...once])).toEqual(new Set(['waiting']));
