@@ -37,6 +37,17 @@ describe('cluster (3 coordinators with a cluster key) that goes from open to tok
   }
   const refusedFor = (reason: string) => ({ facts: { reason } });
 
+  it('stays open when a coordinator restarts with --access tokens, and says so in its log and the status', async () => {
+    const status = async () => (await cluster.cli(['cluster', 'status'])).stdout;
+    expect(await status()).not.toContain('only to a new cluster');
+    await cluster.process('c3').end('SIGTERM');
+    const restarted = await cluster.startMember('c3', ['--access', 'tokens']);
+    await until('the warning', () => restarted.stderr.includes('--access tokens applies only to a new') || undefined);
+    await expect(clientOf('', 'c3').queues.list()).resolves.toBeDefined();
+    await cluster.allHealthy();
+    expect(await status()).toMatch(/^c3: --access tokens .* is open to anyone/m);
+  });
+
   it('reports which callers would be denied, and then fails no request that has a token', async () => {
     const { token } = JSON.parse(
       (await cluster.cli(['token', 'create', '--role', 'submitter', '--name', 'deploy', '-o', 'json'])).stdout,
