@@ -8,17 +8,26 @@ import { inParallel } from './in-parallel.js';
 import { uploadValue } from './transfers.js';
 
 /** Uploads values of at most 256 KiB each. A cluster before feature level 17 gets them one by one. @throws SynodClientError */
-export async function uploadSmallValues(
-  calls: Calls,
+export function uploadSmallValues(calls: Calls, values: readonly Uint8Array[], options: CallOptions): Promise<void> {
+  return uploadInBatches(
+    values,
+    (batch) => uploadBatch(calls, batch, options),
+    (value) => uploadValue(calls, value, options),
+  );
+}
+
+/** Uploads values in batches. `uploadOne` gets those that fit no batch, and those for which `uploadMany` gives false. */
+export async function uploadInBatches(
   values: readonly Uint8Array[],
-  options: CallOptions,
+  uploadMany: (batch: Uint8Array[]) => Promise<boolean>,
+  uploadOne: (value: Uint8Array) => Promise<unknown>,
 ): Promise<void> {
   const leftOver: Uint8Array[] = [];
   await inParallel(batchesOf(values), async (batch) => {
-    const isStored = batch.length > 1 && (await uploadBatch(calls, batch, options));
+    const isStored = batch.length > 1 && (await uploadMany(batch));
     if (!isStored) leftOver.push(...batch);
   });
-  await inParallel(leftOver, (value) => uploadValue(calls, value, options));
+  await inParallel(leftOver, uploadOne);
 }
 
 function batchesOf(values: readonly Uint8Array[]): Uint8Array[][] {

@@ -18,6 +18,10 @@ export class TestValues {
 
   readonly transfers: ValueTransfers = {
     upload: (_attempt, source) => this.upload(source),
+    uploadBatch: (_attempt, values) => {
+      for (const value of values) this.put(Buffer.from(value));
+      return Promise.resolve(true);
+    },
     uploadUntilStored: (_attempt, source) => this.upload(source),
     download: async (_attempt, { sha256 }, sink) => {
       const value = this.values.get(sha256);

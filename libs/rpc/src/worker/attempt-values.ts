@@ -5,7 +5,7 @@ import type { FailoverTime } from '../failover.js';
 import { RpcError } from '../rpc-error.js';
 import type { RpcSecurity } from '../security.js';
 import { TransferConnections } from '../values/transfer-connections.js';
-import { checkedValue, receiveValue, sendValue } from '../values/value-streams.js';
+import { checkedValue, receiveValue, sendValue, sourceOfBytes } from '../values/value-streams.js';
 import type { ValueName, ValueSource } from '../values/value-streams.js';
 import type { CoordinatorAddresses } from './coordinators.js';
 import { SharedDownloads } from './shared-downloads.js';
@@ -63,6 +63,27 @@ export class AttemptValues {
     return this.#withFailover(signal, (client) =>
       sendValue((callback) => client.uploadAttemptValue(callback), header, source, { signal }),
     );
+  }
+
+  /** Stores small values together. Resolves with false if the cluster is too old for that, and hasn't stored them. */
+  async uploadBatch(
+    attempt: WireAttemptRefInput,
+    values: readonly Uint8Array[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const source = sourceOfBytes(Buffer.concat(values));
+    const valueSizes = values.map(({ length }) => length);
+    const header = { workerId: this.#workerId, attempt, sizeBytes: source.sizeBytes, valueSizes };
+    let isBatch = false;
+    await this.#withFailover(signal, (client) => {
+      const open: Parameters<typeof sendValue>[0] = (callback) =>
+        client.uploadAttemptValue((error, response) => {
+          isBatch = response?.isBatch === true;
+          callback(error, response);
+        });
+      return sendValue(open, header, source, { signal });
+    });
+    return isBatch;
   }
 
   /** Like {@link upload}, but never gives up with `unavailable`. Calls `onWait` once, when it would have. */

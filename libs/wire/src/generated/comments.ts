@@ -1795,6 +1795,8 @@ export const comments: Readonly<Record<string, string>> = {
   "UploadAttemptValueRequest.attempt": "An unfinished attempt that is assigned to the worker.",
   "UploadAttemptValueRequest.sizeBytes": "The size of the whole value, at most 5 GiB. An output file may be empty.",
   "UploadAttemptValueRequest.data": "The next bytes of the value, at most 1 MiB.",
+  "UploadAttemptValueRequest.valueSizes": "If set, the data is a batch of small values with these sizes, one after another, within the limits of UploadValues. Set only in the first message of the stream.",
+  "UploadAttemptValueResponse.isBatch": "True if the values of `value_sizes` have been stored. Below feature level 17, the data is stored as one value instead, and the worker must upload the values one by one.",
   "DownloadAttemptValueRequest.attempt": "An unfinished attempt that is assigned to the worker.",
   "DownloadAttemptValueResponse.data": "The next bytes of the value.",
   "AdoptValueStoreResponse.location": "The store's location, such as `s3://jobs/synod`.",

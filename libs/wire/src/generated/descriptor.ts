@@ -13389,6 +13389,11 @@ const schema: unknown = {
                 "data": {
                   "type": "bytes",
                   "id": 4
+                },
+                "valueSizes": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 5
                 }
               }
             },
@@ -13401,6 +13406,10 @@ const schema: unknown = {
                 "sizeBytes": {
                   "type": "uint64",
                   "id": 2
+                },
+                "isBatch": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },

@@ -324,6 +324,12 @@ describe('a worker', () => {
 
       expect(await download(payload)).toEqual(payload);
       expect(await upload(Buffer.alloc(0))).toEqual(refOf(Buffer.alloc(0)));
+      for (const valueSizes of [
+        [1, 2],
+        [4, 0],
+      ]) {
+        await expect(upload(randomBytes(4), { valueSizes })).rejects.toMatchObject({ status: 'INVALID_ARGUMENT' });
+      }
       await expect(download(ofOnFailure)).rejects.toMatchObject({ reason: 'VALUE_UNKNOWN' });
       for (const transfer of [download, upload]) {
         const notHeld = { reason: 'ATTEMPT_NOT_HELD' };

@@ -60,7 +60,10 @@ export function valueRpcs(modules: ValueRpcModules) {
         problems: [409],
       },
       handler: unary(async ({ values }, call) => {
-        checkBatch(values);
+        checkBatch(
+          'values',
+          values.map(({ length }) => length),
+        );
         return { values: await uploads.receiveMany(values, call) };
       }),
     },
@@ -74,11 +77,16 @@ export function valueRpcs(modules: ValueRpcModules) {
     uploadAttemptValue: {
       permission: RUN_ATTEMPT,
       handler: clientStream(async (stream, call) => {
-        const { first, chunks } = await openUpload(stream, new Pace(call, modules));
+        const pace = new Pace(call, modules);
+        const { first, chunks } = await openUpload(stream, pace);
         const sizeBytes = Number(first.sizeBytes);
         checkSize(sizeBytes, 0, OUTPUTS_MAX_BYTES);
         const { spec } = await permissions.heldAttempt(first, call);
-        return uploads.receive({ sizeBytes, chunks, queue: spec.queue }, call);
+        const given = { sizeBytes, chunks, queue: spec.queue };
+        if (first.valueSizes.length === 0) return uploads.receive(given, call);
+        const batchBytes = checkBatch('value_sizes', first.valueSizes);
+        checkSize(sizeBytes, batchBytes, batchBytes);
+        return uploads.receiveBatch(given, first.valueSizes, pace, call);
       }),
     },
 
@@ -134,16 +142,18 @@ function checkSize(sizeBytes: number, minBytes: number, maxBytes: number): void 
   ]);
 }
 
-function checkBatch(values: readonly Uint8Array[]): void {
-  const refusal = (description: string) => invalidArgument([{ field: 'values', description }]);
-  if (values.length < 1 || values.length > VALUE_BATCH_MAX_VALUES) {
-    throw refusal(`must have from 1 to ${VALUE_BATCH_MAX_VALUES} entries, not ${values.length}`);
+/** Checks the sizes of a batch's values, and returns their sum. */
+function checkBatch(field: string, sizes: readonly number[]): number {
+  const refusal = (description: string) => invalidArgument([{ field, description }]);
+  if (sizes.length < 1 || sizes.length > VALUE_BATCH_MAX_VALUES) {
+    throw refusal(`must have from 1 to ${VALUE_BATCH_MAX_VALUES} entries, not ${sizes.length}`);
   }
-  if (values.some(({ length }) => length === 0)) throw refusal('must not have an empty entry');
-  const sizeBytes = values.reduce((sum, { length }) => sum + length, 0);
+  if (sizes.includes(0)) throw refusal('must not have an empty entry');
+  const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
   if (sizeBytes > VALUE_BATCH_MAX_BYTES) {
     throw refusal(`have ${sizeBytes} bytes together; at most ${VALUE_BATCH_MAX_BYTES} are allowed: send fewer at once`);
   }
+  return sizeBytes;
 }
 
 /** Waits for each message to be sent, so that the stream doesn't queue any. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { CommandRefusedError } from '@synod/contracts';
 import {
   chargedBytesOf,
@@ -81,8 +82,8 @@ export class ValueUploads {
     });
   }
 
-  /** Like {@link receive}, for a client's small values. They share one object, and so one write and two log entries. */
-  async receiveMany(contents: readonly Uint8Array[], call: CallContext): Promise<ValueRef[]> {
+  /** Like {@link receive}, for small values. They share one object, and so one write and two log entries. */
+  async receiveMany(contents: readonly Uint8Array[], call: CallContext, queue?: string): Promise<ValueRef[]> {
     const { view, access } = this.modules;
     const store = await access.storeForUpload(call);
     const level = view.featureLevel;
@@ -95,7 +96,12 @@ export class ValueUploads {
       ...encryptBytes(content),
     }));
     const whole = Buffer.concat(values.map(({ bytes }) => bytes));
-    const newObject = { store, sizeBytes: whole.length, reservedBytes: chargedBytesOf(values), sheddable: true };
+    const newObject = {
+      store,
+      sizeBytes: whole.length,
+      reservedBytes: chargedBytesOf(values),
+      sheddable: queue === undefined,
+    };
     await this.create(newObject, call, async (object, pace) => {
       pace.moved(whole.length);
       await this.write(newObject, object, Readable.from([whole]));
@@ -105,9 +111,24 @@ export class ValueUploads {
         const replaces = losses.get(sha256);
         return { sha256, sizeBytes, encryptionKey, ...(replaces !== undefined && { replaces }) };
       });
-      await this.commit(store, { type: 'commitValues', object, values: committed }, call);
+      await this.commit(
+        store,
+        { type: 'commitValues', object, values: committed, ...(queue !== undefined && { queue }) },
+        call,
+      );
     });
     return values.map(({ sha256, sizeBytes }) => ({ sha256, sizeBytes }));
+  }
+
+  /** Like {@link receiveMany}, for values that arrive one after another in one stream. Returns the name of the whole. */
+  async receiveBatch(upload: Upload, sizes: readonly number[], pace: Pace, call: CallContext) {
+    if (this.modules.view.featureLevel < SHARED_OBJECTS_LEVEL) return this.receive(upload, call);
+    const hash = createHash('sha256');
+    const whole = await buffer(receivedChunks(upload, hash, pace));
+    let end = 0;
+    const contents = sizes.map((size) => whole.subarray(end, (end += size)));
+    await this.receiveMany(contents, call, upload.queue);
+    return { sha256: hash.digest('hex'), sizeBytes: whole.length, isBatch: true };
   }
 
   /** Reserves an object's name and room while `fill` writes and commits it. Frees both if `fill` fails. */

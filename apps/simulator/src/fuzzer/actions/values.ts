@@ -48,13 +48,18 @@ export const VALUE_ACTIONS: ActionTypes = {
 
   uploadValues: action({
     weight: ({ view }) => (view.values.store() !== undefined && view.featureLevel >= SHARED_OBJECTS_LEVEL ? 1 : 0),
-    draw: ({ dice }) => ({ values: [dice.pick(VALUES), ...dice.subset(VALUES)], isRepair: dice.chance(0.3) }),
-    async run(cluster, { values, isRepair }) {
+    draw: ({ dice }) => ({
+      values: [dice.pick(VALUES), ...dice.subset(VALUES)],
+      isRepair: dice.chance(0.3),
+      queue: dice.pick([undefined, ...QUEUES]),
+    }),
+    async run(cluster, { values, isRepair, queue }) {
       const reply = await cluster.propose({ type: 'beginValueUpload', sizeBytes: chargedBytesOf(values) });
       if (reply.type !== 'valueUploadBegun') return;
       await cluster.propose({
         type: 'commitValues',
         object: reply.object,
+        ...(queue !== undefined && { queue }),
         values: values.map((value) => {
           const replaces = isRepair ? cluster.machine.values.find(value.sha256)?.object : undefined;
           return { ...value, ...(replaces && { replaces }), encryptionKey: value.sha256 };

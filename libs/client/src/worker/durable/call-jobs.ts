@@ -1,6 +1,5 @@
 import type { WireJournalAnswer } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
-import { inParallel } from '../../stored-values/in-parallel.js';
 import { areJobsTooLarge, detachSurplus, movableBytes } from '../../stored-values/surplus-payloads.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { fingerprintOf, inStoredOrder, matchJobs } from './call-matching.js';
@@ -50,7 +49,7 @@ export async function callJobs(
 
   async function upload(payloads: readonly Uint8Array[]): Promise<void> {
     const what = `a payload of the call "${name}"`;
-    await run.transfer((store) => inParallel(payloads, (payload) => store.write(what, payload)));
+    await run.transfer((store) => store.write(what, payloads));
     run.haltUnlessActive();
   }
 

@@ -2,14 +2,20 @@ import { setMaxListeners } from 'node:events';
 import { sinkInto, sourceOfBytes, ValueTransferError } from '@synod/rpc';
 import type { AttemptValues, ValueName, ValueTransferCode } from '@synod/rpc';
 import type { WireAttemptRefInput, WireValueRef } from '@synod/wire';
+import { uploadInBatches } from '../../stored-values/value-batches.js';
 import { unlessThrown } from '../../values/text-of.js';
 import { describeThrown } from '../handlers/thrown.js';
 
 /** Where a worker's large values go: to the cluster's value store, or to a test client. */
-export type ValueTransfers = Pick<AttemptValues, 'upload' | 'uploadUntilStored' | 'download'>;
+export type ValueTransfers = Pick<AttemptValues, 'upload' | 'uploadBatch' | 'uploadUntilStored' | 'download'>;
 
 const refuse = () => Promise.reject(new ValueTransferError({ code: 'refused' }, 'this worker has no value store'));
-export const NO_TRANSFERS: ValueTransfers = { upload: refuse, uploadUntilStored: refuse, download: refuse };
+export const NO_TRANSFERS: ValueTransfers = {
+  upload: refuse,
+  uploadBatch: refuse,
+  uploadUntilStored: refuse,
+  download: refuse,
+};
 
 /** What an {@link AttemptStore} needs from its attempt. */
 export interface StoreOwner {
@@ -68,10 +74,15 @@ export class AttemptStore {
     }
   }
 
-  /** Uploads a value that a later attempt can produce again without harm. */
-  async write(what: string, bytes: Uint8Array): Promise<ValueName> {
+  /** Uploads values that a later attempt can produce again without harm. */
+  async write(what: string, values: readonly Uint8Array[]): Promise<void> {
+    const { transfers, owner, controller } = this;
     try {
-      return await this.transfers.upload(this.owner.ref, sourceOfBytes(bytes), this.controller.signal);
+      await uploadInBatches(
+        values,
+        (batch) => transfers.uploadBatch(owner.ref, batch, controller.signal),
+        (value) => transfers.upload(owner.ref, sourceOfBytes(value), controller.signal),
+      );
     } catch (error) {
       throw this.problemOf(error, what, 'stored');
     }

@@ -41,6 +41,10 @@ class Bench {
       this.throwFault();
       return this.values.transfers.upload(...given);
     },
+    uploadBatch: async (...given) => {
+      this.throwFault();
+      return this.values.transfers.uploadBatch(...given);
+    },
     uploadUntilStored: async (attempt, source, signal, onWait) => {
       if (this.fault === 'unavailable') {
         onWait(new ValueTransferError({ code: 'unavailable' }, 'the cause'));
@@ -271,6 +275,17 @@ describe('uploads', () => {
     down.fault = 'unavailable';
     await down.run(({ call }) => call('child', job).catch(() => 'caught'));
     expect([down.end?.waitsForValueStore, down.writes]).toEqual([true, []]);
+  });
+
+  it('the small payloads of a call that is too large are uploaded in batches', async () => {
+    const uploadBatch = jest.spyOn(bench.values.transfers, 'uploadBatch');
+    const upload = jest.spyOn(bench.values.transfers, 'upload');
+    const jobs = Array.from({ length: 600 }, (_, index) => ({
+      handler: { handler: 'other', payload: Buffer.from(String(index).padEnd(8 * 1024)) },
+    }));
+    await bench.run(({ callAll }) => callAll('children', jobs));
+    expect(uploadBatch.mock.calls.map(([, values]) => values.length)).toEqual([64, 64, 64, 64, 64, 24]);
+    expect(upload).not.toHaveBeenCalled();
   });
 
   it('a job with a secret payload cannot restart with a large one', async () => {

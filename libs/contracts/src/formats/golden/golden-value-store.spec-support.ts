@@ -25,6 +25,7 @@ const BODIES: readonly Command[] = [
       { sha256: 'b2', sizeBytes: 100, encryptionKey: 'd4' },
       { sha256: 'c3', sizeBytes: 200, replaces: 'f1/3', encryptionKey: 'e5' },
     ],
+    queue: 'q',
   },
 ];
 

@@ -85,7 +85,7 @@ export function commitValue(
 export function commitValues(
   state: JobsState,
   entry: EntryContext,
-  { object, values }: CommitValues,
+  { object, values, queue }: CommitValues,
   envelope: CommandEnvelope,
 ): StoredReply {
   const upload = findUpload(state, object);
@@ -101,7 +101,7 @@ export function commitValues(
   for (const value of values) {
     const { sizeBytes, encryptionKey } = value;
     const copy = { sizeBytes, encryptionKey, shared: { offset, chargedBytes }, ...uploaded };
-    addValue(state, entry, value, copy, envelope);
+    addValue(state, entry, { ...value, ...(queue !== undefined && { queue }) }, copy, envelope);
     offset += sizeBytes;
   }
   dropObject(state, entry, uploaded);

@@ -14,7 +14,7 @@ _MAX_BATCH_BYTES = 512 * 1024
 
 
 def batches_of(values: Iterable[bytes]) -> list[list[bytes]]:
-    """Split values of at most 256 KiB each into batches that a coordinator accepts."""
+    """Split values into batches that a coordinator accepts. A value that is too large for a batch stays alone."""
     batches: list[list[bytes]] = []
     size_bytes = 0
     for value in values:

@@ -135,9 +135,10 @@ export const commitValuesCommand = record({
   object: text,
   /** The values in the order in which they lie in the object, without gaps. See {@link commitValueCommand} for the fields. */
   values: list(record({ sha256: text, sizeBytes: count, replaces: optional(text), encryptionKey: text })),
+  queue: optional(text),
 });
 /**
- * Like {@link CommitValue}, for an object that holds several values of one client. The upload must have reserved
+ * Like {@link CommitValue}, for an object that holds several values of one uploader. The upload must have reserved
  * {@link chargedBytesOf} the values. The object, and that charge, stay until its last value is dropped.
  */
 export type CommitValues = ValueOf<typeof commitValuesCommand>;

@@ -8,6 +8,7 @@ export interface UploadAttemptValueRequest {
   'attempt'?: (_synod_v1_AttemptRef | null) | undefined;
   'sizeBytes'?: (number | string | Long) | undefined;
   'data'?: (Buffer | Uint8Array | string) | undefined;
+  'valueSizes'?: readonly (number)[] | undefined;
 }
 
 export interface UploadAttemptValueRequest__Output {
@@ -15,4 +16,5 @@ export interface UploadAttemptValueRequest__Output {
   'attempt': (_synod_v1_AttemptRef__Output | null);
   'sizeBytes': (string);
   'data': (Buffer);
+  'valueSizes': (number)[];
 }

@@ -425,7 +425,7 @@ class ChildProcess:
         self._transfers.download(attempt, ValueRef(request.sha256, request.size_bytes), pass_on)
 
     def _upload(self, request: messages.Upload) -> None:
-        value = Value(request.sha256, self._chunks.pop(request.number))
+        value = Value(request.sha256, self._chunks.pop(request.number), request.value_sizes)
         answer = partial(self._answer_transfer, request.number)
         if attempt := self.attempts.get(request.key):
             self._transfers.upload(attempt, value, answer, keeps_trying=request.keeps_trying)

@@ -160,6 +160,8 @@ class Upload(NamedTuple):
     sha256: str
     keeps_trying: bool
     """Whether the upload waits for a store that is unavailable or full."""
+    value_sizes: tuple[int, ...] = ()
+    """If the chunks hold a batch of small values, the size of each."""
 
 
 class Transferred(NamedTuple):

@@ -678,12 +678,14 @@ class UploadAttemptValueRequest(Message):
     attempt: AttemptRef
     size_bytes: int
     data: bytes
-    def __init__(self, *, worker_id: str | None = ..., attempt: AttemptRef | None = ..., size_bytes: int | None = ..., data: bytes | None = ...) -> None: ...
+    value_sizes: Sequence[int]
+    def __init__(self, *, worker_id: str | None = ..., attempt: AttemptRef | None = ..., size_bytes: int | None = ..., data: bytes | None = ..., value_sizes: Sequence[int] | None = ...) -> None: ...
 
 class UploadAttemptValueResponse(Message):
     sha256: str
     size_bytes: int
-    def __init__(self, *, sha256: str | None = ..., size_bytes: int | None = ...) -> None: ...
+    is_batch: bool
+    def __init__(self, *, sha256: str | None = ..., size_bytes: int | None = ..., is_batch: bool | None = ...) -> None: ...
 
 class ValueRef(Message):
     sha256: str

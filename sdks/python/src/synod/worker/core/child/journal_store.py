@@ -149,8 +149,14 @@ class ClusterStore:
         self, name: str, payloads: Mapping[bytes, str], data: bytes, answer: Future[Answer]
     ) -> None:
         """A call needn't hold its worker while the store is down, because a replay creates the same payloads."""
-        for payload, sha256 in payloads.items():
-            if problem := self._values.upload(self._key, payload, sha256, keeps_trying=False):
+        # A worker's processes import the client only if they use it.
+        from synod.client._value_batches import batches_of
+
+        for batch in batches_of(payloads):
+            whole = b"".join(batch)
+            sizes = tuple(map(len, batch)) if len(batch) > 1 else ()
+            sha256 = hash_of(whole) if sizes else payloads[whole]
+            if problem := self._values.upload(self._key, whole, sha256, keeps_trying=False, value_sizes=sizes):
                 answer.set_result(Answer("store_unavailable", problem.of_storing(f"a payload of {name!r}").message))
                 return
         self._writes.send(self._key, data, answer)

@@ -28,11 +28,13 @@ class ValueLink:
         self._link.send(Download(key, number, ref.sha256, ref.size_bytes))
         return answer
 
-    def upload(self, key: int, data: bytes, sha256: str, *, keeps_trying: bool) -> ValueProblem | None:
+    def upload(
+        self, key: int, data: bytes, sha256: str, *, keeps_trying: bool, value_sizes: tuple[int, ...] = ()
+    ) -> ValueProblem | None:
         """Blocks until the value is stored, or the supervisor has given up."""
         number = self.send(data)
         answer = self._unanswered[number] = Future()
-        self._link.send(Upload(key, number, sha256, keeps_trying))
+        self._link.send(Upload(key, number, sha256, keeps_trying, value_sizes))
         outcome = answer.result()
         return outcome if isinstance(outcome, ValueProblem) else None
 
