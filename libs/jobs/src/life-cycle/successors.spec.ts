@@ -336,6 +336,16 @@ describe('the job of a stopped handler', () => {
     expect(scene.needingAttention()).toEqual([]);
   });
 
+  it.each([
+    ['needs attention', 'during the longest wait', MAX_STOPPED_HANDLER_WAIT_MS - 1, true],
+    ['needs no attention', 'after the longest wait', MAX_STOPPED_HANDLER_WAIT_MS + 1, false],
+  ])('a job whose worker is lost %s if its delayed successor is due %s', (_outcome, _when, delayMs, isMarked) => {
+    const stopped = scene.hang(withKey());
+    withKey({ delayMs });
+    scene.close('lost');
+    expect(scene.needingAttention()).toEqual(isMarked ? [stopped] : []);
+  });
+
   it('a step needs attention if its worker is lost before the turn of the always step', () => {
     const last = { ...DESTROY, needs: { create: 'finished', slow: 'finished' } };
     const flow = scene.submitOne(aWorkflow(CREATE, aStep('slow'), last));

@@ -63,7 +63,11 @@ function noteAbandoned(state: JobsState, handler: ListedHandler): void {
   const stopped = state.jobs.find(handler.jobId);
   // A job that runs again holds its other successors back itself.
   const isOver = stopped !== undefined && (stopped.finishedAtMs !== undefined || stopped.cancelRequested);
-  for (const job of successorsOf(state, handler)) if (isOver || job.isCleaningUp) noteOverlap(state, job, handler);
+  for (const job of successorsOf(state, handler)) {
+    // A job that is due only after the longest wait would never have waited for the handler.
+    const isDueLater = job.waitReason === 'delay' && job.waitsUntilMs > (handler.awaitedUntilMs ?? 0);
+    if ((isOver && !isDueLater) || job.isCleaningUp) noteOverlap(state, job, handler);
+  }
   const workflow = state.parents.running.get(outermostIdOf(handler));
   const [index] = alwaysStepsAfter(state, handler);
   // The step has no job yet if it also needs another step.
