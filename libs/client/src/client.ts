@@ -450,19 +450,20 @@ export class SynodClient {
 
   /**
    * Cancels a job. Resolves when the cluster has recorded the cancellation, and the job stops soon after.
-   * `alreadyFinal` is true if the job had already finished.
+   * `alreadyFinal` is true if the job had already finished. `endedWaits` is then set if `force` has ended the waits
+   * of other jobs for its stopped handlers.
    */
   async cancel(
     jobId: string,
     { reason = '', force, ifRevision, ...options }: CancelOptions = {},
-  ): Promise<{ readonly alreadyFinal: boolean }> {
+  ): Promise<{ readonly alreadyFinal: boolean; readonly endedWaits?: boolean }> {
     checked('CancelJobRequest', { force, ifRevision });
     const request = { jobId, reason, ...(force && { force }), ...(ifRevision && { ifRevision }) };
-    const { alreadyFinal } = await this.calls.withFailover(
+    const { alreadyFinal, endedWaits } = await this.calls.withFailover(
       ({ jobs }, once) => callUnary(jobs, 'cancelJob', request, once),
       options,
     );
-    return { alreadyFinal };
+    return { alreadyFinal, ...(endedWaits && { endedWaits }) };
   }
 
   /**

@@ -109,6 +109,8 @@ export class FakeCluster {
   lines: readonly string[] | undefined = ['hi'];
   /** Returns the chunks of a backup for the given passphrase. */
   backup: (key: string) => Iterable<string> = (key) => ['a backup', key === '' ? '' : ` under ${key}`];
+  /** The finished jobs for whose stopped handlers other jobs wait. */
+  readonly awaitedJobIds = new Set<string>();
   /** How many `cluster release` requests took effect, letting a cluster restored from a backup start jobs again. */
   releases = 0;
   /** Resolves when a client starts watching events. */
@@ -343,7 +345,7 @@ export class FakeCluster {
       for (const watcher of this.watchers)
         watcher.write({ events: [{ type: 'jobFinished', jobId, cursor: 'c2' }], cursor: 'c2' });
     }
-    return { alreadyFinal };
+    return { alreadyFinal, ...(alreadyFinal && force && this.awaitedJobIds.delete(jobId) && { endedWaits: true }) };
   }
 }
 

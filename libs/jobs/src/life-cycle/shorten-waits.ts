@@ -6,9 +6,14 @@ import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { handlersUnder } from './successors.js';
 import { wakeSuccessors } from './transitions.js';
 
-/** Ends all waits for the stopped handlers of a job, of its child jobs and of its called jobs. Clean-ups keep waiting. */
-export function endWaitsFor(state: JobsState, entry: EntryContext, jobId: JobId): void {
-  shortenWaits(state, entry, handlersUnder(state, [jobId]), entry.timeMs);
+/**
+ * Ends all waits for the stopped handlers of a job, of its child jobs and of its called jobs. Clean-ups keep waiting.
+ * Returns whether any handler was still awaited.
+ */
+export function endWaitsFor(state: JobsState, entry: EntryContext, jobId: JobId): boolean {
+  const handlers = handlersUnder(state, [jobId]);
+  shortenWaits(state, entry, handlers, entry.timeMs);
+  return handlers.some(({ awaitedUntilMs = 0 }) => awaitedUntilMs > entry.timeMs);
 }
 
 /** Makes the successors of these handlers wait until `untilMs` at the latest. */

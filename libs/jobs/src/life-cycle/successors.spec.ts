@@ -288,6 +288,13 @@ describe('the wait for a stopped handler', () => {
     expect(scene.machine.job(first)).toBeUndefined();
   });
 
+  it('force on a finished job says whether it has ended the wait', () => {
+    const jobId = scene.hang(withKey());
+    const cancel = (force?: true) => scene.command({ type: 'cancelJob', jobId, reason: '', ...(force && { force }) });
+    const unchanged = { type: 'jobCancelled', jobId, alreadyFinal: true };
+    expect([cancel(), cancel(true), cancel(true)]).toEqual([unchanged, { ...unchanged, endedWaits: true }, unchanged]);
+  });
+
   it('force on a workflow lets its always step start', () => {
     const flow = scene.submitOne(aWorkflow(CREATE, DESTROY));
     scene.hang(scene.child(flow, 0), () => scene.cancel(flow));

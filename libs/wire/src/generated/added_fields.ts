@@ -117,6 +117,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "CalledJob.resultRef",
   "CalledJob.state",
   "CancelJobRequest.force",
+  "CancelJobResponse.endedWaits",
   "CancelJobsRequest.cursor",
   "CancelJobsRequest.force",
   "Cancellations.lost",

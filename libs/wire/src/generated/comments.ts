@@ -1037,6 +1037,7 @@ export const comments: Readonly<Record<string, string>> = {
   "CancelJobRequest.ifRevision": "If not 0, the call fails with ABORTED unless the job has this revision.",
   "CancelJobRequest.force": "If true, a job with clean_up_timeout_ms doesn't clean up, or stops doing so, and a running attempt gets no grace period. That also applies to child jobs and called jobs. Needs feature level 14. From level 17, it also ends the waits of other jobs for this job's stopped handlers, even if this job has finished.",
   "CancelJobResponse.alreadyFinal": "True if the job had already finished.",
+  "CancelJobResponse.endedWaits": "True if the job had finished, and `force` has ended the waits of other jobs for its stopped handlers.",
   "RetryJobRequest.failedItemsOnly": "Applies if job_id names a workflow step with items or array tasks. By default, all of them run again. If true, only those that didn't succeed run again, or all if all succeeded. Ignored below feature level 10.",
   "RetryJobRequest.spec": "A corrected definition for the workflow that is retried, or whose step is retried. It replaces the whole definition, including secret values, and must have the same queue, steps and dependencies. Needs feature level 10. From level 14, any other run of a schedule can be corrected too, and must keep its queue and the size of its array.",
   "RetryJobRequest.submitter": "Who submits the corrected definition, such as `anna@web1`.",

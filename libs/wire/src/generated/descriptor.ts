@@ -7528,10 +7528,24 @@ const schema: unknown = {
               }
             },
             "CancelJobResponse": {
+              "oneofs": {
+                "_endedWaits": {
+                  "oneof": [
+                    "endedWaits"
+                  ]
+                }
+              },
               "fields": {
                 "alreadyFinal": {
                   "type": "bool",
                   "id": 1
+                },
+                "endedWaits": {
+                  "type": "bool",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -2275,6 +2275,8 @@ class CancelResult:
 
     already_final: bool = False
     """True if the job had already finished."""
+    ended_waits: bool | None = None
+    """True if the job had finished, and `force` has ended the waits of other jobs for its stopped handlers."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

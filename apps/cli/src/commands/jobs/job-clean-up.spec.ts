@@ -17,6 +17,16 @@ it('job cancel forces a cancellation only with --force', async () => {
   ]);
 });
 
+it('job cancel --force says when it has ended the waits for a finished job', async () => {
+  await cli.run('submit', '--handler', 'trip');
+  await cli.run('job', 'cancel', 'j1');
+  cli.cluster.awaitedJobIds.add('j1');
+  await cli.run('job', 'cancel', 'j1', '--force');
+  expect(cli.io.stdout.text).toContain(
+    'job j1 had ended before, and other jobs now no longer wait for its stopped handlers',
+  );
+});
+
 it.each([
   ['CLEAN_UP_STATE_RUNNING', /^clean-up: +running, until .*\n +to stop it: synod job cancel j1 --force$/m],
   ['CLEAN_UP_STATE_FINISHED', /^clean-up: +finished$/m],

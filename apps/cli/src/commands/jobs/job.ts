@@ -98,9 +98,11 @@ function addCancel(job: UsageCommand, session: CliSession): void {
 interface Cancelled {
   readonly jobId: string;
   readonly alreadyFinal: boolean;
+  readonly endedWaits?: boolean;
 }
 
-function cancelledText({ jobId, alreadyFinal }: Cancelled): string {
+function cancelledText({ jobId, alreadyFinal, endedWaits }: Cancelled): string {
+  if (endedWaits) return `job ${jobId} had ended before, and other jobs now no longer wait for its stopped handlers\n`;
   return alreadyFinal ? `job ${jobId} had ended before\n` : `job ${jobId} is being cancelled\n`;
 }
 

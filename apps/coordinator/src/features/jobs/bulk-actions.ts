@@ -120,7 +120,7 @@ export function bulkRpcs(modules: BulkModules) {
               ...(force && { force }),
               ...condition,
             });
-            const hadEnded = await cancelJob(jobModules, command);
+            const { alreadyFinal: hadEnded } = await cancelJob(jobModules, command);
             return hadEnded ? 'it has ended meanwhile' : undefined;
           },
         });

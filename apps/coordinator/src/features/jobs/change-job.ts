@@ -35,7 +35,7 @@ export function changeRpcs(context: RpcContext & WaitModules) {
       },
       handler: unary(async (request, call) => {
         const modules = modulesFor(call);
-        return { alreadyFinal: await cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request))) };
+        return cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request)));
       }),
     },
 

@@ -52,11 +52,16 @@ function withLastDeletion(command: Command, lastDeletion: number): Command {
   return hasRecord && lastDeletion > 0 ? { ...command, lastDeletion } : command;
 }
 
-/** Cancels a job. Returns true if the job had already ended. */
-export async function cancelJob({ propose, findJob }: EndedJobModules, command: CancelJob): Promise<boolean> {
+/** Cancels a job. Returns whether the job had already ended, and whether `force` has ended waits for its handlers. */
+export async function cancelJob(
+  { propose, findJob }: EndedJobModules,
+  command: CancelJob,
+): Promise<{ readonly alreadyFinal: boolean; readonly endedWaits?: true }> {
   const reply = await propose(command);
   const isInHistory = isUnknown(reply) && (await findJob(command.jobId)) !== undefined;
-  return isInHistory || expectReply(reply, 'jobCancelled').alreadyFinal;
+  if (isInHistory) return { alreadyFinal: true };
+  const { alreadyFinal, endedWaits } = expectReply(reply, 'jobCancelled');
+  return { alreadyFinal, ...(endedWaits && { endedWaits }) };
 }
 
 /**

@@ -49,7 +49,7 @@ function changedNothing(reply: StoredReply): boolean {
   if (reply.type === 'submittedRange' || reply.type === 'messageSent') return reply.replayed;
   if (reply.type === 'scheduleTriggered') return reply.replayed === true;
   if (reply.type === 'definitionApplied') return reply.change === 'unchanged';
-  if (reply.type === 'jobCancelled') return reply.alreadyFinal;
+  if (reply.type === 'jobCancelled') return reply.alreadyFinal && !reply.endedWaits;
   if (reply.type === 'jobSignalled') return reply.outcome !== 'delivered' && reply.outcome !== 'kept';
   if (reply.type === 'scheduleChanged' || reply.type === 'notificationChanged') return reply.change === 'unchanged';
   if (reply.type === 'workdaysChanged') return reply.change === 'unchanged';

@@ -24,8 +24,8 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command);
   const alreadyFinal = FINAL_JOB_STATES.has(job.state);
   if (!alreadyFinal) cancelUnfinished(state, entry, job, command.reason, command.force === true);
-  else if (command.force) endWaitsFor(state, entry, job.jobId);
-  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal };
+  const endedWaits = alreadyFinal && command.force === true && endWaitsFor(state, entry, job.jobId);
+  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal, ...(endedWaits && { endedWaits }) };
 }
 
 function cancelChild(

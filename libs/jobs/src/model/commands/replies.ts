@@ -334,7 +334,13 @@ export const storedReply = choice('type', {
     handlerConflict: added(handlerConflict),
   }),
   jobsStaged: record({ type: only('jobsStaged') }),
-  jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
+  jobCancelled: record({
+    type: only('jobCancelled'),
+    jobId: text,
+    alreadyFinal: flag,
+    /** Set if `force` has ended the waits for a finished job's stopped handlers. Available since feature level 17. */
+    endedWaits: added(only(true)),
+  }),
   jobSignalled: record({
     type: only('jobSignalled'),
     outcome: signalOutcome,

@@ -815,6 +815,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "CancelResult": {
         "already_final": Field("alreadyFinal", "bool"),
+        "ended_waits": Field("endedWaits", "bool", has_presence=True),
     },
     "RetryResult": {
         "revision": Field("revision", "int64"),
