@@ -41,7 +41,8 @@
     - { submit: { uniqueKey: a, script: [] }, as: next }
     - cancel: $first
     - { until: $next, expect: *waiting }
-    - { cancel: $first, with: { force: true } }
+    - { cancel: $first, with: { force: true }, expect: { alreadyFinal: true, endedWaits: true } }
+    - { cancel: $first, with: { force: true }, expect: { alreadyFinal: true, endedWaits: null } }
     - { wait: $next, expect: { state: succeeded, overtakenBy: null } }
     - { get: $first, expect: { state: cancelled, overtakenBy: $next } }
     - { list: { needsAttention: true }, expect: [$first] }
@@ -90,11 +91,10 @@
     - ran: [creating, next]
 
 - name: the newest job of a key waits for the clean-up of a job that the cancelled job has called
-  except: { python: its test client lets no job wait for a stopped handler }
   actions:
     - submit:
         uniqueKey: a
-        script:
+        script: &leaving
           - call: machine
             job:
               cleanUpTimeoutMs: 600000
@@ -108,3 +108,52 @@
     - resume: undoing
     - { wait: $new, expect: { state: succeeded } }
     - { list: { needsAttention: true }, expect: [] }
+
+- name: a step with always waits for the clean-up of a job that an earlier step has called
+  actions:
+    - submit:
+        workflow:
+          steps:
+            - { name: create, job: { script: *leaving } }
+            - { name: destroy, always: true, needs: { create: finished }, job: { script: [{ note: destroy }] } }
+      as: flow
+    - untilRan: [build, building]
+    - { until: $flow.create, expect: { waitReason: call } }
+    - cancel: $flow
+    - untilRan: [build, building, undoing]
+    - { until: $flow.destroy, expect: *waiting }
+    - resume: undoing
+    - { wait: $flow, expect: { state: cancelled } }
+    - ran: [build, building, undoing, destroy]
+
+- name: a clean-up waits for the clean-up of a job that its called job has left behind
+  actions:
+    - submit:
+        cleanUpTimeoutMs: 600000
+        script: [{ cancellable: [{ call: middle, job: { script: *leaving } }], cleanUp: [{ step: outer }] }]
+      as: caller
+    - untilRan: [build, building]
+    - cancel: $caller
+    - untilRan: [build, building, undoing]
+    - { until: $caller, expect: { state: ready } }
+    - ran: [build, building, undoing]
+    - resume: undoing
+    - { wait: $caller, expect: { state: cancelled, cleanUp: { state: finished } } }
+    - ran: [build, building, undoing, outer]
+
+- name: the next job of a key waits for a called job that was cleaning up before its caller ended, until force
+  actions:
+    - { submit: { uniqueKey: a, script: *leaving }, as: old }
+    - untilRan: [build, building]
+    - { until: $old, expect: { waitReason: call } }
+    - { list: { parent: $old }, as: [called] }
+    - cancel: $called
+    - untilRan: [build, building, undoing]
+    - { submit: { uniqueKey: a, onDuplicate: cancel, script: [] }, as: new }
+    - { until: $new, expect: *waiting }
+    - { cancel: $old, with: { force: true }, expect: { alreadyFinal: true, endedWaits: true } }
+    - { until: $new, expect: { state: succeeded } }
+    - { get: $called, expect: { overtakenBy: $new, cleanUp: { state: running } } }
+    - resume: undoing
+    - { wait: $called, expect: { state: cancelled, cleanUp: { state: finished } } }
+    - { list: { needsAttention: true }, expect: [$called] }

@@ -160,10 +160,12 @@ export class TestClient extends SynodClient {
   override async cancel(
     jobId: string,
     { reason = '', force, ifRevision }: CancelOptions = {},
-  ): Promise<{ readonly alreadyFinal: boolean }> {
+  ): ReturnType<SynodClient['cancel']> {
     if (ifRevision) throw clientError('unimplemented', 'the cancel of a TestClient has no option ifRevision');
     readRequest(services.JobService.service.CancelJob, { jobId, reason }, clusterRules.cancelJobFromWire);
-    return { alreadyFinal: this.jobs.cancel(jobId, reason, force) };
+    const endsWaits = force === true && this.jobs.isAwaited(jobId);
+    const alreadyFinal = this.jobs.cancel(jobId, reason, force);
+    return { alreadyFinal, ...(alreadyFinal && endsWaits && { endedWaits: true }) };
   }
 
   override async signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {

@@ -37,7 +37,6 @@ import {
   endCleanUp,
   failureToCleanUp,
   isCleanUpOverdue,
-  isWorkOf,
   settleCleanUp,
   specOfAttempt,
   suspendOnStoppingCall,
@@ -201,12 +200,18 @@ export class TestJobs {
     return all.filter((found) => found.job.calledBy?.jobId === job.jobId && matches(found, filter));
   }
 
+  /** Whether other jobs must still wait for a stopped handler of the job. */
+  isAwaited(jobId: string): boolean {
+    return this.successors.awaitedHandlersOf(this.find(jobId)).length > 0;
+  }
+
   /** Returns whether the job had already finished. */
   cancel(jobId: string, reason: string, force = false): boolean {
     const found = this.find(jobId);
     const { spec, job, children } = found;
     if (force) this.successors.endWaitsFor(found);
     if (hasFinished(found)) return true;
+    this.successors.noteStopping(found);
     if (job.cancelRequested && !force) return false;
     const needsCleanUp = !job.cancelRequested && Number(spec.cleanUpTimeoutMs) > 0 && job.attempts.length > 0;
     Object.assign(job, { cancelRequested: true, cancelReason: job.cancelReason || reason });
@@ -216,7 +221,6 @@ export class TestJobs {
     else if (needsCleanUp) this.journals.cancelWaits(found);
     if (children === undefined) this.stop(found);
     else this.parents.advance(found);
-    if (!hasFinished(found)) this.successors.noteStopping(found);
     return false;
   }
 
@@ -504,9 +508,7 @@ export class TestJobs {
     delete job.waitReason;
     this.startSweeping();
     if (found.awaitsHandlersUntilMs !== undefined) {
-      const running = this.successors.stoppedHandlers
-        .current()
-        .find((handler) => isWorkOf(found, this.jobs.get(handler.jobId)));
+      const running = this.successors.awaitedByCleanUp(found);
       if (!tryStartCleanUp(found, running)) return void this.heldCleanUps.add(found);
     }
     found.attemptCleansUp = isCleaningUp(found);

@@ -3,6 +3,7 @@ import type { WireStoppedHandler } from '@synod/wire';
 import { StoppedHandlers } from '../worker/core/stopped-handlers.js';
 import { earlierSteps } from './child-inputs.js';
 import { competesForKey } from './reserved-keys.js';
+import { isWorkOf } from './journals/test-clean-up.js';
 import { hasFinished, isCleaningUp, type TestJob } from './test-job.js';
 import { testTime } from './test-time.js';
 
@@ -58,15 +59,33 @@ export class TestSuccessors {
 
   /** Ends the waits for the handlers of a job, of its child jobs and of its called jobs. */
   endWaitsFor(found: TestJob): void {
-    for (const handler of this.handlers) if (handler.lineage.includes(found)) handler.awaitedUntilMs = 0;
+    for (const handler of this.awaitedHandlersOf(found)) handler.awaitedUntilMs = 0;
   }
 
-  /** Call this for a job that has been cancelled, but is unfinished. Its finished caller's successors wait for it. */
+  awaitedHandlersOf(found: TestJob): RunningHandler[] {
+    this.update();
+    return this.handlers.filter(
+      ({ lineage, awaitedUntilMs }) => lineage.includes(found) && awaitedUntilMs > testTime.wallMs(),
+    );
+  }
+
+  /** Returns a stopped handler of the job or of its called jobs, or a job that one of those has left behind. */
+  awaitedByCleanUp(found: TestJob): WireStoppedHandler | undefined {
+    this.update();
+    const stopped = this.stoppedHandlers.current().find(({ jobId }) => isWorkOf(found, this.lookUp(jobId)));
+    const job = this.orphaned.find(({ lineage: [orphan] }) => isWorkOf(found, orphan.caller))?.lineage[0].job;
+    return stopped ?? (job && { jobId: job.jobId, attempt: job.attempts.length, steps: [] });
+  }
+
+  /** Call this for an unfinished job that is being cancelled. Its finished caller's successors wait for it. */
   noteStopping(found: TestJob): void {
     const { caller, spec } = found;
     if (caller === undefined || !hasFinished(caller)) return;
+    const orphanOf = (job: TestJob) => this.orphaned.find(({ lineage }) => lineage[0] === job);
+    if (orphanOf(found) !== undefined) return;
+    const hasWaitEnded = (orphanOf(caller)?.awaitedUntilMs ?? Infinity) <= testTime.wallMs();
     const waitMs = Number(spec.killGraceMs ?? 0) + Number(spec.cleanUpTimeoutMs) + STOPPED_HANDLER_WAIT_MAX_MS;
-    this.orphaned.push({ lineage: lineageOf(found), awaitedUntilMs: testTime.wallMs() + waitMs });
+    this.orphaned.push({ lineage: lineageOf(found), awaitedUntilMs: hasWaitEnded ? 0 : testTime.wallMs() + waitMs });
   }
 
   private get handlers(): RunningHandler[] {

@@ -44,7 +44,7 @@ class InMemoryCleanUps(InMemoryConsumers):
     def cancel(self, job_id: str, reason: str, *, force: bool = False) -> CancelResult:
         with self._lock:
             result = self._cancel_with_clean_up(self.get(job_id), reason)
-            if force:
+            if force and not result.already_final:
                 for other_id in list(self._jobs):
                     if is_cleaning_up(self._jobs[other_id]) and self._belongs_to(other_id, job_id):
                         self._end_clean_up(other_id, "aborted")

@@ -65,6 +65,7 @@ class InMemoryRetries(InMemoryWaits):
             cancel_requested=False,
             cancel_reason="",
             clean_up=None,
+            overtaken_by=None,
         )
         self._share_key(job)
         record.passed_on_to = record.passed_on_count = None

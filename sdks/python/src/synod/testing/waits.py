@@ -17,16 +17,17 @@ from synod.models import (
     SignalOptions,
     SignalResult,
 )
-from synod.testing.clean_ups import InMemoryCleanUps, is_cleaning_up
+from synod.testing.clean_ups import is_cleaning_up
 from synod.testing.jobs import needs_cluster
 from synod.testing.journal_record import JournalRecord, now
 from synod.testing.journals import is_handler_job
+from synod.testing.successors import InMemorySuccessors
 
 TIMERS = ("sleep", "stepBackOff")
 """The reasons of the waits that only time ends."""
 
 
-class InMemoryWaits(InMemoryCleanUps):
+class InMemoryWaits(InMemorySuccessors):
     def to_finish(self, job_id: str, *, until_signal: bool = False) -> Iterator[str]:
         """Yields the id of the job that gets the next attempt, until the job `job_id` has finished.
 
@@ -77,7 +78,7 @@ class InMemoryWaits(InMemoryCleanUps):
         """A called job runs with its caller, which decides what its failure means."""
         if job.called_by and (caller := self._jobs.get(job.called_by.job_id)) and caller.finished_at is None:
             return False
-        is_suspended = job.parent is None and job.wait_reason in (*TIMERS, "call")
+        is_suspended = job.parent is None and job.wait_reason in (*TIMERS, "call", "stoppedHandler")
         if not is_suspended and not super()._is_drained(job):
             return False
         return any(self._can_start(it) or it.wait_reason in TIMERS for it in self._needed_by(job.job_id))
@@ -85,6 +86,9 @@ class InMemoryWaits(InMemoryCleanUps):
     def _needed_by(self, job_id: str) -> Iterator[Job]:
         """Yields the jobs that must go on for this job to finish. A caller is replaced by its unfinished children."""
         for job in self._unfinished_handler_jobs(job_id):
+            if orphan_ids := self._awaited_orphans(job):
+                yield from self._needed_by(orphan_ids[0])
+                continue
             if job.wait_reason == "uniqueKey" and (active := self._active_sharers(job.spec)):
                 yield from self._needed_by(active[0].job_id)
                 continue
