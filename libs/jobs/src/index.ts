@@ -333,7 +333,9 @@ export { unavailableSecretText } from './features/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
 export type { SecretsView } from './features/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
-export { MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
+export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
+export type { Recall } from './model/entry-context.js';
+export { START_UNKNOWN } from './life-cycle/transitions.js';
 export {
   ENGINE_PROBLEM_LABEL,
   featureLabels,

@@ -6,7 +6,7 @@ export type { QueueShare } from './order/shares.js';
 export { Planner } from './planner.js';
 export type { PrefetchView } from './prefetch-round.js';
 export { HoldPlanner } from './worker-holds/hold-planner.js';
-export { ShortJobs } from './short-jobs.js';
+export { SHORT_ATTEMPT_MS, SHORT_WITHOUT_RECALLS_MS, ShortJobs } from './short-jobs.js';
 export { showPlacement } from './preview/show-placement.js';
 export { simulatePlacement } from './preview/simulate-placement.js';
 export { WorkerSpeeds } from './worker-speeds.js';

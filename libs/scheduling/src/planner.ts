@@ -144,11 +144,13 @@ export class Planner {
       if (readyClass === undefined || job === undefined) break;
       const inTheWay = hasStoppedHandlers ? view.handlersInTheWay?.(job.jobId) : undefined;
       if (this.reservations.has(job.jobId) || inTheWay?.awaited) {
+        if (inTheWay?.awaited) prefetching.passOver(readyClass);
         merge.advance();
         continue;
       }
       const lacksStore = VALUES_LABEL in readyClass.workerLabels && !isValueStoreAvailable(view);
       if (lacksStore || !this.hasQueueRoom(view, readyClass.queue)) {
+        if (lacksStore) prefetching.passOver(readyClass);
         merge.dropClass();
         continue;
       }
@@ -162,6 +164,7 @@ export class Planner {
         if (workerIndex !== undefined) proposed = this.reserve(round, readyClass, job, workerIndex, closed);
       } catch (error) {
         this.options.failed(error, job.jobId);
+        prefetching.passOver(readyClass);
         failedJobs += 1;
         if (failedJobs < MAX_FAILED_JOBS) merge.advance();
         else merge.dropClass();
@@ -169,6 +172,7 @@ export class Planner {
       }
       if (proposed === undefined && inTheWay) {
         // The workers that are closed to this job may have room for the next one.
+        prefetching.passOver(readyClass);
         merge.advance();
         continue;
       }

@@ -10,7 +10,8 @@ function scene(depths: Readonly<Record<string, number>>) {
   for (const name of Object.keys(depths)) cluster.open(name, { labels: { name, ...featureLabels(['prefetch']) } });
   const planner = new Planner({
     prefetch: {
-      kindOf: (jobId) => (cluster.machine.mayPrefetch(jobId) ? 'short' : undefined),
+      kindOf: (jobId) => (cluster.machine.prefetching.suits(jobId) ? 'short' : undefined),
+      allows: (jobId, workerId) => cluster.machine.prefetching.allows(jobId, workerId),
       kindOfSubmission: () => 'short',
       depths: () => new Map(Object.entries(depths)),
     },

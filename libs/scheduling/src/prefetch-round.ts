@@ -9,6 +9,8 @@ export interface PrefetchView {
   kindOf(jobId: JobId): string | undefined;
   /** Returns the key that a job with this spec will have once it is submitted. */
   kindOfSubmission(spec: JobSpec): string | undefined;
+  /** Whether this worker may prefetch a ready job, provided that the earlier jobs that it could run are assigned first. */
+  allows(jobId: JobId, workerId: string): boolean;
   /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
   depths(kind: string): ReadonlyMap<string, number>;
 }
@@ -16,6 +18,7 @@ export interface PrefetchView {
 export const NO_PREFETCH: PrefetchView = {
   kindOf: () => undefined,
   kindOfSubmission: () => undefined,
+  allows: () => false,
   depths: () => new Map(),
 };
 
@@ -44,7 +47,12 @@ export class PrefetchRound {
    * job.
    */
   choose(readyClass: ReadyClass, jobId: JobId): number | undefined {
-    return this.chooseForKind(readyClass, this.view.kindOf(jobId));
+    return this.chooseForKind(readyClass, this.view.kindOf(jobId), jobId);
+  }
+
+  /** Notes that the class's next job has to wait, although it has not been offered to {@link choose}. */
+  passOver(readyClass: ReadyClass): void {
+    if (!this.waiting.includes(readyClass)) this.waiting.push(readyClass);
   }
 
   /**
@@ -55,11 +63,13 @@ export class PrefetchRound {
     return spec.resources === undefined ? this.chooseForKind(readyClass, this.view.kindOfSubmission(spec)) : undefined;
   }
 
-  private chooseForKind(readyClass: ReadyClass, kind: string | undefined): number | undefined {
+  private chooseForKind(readyClass: ReadyClass, kind: string | undefined, jobId?: JobId): number | undefined {
     const candidates = kind === undefined ? [] : this.candidatesFor(readyClass, kind);
     for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
       const { workerIndex, maxLoad } = next;
       if ((this.round.loads[workerIndex] as number) >= maxLoad || this.isAwaited(workerIndex)) continue;
+      const { workerId } = this.round.workers[workerIndex] as WorkerRecord;
+      if (jobId !== undefined && !this.view.allows(jobId, workerId)) continue;
       candidates.push(next);
       return workerIndex;
     }

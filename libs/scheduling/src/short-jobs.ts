@@ -1,7 +1,9 @@
 import { MAX_PREFETCHED } from '@synod/jobs';
 
-/** An attempt that takes longer than this is not short. */
-const SHORT_ATTEMPT_MS = 50;
+/** An attempt that takes longer than this is not short, because its worker would soon give the next one back. */
+export const SHORT_ATTEMPT_MS = 400;
+/** The same limit for a worker that answers no recalls, where a prefetched job delays more urgent ones. */
+export const SHORT_WITHOUT_RECALLS_MS = 50;
 /** How many attempts of one kind in a row must be short on a worker before the worker prefetches that kind. */
 const MIN_STREAK = 16;
 /**
@@ -12,11 +14,12 @@ const WINDOW_MS = 100;
 /** The most kinds of job that are tracked. The kind that was added first is forgotten first. */
 const MAX_KINDS = 1_024;
 
-/**
- * The end times of a worker's latest run of short attempts for one kind of job, oldest first. Only the last
- * `MAX_PREFETCHED` times are kept.
- */
-type Streak = number[];
+/** A worker's latest run of short attempts for one kind of job. */
+interface Streak {
+  length: number;
+  /** When its last `MAX_PREFETCHED` attempts since the worker's latest recall have ended, oldest first. */
+  readonly endsMs: number[];
+}
 
 /**
  * Tracks which workers are working through short jobs of which kind, and so how many jobs each should prefetch. The
@@ -30,22 +33,37 @@ export class ShortJobs {
   }
 
   /** Records the end of an attempt. `durationMs` is undefined if the attempt didn't succeed. */
-  observe(kind: string, workerId: string, durationMs: number | undefined, nowMs: number): void {
-    if (durationMs === undefined || durationMs > SHORT_ATTEMPT_MS) return this.endStreak(kind, workerId);
+  observe(
+    kind: string,
+    workerId: string,
+    durationMs: number | undefined,
+    nowMs: number,
+    shortMs = SHORT_WITHOUT_RECALLS_MS,
+  ): void {
+    if (durationMs === undefined || durationMs > shortMs) return this.endStreak(kind, workerId);
     const streaks = this.streaksOf(kind);
-    const streak = streaks.get(workerId) ?? [];
+    const streak = streaks.get(workerId) ?? { length: 0, endsMs: [] };
     streaks.set(workerId, streak);
-    streak.push(nowMs);
-    if (streak.length > MAX_PREFETCHED) streak.shift();
+    streak.length += 1;
+    streak.endsMs.push(nowMs);
+    if (streak.endsMs.length > MAX_PREFETCHED) streak.endsMs.shift();
+  }
+
+  /**
+   * Makes a worker earn its depth again, by one attempt for each that it finishes. However often a worker is recalled, it
+   * then gives back no more attempts than it runs.
+   */
+  recalled(workerId: string): void {
+    for (const streaks of this.streaksByKind.values()) streaks.get(workerId)?.endsMs.splice(0);
   }
 
   /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
   depths(kind: string, nowMs: number): ReadonlyMap<string, number> {
     const depths = new Map<string, number>();
-    for (const [workerId, streak] of this.streaksByKind.get(kind) ?? []) {
-      if (streak.length < MIN_STREAK) continue;
-      const firstRecent = streak.findIndex((endedAtMs) => nowMs - endedAtMs <= WINDOW_MS);
-      if (firstRecent >= 0) depths.set(workerId, streak.length - firstRecent);
+    for (const [workerId, { length, endsMs }] of this.streaksByKind.get(kind) ?? []) {
+      if (length < MIN_STREAK) continue;
+      const firstRecent = endsMs.findIndex((endedAtMs) => nowMs - endedAtMs <= WINDOW_MS);
+      if (firstRecent >= 0) depths.set(workerId, endsMs.length - firstRecent);
     }
     return depths;
   }

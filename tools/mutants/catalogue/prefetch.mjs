@@ -3,6 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
+const ORDER = 'libs/jobs/src/features/placement/prefetch-order.ts';
 const AGENT = 'apps/worker-agent/src/agent/assignments/worker-agent.ts';
 
 const IN_STATE = {
@@ -23,7 +24,10 @@ export const PREFETCH_MUTANTS = [
     id: 'p27-older-worker-prefetches',
     title: 'a worker that has not announced the feature gets attempts beyond its capacity',
     quietBecause: 'all workers are of the same release',
-    edits: [edit(RULES, "if (!supportsFeature(worker.labels, 'prefetch')) return 0;", '')],
+    edits: [
+      edit(RULES, "if (!supportsFeature(worker.labels, 'prefetch')) {", 'if (worker.capacity < 0) {'),
+      edit(ORDER, "supportsFeature(description.labels, 'prefetch') && ", ''),
+    ],
     ...IN_STATE,
   }),
   mutant({
@@ -37,14 +41,22 @@ export const PREFETCH_MUTANTS = [
     id: 'p27-giving-back-is-a-loss',
     title: 'an attempt that was given back counts towards maxLostAttempts',
     quietBecause: 'short jobs stay short, so nothing is given back',
-    edits: [edit('libs/jobs/src/life-cycle/transitions.ts', 'else if (!isGivenBack) job', 'else job')],
+    edits: [
+      edit('libs/jobs/src/life-cycle/transitions.ts', 'else if (!isGivenBack && !wasRecallable) job', 'else job'),
+    ],
     ...IN_STATE,
   }),
   mutant({
     id: 'p27-urgent-job-starves',
     title: 'a worker keeps prefetching while a more urgent job waits for it',
     quietBecause: 'all jobs can be prefetched',
-    edits: [edit('libs/scheduling/src/prefetch-round.ts', 'this.waiting.push(readyClass);', '')],
+    edits: [
+      edit(
+        'libs/scheduling/src/prefetch-round.ts',
+        'this.waiting.push(readyClass);\n    return undefined;',
+        'return undefined;',
+      ),
+    ],
     ...IN_PLANNER,
   }),
   mutant({

@@ -18,6 +18,7 @@ import type { ReadGate } from './leadership/read-gate.js';
 import { NO_LEADERSHIP } from './member-status.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
+import { RecallWaiter } from './commands/recall-waiter.js';
 import { MemoryCheck } from './memory/memory-check.js';
 import type { ProcessMemory } from './memory/process-memory.js';
 import { VoterLimits } from './memory/voter-limits.js';
@@ -189,7 +190,13 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     const pendingBytes = () => replication.gateway.depth.bytes;
     const checkpointSetback = () => replication.checkpointWriter.setback;
     this.workingMemory = new WorkingMemory({ view, limits, pendingBytes, checkpointSetback, timers });
-    this.propose = (command, proposeOptions) => this.memoryCheck.propose(command, proposeOptions);
+    const recalls = new RecallWaiter({
+      view,
+      clock,
+      timers,
+      propose: (command, proposeOptions) => this.memoryCheck.propose(command, proposeOptions),
+    });
+    this.propose = (command, proposeOptions) => recalls.propose(command, proposeOptions);
     this.proposeAsLeader = (command) => this.propose(command, { sheddable: false, once: true });
     this.jobChanges = new JobChanges(timers);
     this.members = roster;
@@ -221,6 +228,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       timers,
     });
     history.isDeleted = (job) => this.deletions.covers(job);
+    this.onApplied((applied) => recalls.applied(applied));
     this.onApplied(() => this.deletions.notice());
     this.onReplaced(() => this.deletions.repeatAll());
     this.onApplied((applied) => this.jobChanges.applied(applied));

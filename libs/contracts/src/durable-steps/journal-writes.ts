@@ -134,6 +134,7 @@ function readStep(name: string, wire: NonNullable<WireJournalWrite['step']>, vio
   const step: StepWrite = wire.error
     ? { kind: 'step', name, durationMs, value: '', error: readError(wire.error), isCaught: isCaught && !tries }
     : { kind: 'step', name, durationMs, value, isCaught: false };
+  if (wire.beforeStart) Object.assign(step, { beforeStart: true });
   if (wire.valueRef && !wire.error) {
     if (value !== '') violations.add('', 'value_ref', 'is given together with value: keep one');
     Object.assign(step, { valueRef: readValueRef(wire.valueRef, 'value_ref', violations) });

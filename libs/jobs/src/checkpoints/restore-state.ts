@@ -276,6 +276,7 @@ export class StateRestore {
         throw checkpointDamaged(job.jobId, 'has an active attempt that its worker denies');
       previous = fencingToken.counter;
       worker.restoreActive(job);
+      state.workers.prefetched.add(worker, job);
       state.activeByQueue.add(job.spec.queue, workerId);
     }
   }

@@ -28,6 +28,7 @@ import {
   uncatchableFailure,
 } from './clean-up-journal.js';
 import { isUnclaimed, nextPod, releasePod } from './attempt-pods.js';
+import { forgetAttempt } from './forget-attempt.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
@@ -45,7 +46,7 @@ import { renewReservations, startExpiryOfKeys } from './reserved-keys.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/workers/placement.js';
-import { prefetchLimit } from '../features/placement/prefetch.js';
+import { isRecallable, prefetchLimit } from '../features/placement/prefetch.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobsState } from '../model/jobs-state.js';
@@ -75,6 +76,9 @@ import { keepFinishedJob, limitKeyOfWorkflow } from './keep-jobs.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
+
+/** The error type of a prefetched attempt that was lost without a recorded start, and so may or may not have run. */
+export const START_UNKNOWN = 'startUnknown';
 
 /** Starts the life cycle of a new job: the job waits for its start time, its unique key and stopped handlers, or is ready. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
@@ -268,6 +272,7 @@ export function assignJob(
   state.parents.childMoved(job, 'running');
   state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
+  state.workers.prefetched.add(worker, job);
   state.activeByQueue.add(job.spec.queue, workerId);
   const surplus = worker.activeJobs.size - worker.description.capacity;
   assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
@@ -293,6 +298,7 @@ export function startAttempt(
   assert(job.state === 'assigned' && attempt.isActive, 'an attempt starts once', () => job.jobId);
   attempt.state = 'running';
   attempt.startedAtMs = startedAtMs;
+  if (attempt.prefetched) state.workers.prefetched.remove(state.workers.get(attempt.workerId) as WorkerEntry, job);
   state.jobs.move(job, 'running');
   if (job.part?.quiet) return;
   const { workerId } = attempt;
@@ -393,7 +399,7 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
  *
  * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
  * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss,
- * and neither does an attempt that no pod has claimed.
+ * and neither does a recallable one without a recorded start, or an attempt that no pod has claimed.
  */
 export function loseAttempt(
   state: JobsState,
@@ -410,8 +416,13 @@ export function loseAttempt(
   const isNewer = state.featureLevel >= LOSS_BACK_OFF_LEVEL;
   const hasNotStarted = isNewer && end.errorType === 'notStarted' && job.activeAttempt?.startedAtMs === undefined;
   const isGivenBack = job.activeAttempt?.prefetched === true && (neverBegun || hasNotStarted);
+  const wasRecallable = isRecallable(state, job);
+  // A unique key has only one pending job, so a job that has got a successor meanwhile must go on counting as started.
+  const mayBePending = job.cancelRequested || state.jobs.unique.pending(job.terms) === undefined;
+  if (wasRecallable && isGivenBack && mayBePending) return forgetAttempt(state, entry, job);
+  if (wasRecallable && !isGivenBack) end = { ...end, errorType: START_UNKNOWN };
   if (isDrained) job.drainedAttempts += 1;
-  else if (!isGivenBack) job.lostAttempts += 1;
+  else if (!isGivenBack && !wasRecallable) job.lostAttempts += 1;
   // An HTTP task counts as started while it connects to its proxy, although its destination has received nothing yet.
   const isUnsent = state.featureLevel >= UNSENT_REQUESTS_LEVEL && end.errorType === 'notSent';
   const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted || isUnsent);
@@ -552,9 +563,7 @@ export function closeActiveAttempt(
   const attempt = job.activeAttempt;
   assert(attempt !== undefined, 'an attempt ends once', () => job.jobId);
   const { workerId, fencingToken } = attempt;
-  const worker = state.workers.get(workerId);
-  assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
-  state.activeByQueue.remove(job.spec.queue, workerId);
+  const worker = releaseWorker(state, job, attempt);
   state.backlog.countAttempts(job, -1);
   attempt.close(end, finishedAtMs);
   if (attempt.pod !== undefined) releasePod(state, worker, attempt.pod, entry.timeMs);
@@ -572,6 +581,15 @@ export function closeActiveAttempt(
     workerId,
     end,
   });
+}
+
+/** Takes an active attempt off its worker, and returns that worker. */
+export function releaseWorker(state: JobsState, job: JobEntry, { workerId, prefetched }: AttemptEntry): WorkerEntry {
+  const worker = state.workers.get(workerId);
+  assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
+  if (prefetched) state.workers.prefetched.remove(worker, job);
+  state.activeByQueue.remove(job.spec.queue, workerId);
+  return worker;
 }
 
 function finalStateAfter(outcome: AttemptOutcome, cancelRequested: boolean): JobState {

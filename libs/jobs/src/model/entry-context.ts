@@ -33,6 +33,17 @@ export interface CallWork {
   visitedJobs: number;
 }
 
+/** A command's request that a worker gives back its prefetched attempts. */
+export interface Recall {
+  /** The position of the command in its log entry. */
+  readonly commandIndex: number;
+  readonly workerId: string;
+  /** True if the worker has yet to answer an earlier recall, which covers the same attempts. */
+  readonly isRepeated: boolean;
+  /** Set if the command was refused because these jobs are prefetched. It can be repeated after the worker's answer. */
+  readonly jobIds: readonly string[] | undefined;
+}
+
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
   readonly slot: number;
@@ -68,6 +79,10 @@ export interface EntryContext {
   proposedWorkers?: Map<string, ProposedWorker>;
   /** The objects that this log entry has dropped from the cluster's own folders of the value store. */
   droppedObjects?: string[];
+  /** The position of the command that is being applied. */
+  commandIndex?: number;
+  /** The recalls of this log entry's commands. Absent if there are none. */
+  recalls?: Recall[];
   /** True once a command of this log entry has deleted a job. */
   hasDeleted?: boolean;
   /** How many kept jobs this log entry has removed, apart from the one that each job's end may displace. */

@@ -28,6 +28,7 @@ import { loseAttempts } from '../features/jobs/lose-attempts.js';
 import { applyNotificationCommand } from '../features/notifications/handlers.js';
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { addPods, claimPod, notePods } from '../features/pods/handlers.js';
+import { recallBeforeChange } from '../features/placement/recalls.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
 import { resetTime } from '../features/cluster-time/reset-time.js';
@@ -76,6 +77,8 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
   if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
   const refusal = checkCaller(state, body, envelope.caller);
   if (refusal !== undefined) return { type: 'refused', refusal };
+  const recalling = recallBeforeChange(state, entry, body);
+  if (recalling !== undefined) return recalling;
   if (!isDefinitionCommand(body)) return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
   return recordAuditEvent(state, envelope, () =>
     changeDefinition(state, body, envelope.principal, (command) =>

@@ -212,6 +212,7 @@ function checkWorkers(state: JobsState): void {
     const { workerId, activeJobs } = worker;
     active += activeJobs.size;
     checkCapacity(worker);
+    checkPrefetched(state, worker);
     const pendingLoss = pendingLossOf(state, workerId);
     const isClosing = pendingLoss !== undefined && pendingLoss !== 'restarted';
     const isFit = worker.state === 'online' ? !isClosing : isClosing || activeJobs.size === 0;
@@ -240,6 +241,13 @@ function checkCapacity({ workerId, description, activeJobs, allowance, prefetche
   assert(prefetched === prefetchedCount, 'J3 prefetched attempts are counted', () => workerId);
   assert(activeJobs.size - prefetched <= allowance, 'J3 capacity is never exceeded', () => workerId);
   assert(activeJobs.size <= allowance + prefetchLimit(description), 'J3 prefetching is bounded', () => workerId);
+}
+
+function checkPrefetched({ workers }: JobsState, worker: WorkerEntry): void {
+  const indexed = workers.prefetched.of(worker);
+  const unstarted = [...worker.activeJobs].filter((job) => job.activeAttempt?.prefetched && job.state === 'assigned');
+  const isSame = unstarted.length === indexed.length && unstarted.every((job, index) => job === indexed[index]);
+  assert(isSame, 'J3 prefetched attempts are indexed until they start', () => worker.workerId);
 }
 
 /** Checks that each count in `activeByQueue` matches the worker's attempts, and that the counts cover all attempts. */

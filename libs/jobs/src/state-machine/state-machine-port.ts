@@ -26,6 +26,8 @@ import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedules/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import type { RefillsView } from '../features/jobs/refill.js';
+import type { PrefetchingView } from '../features/placement/prefetching-view.js';
+import type { Recall } from '../model/entry-context.js';
 import type { KeysView } from '../features/idempotency-keys/keys-view.js';
 import type { MemoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/queues/backlog.js';
@@ -64,6 +66,8 @@ export interface AppliedEntry {
   readonly retired: readonly JobRecord[];
   /** The objects that the leader may now delete from the value store. Absent if there are none. */
   readonly droppedObjects?: readonly string[];
+  /** Absent if there are none. Their order differs between replicas. */
+  readonly recalls?: readonly Recall[];
 }
 
 /** Read-only access to the state machine. Results are valid only until the next log entry is applied. */
@@ -185,8 +189,7 @@ export interface JobsView {
    * subtracted.
    */
   queueRoom(queue: string): number;
-  /** Whether this job is ready, and may be assigned to a full worker that prefetches. */
-  mayPrefetch(jobId: JobId): boolean;
+  readonly prefetching: PrefetchingView;
   /** The queue's default placement for jobs that specify none, or undefined if the queue has no default. */
   queuePlacement(queue: string): Placement | undefined;
   /**

@@ -32,7 +32,8 @@ import type { GroupMembers } from '../model/records/cluster/members.js';
 import type { NotificationsView } from '../model/records/cluster/notification.js';
 import type { JobsOptions } from '../model/records/options.js';
 import { resolveJobsOptions } from '../model/records/options.js';
-import { mayPrefetch } from '../features/placement/prefetch.js';
+import { prefetchingView } from '../features/placement/prefetching-view.js';
+import { recallAfterCommand } from '../features/placement/recalls.js';
 import type { Placement } from '../model/records/workers/placement.js';
 import type { QueueRecord } from '../model/records/queues/queue.js';
 import type { QueueRetention } from '../model/records/queues/retention.js';
@@ -167,6 +168,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly refills = refillsView(() => this.state);
+  readonly prefetching = prefetchingView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
   readonly values = valuesView(() => this.state);
   readonly secrets = secretsView(() => this.state);
@@ -286,6 +288,7 @@ class StateMachine implements CheckedJobsStateMachine {
     this.currentEntry = entry;
     const replies = commands.map((envelope, index) => {
       this.commandIndex = index;
+      entry.commandIndex = index;
       entry.subject = undefined;
       const reply = this.applyOnce(entry, envelope);
       commandEnds?.push({ timeMs: state.timeMs, eventCount: entry.events.length });
@@ -301,9 +304,9 @@ class StateMachine implements CheckedJobsStateMachine {
     state.countValueUses();
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
-    const { events, eventQueues, droppedObjects } = entry;
+    const { events, eventQueues, droppedObjects, recalls } = entry;
     const applied = { slot, timeMs: state.timeMs, replies, events, eventQueues, retired };
-    return droppedObjects === undefined ? applied : { ...applied, droppedObjects };
+    return Object.assign(applied, droppedObjects && { droppedObjects }, recalls && { recalls });
   }
 
   measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry {
@@ -476,11 +479,6 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.queues.find(queue)?.setup?.settings.placement;
   }
 
-  mayPrefetch(jobId: JobId): boolean {
-    const job = this.state.jobs.peek(jobId);
-    return job?.state === 'ready' && mayPrefetch(this.state, job);
-  }
-
   queueRoom(queue: string): number {
     return this.state.queues.room(queue, this.state.timeMs);
   }
@@ -635,6 +633,8 @@ class StateMachine implements CheckedJobsStateMachine {
       case 'repeated':
         return this.expand(admission.reply);
       case 'new': {
+        const firstEvent = entry.events.length;
+        if (state.jobs.ready.grown.size > 0) state.jobs.ready.grown.clear();
         const reply = applyCommand(state, entry, envelope);
         advanceParentsAndCalls(state, entry);
         const { body } = envelope;
@@ -642,6 +642,7 @@ class StateMachine implements CheckedJobsStateMachine {
           applyRefill(state, entry, body.refill);
           advanceParentsAndCalls(state, entry);
         }
+        recallAfterCommand(state, entry, firstEvent);
         admission.store(reply);
         return this.expand(reply);
       }

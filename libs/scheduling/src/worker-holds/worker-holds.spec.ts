@@ -230,7 +230,12 @@ describe('a held worker', () => {
     const scene = oneWorker();
     const large = scene.awaitHold();
     scene.submit(10, { priority: 1 });
-    const prefetch = { kindOf: () => 'short', kindOfSubmission: () => 'short', depths: () => new Map([['w1', 4]]) };
+    const prefetch = {
+      kindOf: () => 'short',
+      kindOfSubmission: () => 'short',
+      allows: () => true,
+      depths: () => new Map([['w1', 4]]),
+    };
     const plan = () => new Planner({ prefetch }).plan(scene.machine, everyone, 99);
     expect(plan()).toHaveLength(6);
     scene.command({ type: 'cancelJob', jobId: large, reason: '' });

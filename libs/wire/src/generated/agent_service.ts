@@ -117,6 +117,7 @@ import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v
 import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
 import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
+import type { Recall as _synod_v1_Recall, Recall__Output as _synod_v1_Recall__Output } from './synod/v1/Recall.js';
 import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from './synod/v1/Receive.js';
 import type { RecordedOutcome as _synod_v1_RecordedOutcome, RecordedOutcome__Output as _synod_v1_RecordedOutcome__Output } from './synod/v1/RecordedOutcome.js';
 import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
@@ -335,6 +336,7 @@ export interface ProtoGrpcType {
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
+      Recall: MessageTypeDefinition<_synod_v1_Recall, _synod_v1_Recall__Output>
       Receive: MessageTypeDefinition<_synod_v1_Receive, _synod_v1_Receive__Output>
       RecordedOutcome: MessageTypeDefinition<_synod_v1_RecordedOutcome, _synod_v1_RecordedOutcome__Output>
       Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>

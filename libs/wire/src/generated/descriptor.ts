@@ -5999,6 +5999,11 @@ const schema: unknown = {
                   "oneof": [
                     "retryInMs"
                   ]
+                },
+                "_beforeStart": {
+                  "oneof": [
+                    "beforeStart"
+                  ]
                 }
               },
               "fields": {
@@ -6032,6 +6037,13 @@ const schema: unknown = {
                 "valueRef": {
                   "type": "ValueRef",
                   "id": 180
+                },
+                "beforeStart": {
+                  "type": "bool",
+                  "id": 420,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6214,7 +6226,8 @@ const schema: unknown = {
                     "tailLogs",
                     "evictions",
                     "journalAnswers",
-                    "keysTaken"
+                    "keysTaken",
+                    "recall"
                   ]
                 }
               },
@@ -6250,8 +6263,15 @@ const schema: unknown = {
                 "keysTaken": {
                   "type": "KeysTaken",
                   "id": 280
+                },
+                "recall": {
+                  "type": "Recall",
+                  "id": 420
                 }
               }
+            },
+            "Recall": {
+              "fields": {}
             },
             "KeysTaken": {
               "fields": {
@@ -6324,6 +6344,11 @@ const schema: unknown = {
             },
             "Assignment": {
               "oneofs": {
+                "_recallable": {
+                  "oneof": [
+                    "recallable"
+                  ]
+                },
                 "_assignedAtMs": {
                   "oneof": [
                     "assignedAtMs"
@@ -6379,6 +6404,13 @@ const schema: unknown = {
                 "prefetched": {
                   "type": "bool",
                   "id": 7
+                },
+                "recallable": {
+                  "type": "bool",
+                  "id": 420,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "inputs": {
                   "type": "RunInputs",

@@ -202,6 +202,7 @@ import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__
 import type { ReadIndex as _synod_v1_ReadIndex, ReadIndex__Output as _synod_v1_ReadIndex__Output } from './synod/v1/ReadIndex.js';
 import type { ReadIndexed as _synod_v1_ReadIndexed, ReadIndexed__Output as _synod_v1_ReadIndexed__Output } from './synod/v1/ReadIndexed.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
+import type { Recall as _synod_v1_Recall, Recall__Output as _synod_v1_Recall__Output } from './synod/v1/Recall.js';
 import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from './synod/v1/Receive.js';
 import type { RecentRuns as _synod_v1_RecentRuns, RecentRuns__Output as _synod_v1_RecentRuns__Output } from './synod/v1/RecentRuns.js';
 import type { RecordedOutcome as _synod_v1_RecordedOutcome, RecordedOutcome__Output as _synod_v1_RecordedOutcome__Output } from './synod/v1/RecordedOutcome.js';
@@ -546,6 +547,7 @@ export interface ProtoGrpcType {
       ReadIndex: MessageTypeDefinition<_synod_v1_ReadIndex, _synod_v1_ReadIndex__Output>
       ReadIndexed: MessageTypeDefinition<_synod_v1_ReadIndexed, _synod_v1_ReadIndexed__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
+      Recall: MessageTypeDefinition<_synod_v1_Recall, _synod_v1_Recall__Output>
       Receive: MessageTypeDefinition<_synod_v1_Receive, _synod_v1_Receive__Output>
       RecentRuns: MessageTypeDefinition<_synod_v1_RecentRuns, _synod_v1_RecentRuns__Output>
       RecordedOutcome: MessageTypeDefinition<_synod_v1_RecordedOutcome, _synod_v1_RecordedOutcome__Output>

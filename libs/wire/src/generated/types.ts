@@ -196,6 +196,7 @@ export type { Ready as WireReadyInput, Ready__Output as WireReady } from './syno
 export type { Resize as WireResizeInput, Resize__Output as WireResize } from './synod/v1/Resize.js';
 export type { OutputWritten as WireOutputWrittenInput, OutputWritten__Output as WireOutputWritten } from './synod/v1/OutputWritten.js';
 export type { SessionResponse as WireSessionResponseInput, SessionResponse__Output as WireSessionResponse } from './synod/v1/SessionResponse.js';
+export type { Recall as WireRecallInput, Recall__Output as WireRecall } from './synod/v1/Recall.js';
 export type { KeysTaken as WireKeysTakenInput, KeysTaken__Output as WireKeysTaken } from './synod/v1/KeysTaken.js';
 export type { Welcome as WireWelcomeInput, Welcome__Output as WireWelcome } from './synod/v1/Welcome.js';
 export type { Assignments as WireAssignmentsInput, Assignments__Output as WireAssignments } from './synod/v1/Assignments.js';

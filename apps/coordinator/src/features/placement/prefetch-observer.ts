@@ -1,13 +1,30 @@
 import type { Clock } from '@synod/base';
-import { prefetchLimit } from '@synod/jobs';
-import type { AppliedEntry, AttemptReport, CommandEnvelope, JobId, JobRecord, JobSpec, JobsView } from '@synod/jobs';
-import { ShortJobs } from '@synod/scheduling';
+import { answersRecalls, supportsFeature } from '@synod/jobs';
+import type {
+  AppliedEntry,
+  AttemptReport,
+  CommandEnvelope,
+  JobId,
+  JobRecord,
+  JobSpec,
+  JobsView,
+  Recall,
+} from '@synod/jobs';
+import { SHORT_ATTEMPT_MS, SHORT_WITHOUT_RECALLS_MS, ShortJobs } from '@synod/scheduling';
 import type { PrefetchView } from '@synod/scheduling';
+import { RECALL_WAIT_MS } from '../../kernel/commands/recall-waiter.js';
 import { taskKeyOf } from './task-key.js';
 
 export interface PrefetchObserverModules {
-  readonly view: Pick<JobsView, 'job' | 'worker' | 'activeAttempt' | 'mayPrefetch'>;
+  readonly view: Pick<JobsView, 'job' | 'worker' | 'activeAttempt' | 'prefetching' | 'featureLevel'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
+}
+
+interface ObservedAttempt {
+  readonly kind: string;
+  readonly tokenCounter: number;
+  /** The longest duration that counts as short on the attempt's worker. */
+  readonly shortMs: number;
 }
 
 /**
@@ -17,7 +34,9 @@ export interface PrefetchObserverModules {
 export class PrefetchObserver implements PrefetchView {
   private readonly shortJobs = new ShortJobs();
   /** The active attempts on workers that can prefetch. A job may leave the state before its end is observed. */
-  private readonly active = new Map<JobId, { readonly kind: string; readonly attempt: number }>();
+  private readonly active = new Map<JobId, ObservedAttempt>();
+  /** The jobs that were recalled for a change, and until when they are left to it, oldest first. */
+  private readonly changing = new Map<JobId, number>();
 
   constructor(private readonly modules: PrefetchObserverModules) {}
 
@@ -25,29 +44,39 @@ export class PrefetchObserver implements PrefetchView {
   reset(): void {
     this.shortJobs.clear();
     this.active.clear();
+    this.changing.clear();
   }
 
-  applied({ events }: Pick<AppliedEntry, 'events'>, envelopes: readonly Pick<CommandEnvelope, 'body'>[]): void {
+  applied(
+    { events, recalls = [] }: Pick<AppliedEntry, 'events' | 'recalls'>,
+    envelopes: readonly Pick<CommandEnvelope, 'body'>[],
+  ): void {
     for (const { body } of envelopes) {
       if (body.type !== 'reportAttempts' || this.active.size === 0) continue;
       for (const report of body.reports) this.reported(body.workerId, report);
     }
     for (const event of events) {
       if (event.type === 'attemptAssigned') this.assigned(event.jobId, event.workerId);
-      if (event.type === 'attemptFinished') this.active.delete(event.jobId);
+      if (event.type === 'attemptFinished' || event.type === 'jobReady') this.active.delete(event.jobId);
       if (event.type === 'workerChanged' && event.state !== 'online') this.shortJobs.forget(event.workerId);
     }
+    for (const recall of recalls) this.recalled(recall);
   }
 
   kindOf(jobId: JobId): string | undefined {
-    const { view } = this.modules;
-    if (this.shortJobs.isEmpty || !view.mayPrefetch(jobId)) return undefined;
+    const { view, clock } = this.modules;
+    if (this.shortJobs.isEmpty || !view.prefetching.suits(jobId)) return undefined;
+    if (this.changing.size > 0 && (this.changing.get(jobId) ?? -Infinity) > clock.monotonicMs()) return undefined;
     const job = view.job(jobId);
     return job && kindOf(job);
   }
 
   kindOfSubmission(spec: JobSpec): string {
     return kindOf({ spec });
+  }
+
+  allows(jobId: JobId, workerId: string): boolean {
+    return this.modules.view.prefetching.allows(jobId, workerId);
   }
 
   depths(kind: string): ReadonlyMap<string, number> {
@@ -57,17 +86,36 @@ export class PrefetchObserver implements PrefetchView {
   private assigned(jobId: JobId, workerId: string): void {
     const { view } = this.modules;
     const worker = view.worker(workerId);
-    if (worker === undefined || prefetchLimit(worker) === 0) return;
+    if (worker === undefined) return;
+    const withRecalls = answersRecalls(view.featureLevel, worker);
     const active = view.activeAttempt(jobId);
-    if (active !== undefined) this.active.set(jobId, { kind: kindOf(active), attempt: active.attempt });
+    if (active === undefined || !(withRecalls || supportsFeature(worker.labels, 'prefetch'))) return;
+    const shortMs = withRecalls ? SHORT_ATTEMPT_MS : SHORT_WITHOUT_RECALLS_MS;
+    this.active.set(jobId, { kind: kindOf(active), tokenCounter: active.fencingToken.counter, shortMs });
+  }
+
+  private recalled({ workerId, jobIds = [] }: Recall): void {
+    const nowMs = this.modules.clock.monotonicMs();
+    this.shortJobs.recalled(workerId);
+    for (const [jobId, untilMs] of this.changing) {
+      if (untilMs > nowMs) break;
+      this.changing.delete(jobId);
+    }
+    for (const jobId of jobIds) {
+      this.changing.delete(jobId);
+      this.changing.set(jobId, nowMs + RECALL_WAIT_MS);
+    }
   }
 
   /** Counts an attempt's end only the first time that it is passed in. */
   reported(workerId: string, report: AttemptReport): void {
     const active = this.active.get(report.jobId);
-    if (report.end === undefined || active?.attempt !== report.attempt) return;
+    if (report.end === undefined || active?.tokenCounter !== report.fencingToken.counter) return;
     this.active.delete(report.jobId);
-    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), this.modules.clock.monotonicMs());
+    // An attempt that was given back says nothing about how long its job takes.
+    if (report.end.errorType === 'notStarted' && active.shortMs === SHORT_ATTEMPT_MS) return;
+    const nowMs = this.modules.clock.monotonicMs();
+    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), nowMs, active.shortMs);
   }
 }
 

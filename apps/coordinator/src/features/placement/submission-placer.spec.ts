@@ -30,7 +30,7 @@ class TestLeader {
   /** How many jobs each worker should prefetch. */
   readonly depths = new Map<string, number>();
   readonly planner = new Planner({
-    prefetch: { kindOf: () => 'short', kindOfSubmission: () => 'short', depths: () => this.depths },
+    prefetch: { kindOf: () => 'short', kindOfSubmission: () => 'short', allows: () => true, depths: () => this.depths },
   });
   readonly loop = new PlannerLoop({
     planner: this.planner,

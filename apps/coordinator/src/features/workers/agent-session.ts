@@ -10,6 +10,7 @@ import {
   workerDescriptionFromHello,
 } from '@synod/contracts';
 import {
+  answersRecalls,
   DRAINING_HELLO_LEVEL,
   DURABLE_STEPS_LEVEL,
   FULL_CLEAN_UPS_LEVEL,
@@ -59,6 +60,7 @@ import { supportedReports } from './supported-reports.js';
 import { undeliveredReport } from './undelivered-attempts.js';
 import type { WorkerMoves } from './undelivered-attempts.js';
 import { annotatorFor } from './watched-queue.js';
+import type { Annotate } from './watched-queue.js';
 
 /** The stream that connects a session to its worker. */
 export interface SessionStream {
@@ -248,7 +250,12 @@ export class AgentSession {
     const values = this.readsValues
       ? { hasStore: view.values.store() !== undefined, copiesResults: this.copiesResults, readsStoredMessages, view }
       : undefined;
-    const annotate = this.watchedQueue === undefined ? undefined : annotatorFor(this.watchedQueue, view);
+    const annotateKeys = this.watchedQueue === undefined ? undefined : annotatorFor(this.watchedQueue, view);
+    const withRecalls = this.description !== undefined && answersRecalls(view.featureLevel, this.description);
+    const annotate: Annotate = (wire, active) => {
+      if (withRecalls && active.prefetched) wire.recallable = true;
+      annotateKeys?.(wire, active);
+    };
     this.send(
       assignmentMessages(
         this.stillActive(attempts),
@@ -287,6 +294,11 @@ export class AgentSession {
    */
   evict(attempts: readonly AttemptRef[]): void {
     if (attempts.length > 0) this.send([{ evictions: { attempts: attempts.map(attemptRefToWire) } }]);
+  }
+
+  /** Asks the worker to give back its prefetched attempts, or to report their starts. */
+  recall(): void {
+    this.send([{ recall: {} }]);
   }
 
   keysTaken(keys: readonly string[]): void {
@@ -428,6 +440,7 @@ export class AgentSession {
     // The worker's handlers are about to start steps again, so their cancellations must not wait behind assignments.
     this.cancel(active.filter((attempt) => attempt.cancelRequested && has.has(keyOf(attempt))));
     this.assign(missing);
+    if (modules.view.prefetching.isBeingRecalled(worker.workerId)) this.recall();
     this.cancel(missing.filter((attempt) => attempt.cancelRequested));
     this.evict(active.filter((attempt) => attempt.evicting));
     modules.logger.info(

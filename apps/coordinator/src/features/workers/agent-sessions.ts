@@ -93,6 +93,8 @@ export class AgentSessions {
     const messages: Messages = { assigned: new Map(), cancelled: new Map(), evicted: new Map() };
     for (const event of entry.events) this.collect(event, messages);
     for (const [session, attempts] of messages.assigned) session.assign(attempts);
+    // A recall comes before a cancellation, so that a cancelled attempt that has not started is given back.
+    for (const { workerId, isRepeated } of entry.recalls ?? []) if (!isRepeated) this.sessions.get(workerId)?.recall();
     for (const [session, attempts] of messages.cancelled) session.cancel(attempts);
     for (const [session, attempts] of messages.evicted) session.evict(attempts);
   }

@@ -4,7 +4,7 @@ import type { JobChanges } from '../../kernel/state/job-changes.js';
 
 export interface ReportUrgencyModules {
   readonly coordinatorId: string;
-  readonly view: Pick<JobsView, 'readyCount'>;
+  readonly view: Pick<JobsView, 'readyCount' | 'prefetching'>;
   readonly jobChanges: Pick<JobChanges, 'isAwaited' | 'onWait'>;
   /** Sends the reports that are waiting for the next log entry. */
   readonly sendWaiting: () => void;
@@ -39,7 +39,8 @@ export class ReportUrgency {
   }
 
   mayWait(command: Command): boolean {
-    if (command.type !== 'reportAttempts') return false;
+    if (command.type !== 'reportAttempts' || this.modules.view.prefetching.isBeingRecalled(command.workerId))
+      return false;
     if (command.reports.every(({ end }) => end === undefined)) return true;
     if (this.hasReadyJobs() || this.awaitedCommands.has(command)) return false;
     this.mayHaveWaitingEnd = true;
@@ -47,10 +48,10 @@ export class ReportUrgency {
   }
 
   applied(
-    { replies }: Pick<AppliedEntry, 'replies'>,
+    { replies, recalls }: Pick<AppliedEntry, 'replies' | 'recalls'>,
     envelopes: readonly Pick<CommandEnvelope, 'body' | 'origin'>[],
   ): void {
-    if (this.mayHaveWaitingEnd && this.hasReadyJobs()) {
+    if (recalls !== undefined || (this.mayHaveWaitingEnd && this.hasReadyJobs())) {
       this.mayHaveWaitingEnd = false;
       this.modules.sendWaiting();
     }

@@ -104,6 +104,7 @@ export function* assignmentMessages(
       assignments = [];
       if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, support);
       offerValues?.(wire, active);
+      annotate?.(wire, active);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);

@@ -1,4 +1,5 @@
 // A worker that names a watched queue gets, in its session, what it would otherwise read before each attempt. See ADR 0094.
+import { START_UNKNOWN } from '@synod/jobs';
 import type { ActiveAttempt, AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 import type { WireAssignmentInput } from '@synod/wire';
 
@@ -13,7 +14,9 @@ export function annotatorFor(queue: string, view: Pick<JobsView, 'job' | 'unique
   };
 }
 
-function wasOnlyDeferred({ lostAttempts, drainedAttempts, failedAttempts = 0, retriedAtMs }: JobRecord): boolean {
+function wasOnlyDeferred(job: JobRecord): boolean {
+  const { lostAttempts, drainedAttempts, failedAttempts = 0, retriedAtMs, attempts } = job;
+  if (attempts[0]?.end?.errorType === START_UNKNOWN) return false;
   return lostAttempts + drainedAttempts + failedAttempts === 0 && retriedAtMs === undefined;
 }
 

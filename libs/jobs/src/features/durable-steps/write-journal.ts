@@ -18,6 +18,7 @@ import { findEntry, withEntry } from '../../model/records/journals/journal.js';
 import type { JournalEntry, JournalEntryKind } from '../../model/records/journals/journal.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { isRecallable } from '../placement/prefetch.js';
 import { beginCall } from './calls/begin-call.js';
 import { receiveMessages } from './messages/receive-messages.js';
 import { beginSignalWait } from './signals/handler-signals.js';
@@ -46,7 +47,9 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
   const job = state.jobs.find(write.jobId);
   const attempt = job?.activeAttempt;
   if (job === undefined || attempt?.workerId !== workerId || !refersTo(write, attempt)) return WRITE_STALE;
-  if (job.state === 'assigned') startAttempt(state, entry, job, attempt, startOf(entry, attempt, write.entry));
+  const isBeforeStart = write.entry.kind === 'step' && write.entry.beforeStart && isRecallable(state, job);
+  if (job.state === 'assigned' && !isBeforeStart)
+    startAttempt(state, entry, job, attempt, startOf(entry, attempt, write.entry));
   const { task, mode } = job.spec;
   if (task.kind !== 'handler') return refusedWrite('only a handler job can have durable steps');
   if (mode === 'atMostOnce') {

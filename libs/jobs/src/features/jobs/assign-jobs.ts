@@ -3,7 +3,8 @@ import type { AssignmentRefusal, StoredReply } from '../../model/commands/replie
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { cancelAheadOfSweep } from '../durable-steps/calls/cancel-called-jobs.js';
-import { mayPrefetch, prefetchLimit } from '../placement/prefetch.js';
+import { prefetchLimit } from '../placement/prefetch.js';
+import { mayPrefetch } from '../placement/prefetch-order.js';
 import { specToPlace } from '../../model/records/journals/journal-needs.js';
 import { hasResources } from '../../model/records/workers/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -51,7 +52,8 @@ export function assign(
   if (inTheWay?.awaited || inTheWay?.own.some(({ workerId }) => workerId === worker.workerId)) return 'jobChanged';
   const { capacity } = worker.description;
   const isFull = worker.activeJobs.size + worker.attemptsInPods >= capacity;
-  if (isFull && !(proposed.prefetch && mayPrefetch(state, job) && !worker.description.launcher)) return 'workerFull';
+  if (isFull && !(proposed.prefetch && mayPrefetch(state, job, worker) && !worker.description.launcher))
+    return 'workerFull';
   if (isFull && worker.activeJobs.size >= capacity + prefetchLimit(worker.description)) return 'workerFull';
   if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
   const withoutSecret = refusalOfTask(state, job.spec.task, job.spec.queue);

@@ -3,7 +3,7 @@ import type { AttemptReport, ReportAttempts } from '../../model/commands/command
 import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitInQueue } from '../../model/entry-context.js';
-import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
+import { RECALLS_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
 import { parseJobId } from '../../model/records/jobs/job-id.js';
 import type { AttemptEnd } from '../../model/records/jobs/job.js';
 import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
@@ -45,10 +45,16 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
   const job = state.jobs.find(report.jobId);
   const attempt = job?.attempts.find((candidate) => candidate.workerId === workerId && refersTo(report, candidate));
   if (job === undefined && hasLeft(state, report)) return 'duplicate';
-  if (job === undefined || attempt === undefined) return 'stale';
+  if (job === undefined) return 'stale';
+  if (attempt === undefined) return mayBeForgotten(state, report) ? 'duplicate' : 'stale';
   if (!attempt.isActive) return isRepeated(report, job, attempt) ? 'duplicate' : 'stale';
   if (report.undeliveredBy !== undefined) return applyUndelivered(state, entry, job, workerId, report);
   return applyToActive(state, entry, job, attempt, withoutForeignValues(state, job, report));
+}
+
+/** Whether the report gives back an attempt, which its first copy may have removed from the job's record. */
+function mayBeForgotten({ featureLevel }: JobsState, { end, startedAtMs }: AttemptReport): boolean {
+  return featureLevel >= RECALLS_LEVEL && end?.errorType === 'notStarted' && startedAtMs === undefined;
 }
 
 /** If the worker has moved to another coordinator, it may have received the assignment there, so the attempt stays. */

@@ -68,7 +68,7 @@ describe('a full worker', () => {
     const jobId = driver.submitOne();
     const assignments = [driver.proposal(jobId, 'w1', { prefetch: true })];
     expect(neededFeatureLevel({ type: 'assignJobs', assignments })).toBe(10);
-    expect(driver.machine.mayPrefetch(jobId)).toBe(false);
+    expect(driver.machine.prefetching.suits(jobId)).toBe(false);
     expect(prefetch(driver, jobId)).toBe('refused');
   });
 

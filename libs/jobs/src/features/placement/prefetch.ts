@@ -1,4 +1,8 @@
-import { HANDLER_PREFETCH_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import {
+  HANDLER_PREFETCH_LEVEL,
+  RECALLS_LEVEL,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
@@ -6,27 +10,48 @@ import { placementOf } from '../../model/records/workers/placement.js';
 import { rateOf } from '../../model/records/queues/queue.js';
 import { supportsFeature } from './worker-features.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
+import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 
 // A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.
 // The rules in this file decide what a log command does, so changing one needs a new feature level.
 
 const PREFETCHED_PER_CAPACITY = 4;
+/** The most attempts that a worker with the feature `prefetch` may have beyond its capacity. */
+const MAX_WITH_PREFETCH_FEATURE = 64;
 /** The most attempts that any worker may have beyond its capacity. */
-export const MAX_PREFETCHED = 64;
+export const MAX_PREFETCHED = 256;
 
 /** Returns how many attempts the worker may have beyond its capacity. */
 export function prefetchLimit(worker: Pick<WorkerDescription, 'capacity' | 'labels' | 'runsExec'>): number {
-  if (!supportsFeature(worker.labels, 'prefetch')) return 0;
+  const byCapacity = PREFETCHED_PER_CAPACITY * worker.capacity;
+  if (!supportsFeature(worker.labels, 'prefetch')) {
+    return supportsFeature(worker.labels, 'recalls') ? Math.min(MAX_PREFETCHED, byCapacity) : 0;
+  }
   // A handler can finish dozens of jobs in the time that the log takes for one report and one assignment.
-  if (!worker.runsExec) return MAX_PREFETCHED;
-  return Math.min(MAX_PREFETCHED, PREFETCHED_PER_CAPACITY * worker.capacity);
+  return worker.runsExec ? Math.min(MAX_WITH_PREFETCH_FEATURE, byCapacity) : MAX_WITH_PREFETCH_FEATURE;
 }
 
-/** Whether it makes no difference to this job, or to any limit, if the job is assigned shortly before it can start. */
-export function mayPrefetch(state: JobsState, job: JobEntry): boolean {
+/** Whether the cluster recalls this worker's prefetched attempts. */
+export function answersRecalls(featureLevel: number, worker: Pick<WorkerDescription, 'labels'>): boolean {
+  return featureLevel >= RECALLS_LEVEL && supportsFeature(worker.labels, 'recalls');
+}
+
+/** Whether the job's attempt was prefetched by a worker that answers recalls, and has no recorded start. */
+export function isRecallable(state: JobsState, job: JobEntry): boolean {
+  const attempt = job.activeAttempt;
+  if (!attempt?.prefetched || attempt.startedAtMs !== undefined) return false;
+  return answersRecalls(state.featureLevel, (state.workers.get(attempt.workerId) as WorkerEntry).description);
+}
+
+/**
+ * Whether it makes no difference to this job, or to any limit, if the job is assigned shortly before it can start. More
+ * jobs qualify if their worker answers recalls.
+ */
+export function suitsPrefetching(state: JobsState, job: JobEntry, withRecalls: boolean): boolean {
   if (state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return false;
-  // A job that was given back gets free capacity the next time, so no job is passed from one full worker to another.
+  // After a loss, nobody may be unsure again whether the job has started.
   if (job.lastAttemptNumber > 0) return false;
+  if (withRecalls ? !hasPlainKey(job) : hasUniqueKey(job.terms) || state.queues.isWeighted) return false;
   return hasPlainTask(state, job) && hasPlainSpec(job) && hasPlainQueue(state, job) && hasPlainParent(state, job);
 }
 
@@ -37,15 +62,20 @@ function hasPlainTask({ featureLevel }: JobsState, { spec: { task } }: JobEntry)
 function hasPlainSpec({ spec, expiryMs }: JobEntry): boolean {
   // If the worker dies, its prefetched attempts are lost with it. That alone must not fail a job.
   const survivesLoss = spec.mode !== 'atMostOnce' && spec.maxLostAttempts > 1;
-  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined && !hasUniqueKey(spec);
+  const holdsNothing = spec.resources === undefined && spec.limitKey === undefined;
   return survivesLoss && holdsNothing && expiryMs === undefined;
 }
 
-function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
+/** Whether the job's duplicates are merged into it both before and after its start, so that they need no recall. */
+function hasPlainKey({ terms }: JobEntry): boolean {
+  return !hasUniqueKey(terms) || terms.onDuplicate === 'drop' || terms.uniqueForMs !== undefined;
+}
+
+export function hasPlainQueue(state: JobsState, { terms }: JobEntry): boolean {
   const settings = state.queues.find(terms.queue)?.setup?.settings;
   if (settings !== undefined && (settings.maxRunning > 0 || rateOf(settings) !== undefined)) return false;
   // A prefetched job would take the next free capacity, which may be due to another queue or key.
-  if (state.queues.isWeighted || settings?.fair) return false;
+  if (settings?.weight !== undefined || settings?.fair) return false;
   // Every other policy promises a particular choice among the workers that have room.
   return placementOf(terms, settings?.placement).policy === 'leastLoaded';
 }

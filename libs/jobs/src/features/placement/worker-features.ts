@@ -12,7 +12,7 @@ type Labels = Readonly<Record<string, string>>;
 /**
  * The features that older workers lack, by the name that workers send in `Hello.features`. To add one, list it here,
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
- * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
+ * `prefetch` or `recalls`, which allow the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
  * which says that the worker lists only some of its handlers for now. A job needs `journals` once it has a journal
  * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`). It needs `values` if
  * its task, its journal or the steps before it give it a stored value, or if it has outputs. No job needs
@@ -25,6 +25,7 @@ export type WorkerFeature =
   | 'params'
   | 'webhooks'
   | 'prefetch'
+  | 'recalls'
   | 'files'
   | 'fetch'
   | 'containers'

@@ -95,6 +95,8 @@ const submitJobs = record({
    * unless it would pass another job (ADR 0069).
    */
   proposedWorker: added(since(13, proposedWorker)),
+  /** Set after a recall has got no answer. A prefetched job that the submission duplicates then counts as started. */
+  skipsRecall: added(since(17, only(true)), 'skipsRecall'),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 

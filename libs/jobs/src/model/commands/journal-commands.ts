@@ -24,6 +24,8 @@ const stepWrite = record({
   retryInMs: added(since(14, count), 'retryInMs'),
   /** Set if the step's result is in the value store. `value` is then empty. */
   valueRef: added(since(14, valueRef), 'valueRef'),
+  /** Set if the step is recorded although its prefetched attempt has not started. */
+  beforeStart: added(since(17, only(true)), 'beforeStart'),
 });
 /** Records how a step has ended. */
 export type StepWrite = ValueOf<typeof stepWrite>;

@@ -197,6 +197,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a duplicate can cancel the started job of its unique key',
       'a tenth of the room for reserved keys stays for other queues',
       'small values that are uploaded together share one object',
+      'prefetched attempts are recalled, and one that was given back leaves no trace',
     ],
   },
 ];
@@ -422,6 +423,9 @@ export const SSO_LEVEL = 16;
 
 /** The feature level from which a provider is for people or for programs, and a revocation follows a user's subject. */
 export const SSO_USERS_LEVEL = 17;
+
+/** The feature level from which prefetched attempts are recalled, and one that was given back leaves no trace. */
+export const RECALLS_LEVEL = 17;
 
 /** The feature level from which launchers run jobs in Kubernetes pods. */
 export const PODS_LEVEL = 16;

@@ -192,6 +192,13 @@ export class JobTable {
       this.index.workers.remove(forgotten, job);
   }
 
+  /** Removes the job's only attempt from its record. The caller then changes the job's state. */
+  forgetAttempt(job: JobEntry, { workerId }: AttemptEntry): void {
+    assert(job.attempts.length === 1, 'only a first attempt is forgotten', () => job.jobId);
+    job.attempts = [];
+    if (isIndexed(job)) this.index.workers.remove(workerId, job);
+  }
+
   /** Moves the job's active attempt to another worker. */
   moveAttempt(job: JobEntry, attempt: AttemptEntry, workerId: string): void {
     const former = attempt.workerId;

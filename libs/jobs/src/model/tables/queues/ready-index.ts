@@ -103,6 +103,8 @@ export class ReadyIndex {
    */
   private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
   private count = 0;
+  /** The groups that have gained a job since this set was last cleared. */
+  grown = new Set<ReadyClassEntry>();
 
   constructor(readonly lists: ReadyLists) {}
 
@@ -127,6 +129,15 @@ export class ReadyIndex {
     assert(readyClass.ready.insert(job), 'job is ready once', () => job.jobId);
     if (leads) this.file(readyClass, job);
     this.count += 1;
+    this.grown.add(readyClass);
+  }
+
+  /** Runs `add`, and leaves the jobs that it adds out of `grown`. */
+  withoutGrowing(add: () => void): void {
+    const { grown } = this;
+    this.grown = new Set();
+    add();
+    this.grown = grown;
   }
 
   remove(job: JobEntry): void {

@@ -41,6 +41,7 @@ const workerRow = record({
   hold: added(workerHold),
   stoppedHandlers: added(list(listedHandler), 'stoppedHandlers'),
   pod: added(podWorker, 'pod'),
+  recalledThrough: added(count, 'recalledThrough'),
 });
 /** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
 export type WorkerRow = ValueOf<typeof workerRow>;
@@ -76,6 +77,8 @@ export class WorkerEntry extends Row {
   stoppedHandlers: readonly ListedHandler[] = [];
   /** Set if the worker is a pod. Change it with `WorkerTable.setPod`. */
   pod: PodWorker | undefined = undefined;
+  /** The fencing token's counter of the last attempt that was recalled. Change it with `WorkerTable.setRecalledThrough`. */
+  recalledThrough: number | undefined = undefined;
   /** How many attempts of this launcher are active in their pods. They count towards its capacity. */
   attemptsInPods = 0;
   /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
@@ -221,6 +224,7 @@ export class WorkerEntry extends Row {
       ...(hold && { hold }),
       ...(stoppedHandlers.length > 0 && { stoppedHandlers }),
       ...(this.pod && { pod: this.pod }),
+      ...(this.recalledThrough !== undefined && { recalledThrough: this.recalledThrough }),
     };
   }
 
@@ -234,6 +238,7 @@ export class WorkerEntry extends Row {
     worker.loss = row.loss;
     worker.hold = row.hold;
     worker.pod = row.pod;
+    worker.recalledThrough = row.recalledThrough;
     worker.stoppedHandlers = row.stoppedHandlers ?? [];
     worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
     return worker;

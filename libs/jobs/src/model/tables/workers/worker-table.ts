@@ -6,6 +6,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import type { PodWorker } from '../../records/workers/pod.js';
+import { PrefetchedJobs } from './prefetched-jobs.js';
 import { StoppedHandlerIndex } from './stopped-handler-index.js';
 import { WorkerEntry } from './worker-entry.js';
 import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
@@ -19,6 +20,7 @@ import type { ListedHandler } from '../../records/workers/stopped-handler.js';
 export class WorkerTable {
   /** An index of the online workers' stopped handlers. `OrphanedJobs` adds its jobs to it. */
   readonly stoppedHandlers = new StoppedHandlerIndex();
+  readonly prefetched = new PrefetchedJobs();
   private readonly byId = new Map<string, WorkerEntry>();
   /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
   private sorted: WorkerEntry[] | undefined = undefined;
@@ -152,6 +154,11 @@ export class WorkerTable {
     for (const handler of worker.stoppedHandlers) this.stoppedHandlers.remove(handler, termsOfHandler(handler));
     worker.stoppedHandlers = handlers;
     this.indexStoppedHandlers(worker);
+    this.rows.change(worker);
+  }
+
+  setRecalledThrough(worker: WorkerEntry, tokenCounter: number): void {
+    worker.recalledThrough = tokenCounter;
     this.rows.change(worker);
   }
 

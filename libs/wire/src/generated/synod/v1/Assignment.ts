@@ -31,6 +31,8 @@ export interface Assignment {
   'overtakes'?: (boolean) | undefined;
   'keyIsFree'?: (boolean) | undefined;
   'wasOnlyDeferred'?: (boolean) | undefined;
+  'recallable'?: (boolean) | undefined;
+  '_recallable'?: "recallable" | undefined;
   '_assignedAtMs'?: "assignedAtMs" | undefined;
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout" | undefined;
   '_overtakes'?: "overtakes" | undefined;
@@ -63,6 +65,8 @@ export interface Assignment__Output {
   'overtakes'?: (boolean);
   'keyIsFree'?: (boolean);
   'wasOnlyDeferred'?: (boolean);
+  'recallable'?: (boolean);
+  '_recallable'?: "recallable";
   '_assignedAtMs'?: "assignedAtMs";
   '_cleansUpAfterTimeout'?: "cleansUpAfterTimeout";
   '_overtakes'?: "overtakes";

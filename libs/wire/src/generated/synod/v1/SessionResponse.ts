@@ -8,6 +8,7 @@ import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_Tail
 import type { Evictions as _synod_v1_Evictions, Evictions__Output as _synod_v1_Evictions__Output } from '../../synod/v1/Evictions.js';
 import type { JournalAnswers as _synod_v1_JournalAnswers, JournalAnswers__Output as _synod_v1_JournalAnswers__Output } from '../../synod/v1/JournalAnswers.js';
 import type { KeysTaken as _synod_v1_KeysTaken, KeysTaken__Output as _synod_v1_KeysTaken__Output } from '../../synod/v1/KeysTaken.js';
+import type { Recall as _synod_v1_Recall, Recall__Output as _synod_v1_Recall__Output } from '../../synod/v1/Recall.js';
 
 export interface SessionResponse {
   'welcome'?: (_synod_v1_Welcome | null) | undefined;
@@ -18,7 +19,8 @@ export interface SessionResponse {
   'evictions'?: (_synod_v1_Evictions | null) | undefined;
   'journalAnswers'?: (_synod_v1_JournalAnswers | null) | undefined;
   'keysTaken'?: (_synod_v1_KeysTaken | null) | undefined;
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken" | undefined;
+  'recall'?: (_synod_v1_Recall | null) | undefined;
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken"|"recall" | undefined;
 }
 
 export interface SessionResponse__Output {
@@ -30,5 +32,6 @@ export interface SessionResponse__Output {
   'evictions'?: (_synod_v1_Evictions__Output | null);
   'journalAnswers'?: (_synod_v1_JournalAnswers__Output | null);
   'keysTaken'?: (_synod_v1_KeysTaken__Output | null);
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken";
+  'recall'?: (_synod_v1_Recall__Output | null);
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers"|"keysTaken"|"recall";
 }

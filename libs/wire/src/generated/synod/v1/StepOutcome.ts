@@ -12,7 +12,9 @@ export interface StepOutcome {
   'tries'?: (number) | undefined;
   'retryInMs'?: (number | string | Long) | undefined;
   'valueRef'?: (_synod_v1_ValueRef | null) | undefined;
+  'beforeStart'?: (boolean) | undefined;
   '_retryInMs'?: "retryInMs" | undefined;
+  '_beforeStart'?: "beforeStart" | undefined;
 }
 
 export interface StepOutcome__Output {
@@ -23,5 +25,7 @@ export interface StepOutcome__Output {
   'tries': (number);
   'retryInMs'?: (string);
   'valueRef': (_synod_v1_ValueRef__Output | null);
+  'beforeStart'?: (boolean);
   '_retryInMs'?: "retryInMs";
+  '_beforeStart'?: "beforeStart";
 }

@@ -24,6 +24,7 @@ class Assignment(Message):
     part: PartInput
     gpus: Sequence[int]
     prefetched: bool
+    recallable: bool
     inputs: RunInputs
     failed_attempts: int
     tries_left: int
@@ -41,7 +42,7 @@ class Assignment(Message):
     inline_result_max_bytes: int
     key_is_free: bool
     was_only_deferred: bool
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ..., key_is_free: bool | None = ..., was_only_deferred: bool | None = ...) -> None: ...
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., recallable: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ..., cleans_up_after_timeout: bool | None = ..., overtakes: bool | None = ..., values: bool | None = ..., inline_result_max_bytes: int | None = ..., key_is_free: bool | None = ..., was_only_deferred: bool | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -486,6 +487,8 @@ class PushLogsResponse(Message): ...
 
 class Ready(Message): ...
 
+class Recall(Message): ...
+
 class Receive(Message):
     topics: Sequence[str]
     max: int
@@ -580,7 +583,8 @@ class SessionResponse(Message):
     evictions: Evictions
     journal_answers: JournalAnswers
     keys_taken: KeysTaken
-    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ..., journal_answers: JournalAnswers | None = ..., keys_taken: KeysTaken | None = ...) -> None: ...
+    recall: Recall
+    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ..., journal_answers: JournalAnswers | None = ..., keys_taken: KeysTaken | None = ..., recall: Recall | None = ...) -> None: ...
 
 class Signal(Message):
     rejected: bool
@@ -625,7 +629,8 @@ class StepOutcome(Message):
     tries: int
     retry_in_ms: int
     value_ref: ValueRef
-    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ..., tries: int | None = ..., retry_in_ms: int | None = ..., value_ref: ValueRef | None = ...) -> None: ...
+    before_start: bool
+    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ..., tries: int | None = ..., retry_in_ms: int | None = ..., value_ref: ValueRef | None = ..., before_start: bool | None = ...) -> None: ...
 
 class StepOutputs(Message):
     step: str

@@ -1,0 +1,117 @@
+import { featureLabels } from '@synod/jobs';
+import type { Command, CommandReply, JobId, JobSpec } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
+import { anEnd, aSpec, aWorker, TestState } from '../../testing/basics.spec-support.js';
+import { RECALL_WAIT_MS, RecallWaiter, SUBMISSION_RECALL_WAIT_MS } from './recall-waiter.js';
+
+const PAUSE = { type: 'pauseQueue', queue: 'default', paused: true, reason: '' } as const;
+
+/** A real state machine with one full worker, which has prefetched one job. */
+class Scene {
+  readonly state = new TestState();
+  readonly clock = new VirtualClock();
+  readonly jobId: JobId;
+  private readonly waiter = new RecallWaiter({
+    view: this.state.machine,
+    clock: this.clock,
+    timers: this.clock,
+    propose: (command) => Promise.resolve(this.apply(command)),
+  });
+
+  constructor(changes: Partial<JobSpec> = {}) {
+    const { state } = this;
+    state.apply({ type: 'setFeatureLevel', level: 17 });
+    const worker = aWorker('w1', { capacity: 1, labels: featureLabels(['recalls']) });
+    state.apply({ type: 'openAgentSession', worker, held: [] });
+    state.assign(state.submit(1)[0] as JobId, 'w1');
+    this.jobId = state.submit(1, changes)[0] as JobId;
+    state.apply({ type: 'assignJobs', assignments: [{ ...state.assignment(this.jobId, 'w1'), prefetch: true }] });
+  }
+
+  /** Returns a function that gives the command's reply, or undefined while it is held back. */
+  async propose(command: Command): Promise<() => Promise<CommandReply | undefined>> {
+    const reply = this.waiter.propose(command);
+    const current = () => Promise.race([reply, new Promise<undefined>((resolve) => setImmediate(resolve, undefined))]);
+    await current();
+    return current;
+  }
+
+  answer(answer: 'givenBack' | 'started'): void {
+    const { jobId, attempt, fencingToken } = this.state.machine.activeAttempt(this.jobId) ?? ({} as never);
+    const startedAtMs = answer === 'started' ? 1 : undefined;
+    const end = answer === 'started' ? undefined : anEnd({ outcome: 'lost', errorType: 'notStarted' });
+    const reports = [{ jobId, attempt, fencingToken, startedAtMs, finishedAtMs: undefined, end }];
+    this.apply({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports });
+  }
+
+  removal(): Command {
+    return {
+      type: 'cancelJob',
+      jobId: this.jobId,
+      reason: '',
+      ifRevision: this.state.machine.job(this.jobId)?.revision,
+    };
+  }
+
+  private apply(command: Command): CommandReply {
+    const applied = this.state.apply(command);
+    this.waiter.applied(applied);
+    return applied.replies[0] as CommandReply;
+  }
+}
+
+function submission(changes: Partial<JobSpec>): Command {
+  return { type: 'submitJobs', specs: [aSpec(changes)], idempotencyKey: '' };
+}
+
+describe('a command that recalls a prefetched job', () => {
+  it.each(['givenBack', 'started'] as const)(
+    'is answered after the worker (%s), and holds up no other',
+    async (answer) => {
+      const scene = new Scene();
+      const pause = await scene.propose(PAUSE);
+      const other = await scene.propose(submission({}));
+      expect([await pause(), await other()]).toMatchObject([undefined, { type: 'jobsSubmitted' }]);
+      scene.answer(answer);
+      expect(await pause()).toMatchObject({ type: 'queueChanged' });
+    },
+  );
+
+  it.each([
+    [PAUSE, RECALL_WAIT_MS],
+    [submission({ priority: 1 }), SUBMISSION_RECALL_WAIT_MS],
+  ])('waits for a silent worker only within its bound, and only once (%#)', async (command, waitMs) => {
+    const scene = new Scene();
+    const first = await scene.propose(command);
+    scene.clock.advance(waitMs - 1);
+    expect(await first()).toBeUndefined();
+    scene.clock.advance(1);
+    expect(await first()).toBeDefined();
+    const second = await scene.propose(command);
+    expect(await second()).toBeDefined();
+  });
+
+  it('is applied with the revision that its caller has seen, once the job is back', async () => {
+    const scene = new Scene();
+    const removal = await scene.propose(scene.removal());
+    scene.answer('givenBack');
+    expect(await removal()).toMatchObject({ type: 'jobCancelled' });
+  });
+
+  it('is refused if it has a condition, and the job has started', async () => {
+    const scene = new Scene();
+    const removal = await scene.propose(scene.removal());
+    scene.answer('started');
+    expect(await removal()).toMatchObject({ refusal: { code: 'revisionMismatch' } });
+  });
+
+  it('treats the job of a silent worker as started', async () => {
+    const scene = new Scene({ uniqueKey: 'k', onDuplicate: 'drop' });
+    const removal = await scene.propose(scene.removal());
+    const replacement = await scene.propose(submission({ uniqueKey: 'k', onDuplicate: 'replace' }));
+    scene.clock.advance(RECALL_WAIT_MS);
+    expect(await removal()).toMatchObject({ refusal: { code: 'jobStateUnfit' } });
+    expect(await replacement()).toMatchObject({ type: 'jobsSubmitted' });
+    expect(scene.state.machine.counts()).toMatchObject({ assigned: 2, waiting: 1 });
+  });
+});

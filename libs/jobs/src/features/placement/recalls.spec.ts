@@ -1,0 +1,257 @@
+import type { Command } from '../../model/commands/commands.js';
+import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
+import type { QueueSettings } from '../../model/records/queues/queue.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
+import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
+import { anEnd, aSpec, aWorker, Driver, refused, reported } from '../../testing/machine.spec-support.js';
+import { featureLabels } from './worker-features.js';
+
+const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });
+const TASK = { kind: 'handler', handler: 'mail', payload: '' } as const;
+const FOR_OTHER_WORKERS = { task: { ...TASK, handler: 'other' }, queue: 'other' };
+const PAUSE = { type: 'pauseQueue', queue: 'default', paused: true, reason: '' } as const;
+
+/** A cluster whose only worker has a capacity of 1 and is full. */
+class FullWorker extends Driver {
+  constructor({ level = 17, features = ['recalls'] } = {}) {
+    super();
+    this.raiseLevel(level);
+    const labels = { ...featureLabels([...features, 'journals', 'journalsV2']), [CHILD_JOBS_LABEL]: '' };
+    this.open(aWorker('w1', { capacity: 1, labels, runsExec: false, handlers: ['mail'] }));
+    this.assign(this.add(), 'w1');
+  }
+
+  add(changes: Partial<JobSpec> = {}): JobId {
+    return this.submitOne({ task: TASK, ...changes });
+  }
+
+  tryPrefetch(jobId: JobId): boolean {
+    this.command({ type: 'assignJobs', assignments: [this.proposal(jobId, 'w1', { prefetch: true })] });
+    return this.job(jobId).state === 'assigned';
+  }
+
+  prefetched(changes: Partial<JobSpec> = {}): JobId {
+    const jobId = this.add(changes);
+    expect(this.tryPrefetch(jobId)).toBe(true);
+    return jobId;
+  }
+
+  giveBack(jobId: JobId): void {
+    this.report('w1', this.attemptOf(jobId), { end: GIVEN_BACK });
+  }
+
+  recalls(command: Command): boolean {
+    return this.apply(this.envelope(command)).recalls !== undefined;
+  }
+}
+
+function submission(changes: Partial<JobSpec>): Command {
+  return { type: 'submitJobs', specs: [aSpec({ task: TASK, ...changes })], idempotencyKey: '' };
+}
+
+function setting(changes: Partial<QueueSettings>, queue = 'default'): Command {
+  return { type: 'setQueue', queue, settings: { ...NO_QUEUE_SETTINGS, ...changes }, ifRevision: undefined };
+}
+
+function priorityChange(jobId: JobId): Command {
+  return { type: 'changeJob', jobId, ifRevision: undefined, priority: -1, queue: undefined };
+}
+
+describe('a worker that answers recalls', () => {
+  it.each([
+    [['recalls'], 17, 4],
+    [['recalls'], 16, 0],
+    [['recalls', 'prefetch'], 17, 64],
+    [['recalls', 'prefetch'], 16, 64],
+  ])('with the features %j at level %d prefetches %d jobs for its slot', (features, level, count) => {
+    const cluster = new FullWorker({ level, features });
+    const outcomes = Array.from({ length: 66 }, () => cluster.tryPrefetch(cluster.add()));
+    expect(outcomes.filter(Boolean)).toHaveLength(count);
+  });
+
+  it.each<[Partial<JobSpec>, boolean]>([
+    [{ uniqueKey: 'k', onDuplicate: 'drop' }, true],
+    [{ uniqueKey: 'k', uniqueForMs: 1_000 }, true],
+    [{ uniqueKey: 'k' }, false],
+    [{ uniqueKey: 'k', onDuplicate: 'replace' }, false],
+    [{ mode: 'atMostOnce' }, false],
+    [{ maxLostAttempts: 1 }, false],
+  ])('prefetches a job with %j: %s', (changes, isPrefetched) => {
+    const cluster = new FullWorker();
+    expect(cluster.tryPrefetch(cluster.add(changes))).toBe(isPrefetched);
+  });
+
+  it.each([0, 1, -1])('prefetches no job while an older one with the priority %d is ready', (priority) => {
+    const cluster = new FullWorker();
+    cluster.add({ priority });
+    expect(cluster.tryPrefetch(cluster.add())).toBe(false);
+  });
+
+  it('ignores the jobs of paused queues, and those that it could not run', () => {
+    const cluster = new FullWorker();
+    cluster.command({ ...PAUSE, queue: 'paused' });
+    cluster.add({ queue: 'paused', priority: 5 });
+    cluster.command(setting({ weight: 3 }, 'other'));
+    cluster.add({ ...FOR_OTHER_WORKERS, priority: 5 });
+    cluster.prefetched();
+    expect(cluster.recalls({ ...PAUSE, queue: 'paused', paused: false })).toBe(true);
+  });
+
+  it('prefetches nothing while it shares its slots by weight', () => {
+    const cluster = new FullWorker();
+    cluster.command(setting({ weight: 3 }, 'other'));
+    const jobId = cluster.add();
+    cluster.add({ queue: 'other' });
+    expect(cluster.tryPrefetch(jobId)).toBe(false);
+  });
+
+  it('prefetches nothing more until it has answered, even after a restart of the coordinator', () => {
+    const cluster = new FullWorker();
+    const first = cluster.prefetched();
+    cluster.command(priorityChange(first));
+    expect(cluster.tryPrefetch(cluster.add())).toBe(false);
+
+    const replica = new CheckpointedReplica(cluster.replayed());
+    replica.flush();
+    expect(replica.restored({}, (records) => records).machine.prefetching.isBeingRecalled('w1')).toBe(true);
+
+    cluster.giveBack(first);
+    expect(cluster.tryPrefetch(first)).toBe(true);
+    expect(cluster.machine.prefetching.isBeingRecalled('w1')).toBe(false);
+  });
+});
+
+describe('a prefetched job', () => {
+  const cordon = { type: 'setWorkerScheduling', workerId: 'w1', evictAtMs: undefined, incarnation: undefined } as const;
+
+  it.each<[string, Command]>([
+    ['a pause', PAUSE],
+    ['a timed pause', { ...PAUSE, forMs: 1_000 }],
+    ['a concurrency limit', setting({ maxRunning: 5 })],
+    ['a rate limit', setting({ rate: { tokens: 5, perMs: 1_000, burst: 5 } })],
+    ['a cordon', { ...cordon, scheduling: 'cordoned', reason: '' }],
+    ['a drain', { ...cordon, scheduling: 'draining', reason: '' }],
+    ['a more urgent job', submission({ priority: 1, queue: 'urgent' })],
+    ['a less urgent job, which another worker could start first', submission({ priority: -1 })],
+  ])('is recalled by %s, unless its worker is older', (_, command) => {
+    const [cluster, older] = [new FullWorker(), new FullWorker({ features: ['prefetch'] })];
+    cluster.prefetched();
+    older.prefetched();
+    expect([cluster.recalls(command), older.recalls(command)]).toEqual([true, false]);
+  });
+
+  it.each<[string, Command]>([
+    ['a later job', submission({})],
+    ['an urgent job for other workers', submission({ ...FOR_OTHER_WORKERS, priority: 1 })],
+    ['the pause of another queue', { ...PAUSE, queue: 'other' }],
+    ['a plain duplicate', submission({ uniqueKey: 'k', onDuplicate: 'drop' })],
+  ])('is not disturbed by %s', (_, command) => {
+    const cluster = new FullWorker();
+    cluster.prefetched({ uniqueKey: 'k', onDuplicate: 'drop' });
+    expect(cluster.recalls(command)).toBe(false);
+  });
+
+  it('is recalled when the delay of an urgent job ends', () => {
+    const cluster = new FullWorker();
+    cluster.add({ priority: 1, delayMs: 1_000 });
+    cluster.prefetched();
+    cluster.nowMs += 1_000;
+    expect(cluster.recalls({ type: 'advanceTime' })).toBe(true);
+  });
+
+  it('is recalled by each command that affects it, and by no other command of the entry', () => {
+    const cluster = new FullWorker();
+    cluster.prefetched();
+    const commands = [submission({}), submission({ priority: 1 }), submission(FOR_OTHER_WORKERS), PAUSE];
+    expect(cluster.apply(...commands.map((command) => cluster.envelope(command))).recalls).toMatchObject([
+      { commandIndex: 1, isRepeated: false },
+      { commandIndex: 3, isRepeated: true },
+    ]);
+  });
+
+  it('leaves no trace when it is given back, and then runs as attempt 1', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    const first = cluster.attemptOf(jobId);
+    const { revision } = cluster.job(jobId);
+    cluster.giveBack(jobId);
+    expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts: [], lostAttempts: 0, revision: revision + 1 });
+    expect(cluster.tryPrefetch(jobId)).toBe(true);
+    expect(cluster.report('w1', first, { end: GIVEN_BACK })).toEqual(reported('duplicate'));
+    expect(cluster.job(jobId)).toMatchObject({ state: 'assigned', attempts: [{ attempt: 1 }] });
+  });
+
+  it('takes back a step that was recorded before its start', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    const entry = {
+      kind: 'step',
+      name: 'start',
+      durationMs: 0,
+      value: '1',
+      isCaught: false,
+      beforeStart: true,
+    } as const;
+    const writes = [{ ...cluster.attemptOf(jobId), entry }];
+    cluster.command({ type: 'writeJournal', workerId: 'w1', incarnation: 1, writes });
+    expect(cluster.job(jobId)).toMatchObject({ state: 'assigned', journal: { entries: [{ name: 'start' }] } });
+    cluster.giveBack(jobId);
+    expect(cluster.job(jobId).journal).toBeUndefined();
+  });
+
+  it.each([{}, { cleanUpTimeoutMs: 1_000 }])('with %j is cancelled like a waiting job', (changes) => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched(changes);
+    expect(cluster.recalls({ type: 'cancelJob', jobId, reason: 'r' })).toBe(true);
+    cluster.giveBack(jobId);
+    expect(cluster.job(jobId)).toMatchObject({ state: 'cancelled', attempts: [] });
+    expect(cluster.job(jobId).journal).toBeUndefined();
+  });
+
+  it('can be changed only after it has been given back', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    const { replies, recalls } = cluster.apply(cluster.envelope(priorityChange(jobId)));
+    expect(replies).toEqual([refused({ code: 'jobStateUnfit', jobId, state: 'assigned' })]);
+    expect(recalls).toMatchObject([{ workerId: 'w1', jobIds: [jobId] }]);
+    cluster.giveBack(jobId);
+    expect(cluster.command(priorityChange(jobId))).toMatchObject({ type: 'jobChanged' });
+  });
+
+  it('is recalled by a change or a cancellation of its array', () => {
+    for (const commandFor of [priorityChange, (jobId: JobId): Command => ({ type: 'cancelJob', jobId, reason: '' })]) {
+      const cluster = new FullWorker();
+      const arrayId = cluster.add({ array: { size: 5, maxRunning: 0, maxFailed: 0 } });
+      expect(cluster.tryPrefetch([...cluster.machine.readyClasses()][0]?.first().jobId ?? '')).toBe(true);
+      expect(cluster.recalls(commandFor(arrayId))).toBe(true);
+    }
+  });
+
+  it('is replaced after it has been given back', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched({ uniqueKey: 'k', uniqueForMs: 1_000 });
+    const replacement = submission({ uniqueKey: 'k', onDuplicate: 'replace', labels: { newer: '' } });
+    expect(cluster.command(replacement)).toMatchObject({ type: 'refused' });
+    cluster.giveBack(jobId);
+    expect(cluster.command(replacement)).toMatchObject({ jobIds: [jobId] });
+    expect(cluster.job(jobId).spec.labels).toEqual({ newer: '' });
+  });
+
+  it('goes on counting as started once its unique key has got another job', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched({ uniqueKey: 'k', onDuplicate: 'drop' });
+    cluster.command({ ...submission({ uniqueKey: 'k' }), skipsRecall: true } as Command);
+    cluster.giveBack(jobId);
+    expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts: [{ state: 'lost' }], lostAttempts: 0 });
+  });
+
+  it('may have run if its worker dies, which counts as no loss, and is not prefetched again', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    cluster.command({ type: 'loseAttempts', attempts: [cluster.attemptOf(jobId)], reason: 'silent' });
+    const attempts = [{ state: 'lost', end: { errorType: 'startUnknown' } }];
+    expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts, lostAttempts: 0, drainedAttempts: 0 });
+    expect(cluster.tryPrefetch(jobId)).toBe(false);
+  });
+});

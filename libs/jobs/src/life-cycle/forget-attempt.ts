@@ -1,0 +1,32 @@
+import type { EntryContext } from '../model/entry-context.js';
+import { emitJobEvent } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { Journal } from '../model/records/journals/journal.js';
+import type { AttemptEntry } from '../model/storage/attempt-entry.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { replaceJournal } from './replace-journal.js';
+import { finishJob, releaseWorker } from './transitions.js';
+
+/**
+ * Removes a prefetched attempt that has certainly never started, with all that it has recorded. The job is then ready
+ * as if it had never been assigned, or cancelled if somebody has asked for that meanwhile.
+ */
+export function forgetAttempt(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const attempt = job.activeAttempt as AttemptEntry;
+  if (job.journal !== undefined) replaceJournal(state, job, withoutProgress(job.journal));
+  releaseWorker(state, job, attempt);
+  state.backlog.countAttempts(job, -1);
+  state.jobs.forgetAttempt(job, attempt);
+  state.backlog.countAttempts(job, 1);
+  if (job.cancelRequested) return finishJob(state, entry, job, 'cancelled');
+  state.parents.childMoved(job, 'ready');
+  // If this job recalled the later jobs of other workers, those would in turn recall the next ones, without an end.
+  state.jobs.ready.withoutGrowing(() => state.jobs.move(job, 'ready'));
+  if (!job.part?.quiet) emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
+}
+
+/** Keeps only what others have sent to the job, such as signals and messages. */
+function withoutProgress({ cleanUp: _, ...journal }: Journal): Journal | undefined {
+  const { entries: _entries, keptSignals, ...others } = journal;
+  return keptSignals.length > 0 || Object.keys(others).length > 0 ? { ...journal, entries: [] } : undefined;
+}
