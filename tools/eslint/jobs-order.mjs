@@ -54,6 +54,7 @@ const ORDER = [
   'features/pods',
   'features/workers',
   'features/worker-holds',
+  'features/recalls',
   'features/schedules',
   'features/webhooks',
   'features/workdays',

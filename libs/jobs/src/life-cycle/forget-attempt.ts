@@ -5,20 +5,23 @@ import type { Journal } from '../model/records/journals/journal.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
-import { finishJob, releaseWorker } from './transitions.js';
+import { releaseWorker } from './release-worker.js';
 
 /**
- * Removes a prefetched attempt that has certainly never started, with all that it has recorded. The job is then ready
- * as if it had never been assigned, or cancelled if somebody has asked for that meanwhile.
+ * Removes a prefetched attempt that has certainly never started, with all that it has recorded. The caller must move
+ * the job to its next state.
  */
-export function forgetAttempt(state: JobsState, entry: EntryContext, job: JobEntry): void {
+export function forgetAttempt(state: JobsState, job: JobEntry): void {
   const attempt = job.activeAttempt as AttemptEntry;
   if (job.journal !== undefined) replaceJournal(state, job, withoutProgress(job.journal));
   releaseWorker(state, job, attempt);
   state.backlog.countAttempts(job, -1);
   state.jobs.forgetAttempt(job, attempt);
   state.backlog.countAttempts(job, 1);
-  if (job.cancelRequested) return finishJob(state, entry, job, 'cancelled');
+}
+
+/** Makes a job whose attempt was forgotten ready, as if it had never been assigned. */
+export function returnToQueue(state: JobsState, entry: EntryContext, job: JobEntry): void {
   state.parents.childMoved(job, 'ready');
   // If this job recalled the later jobs of other workers, those would in turn recall the next ones, without an end.
   state.jobs.ready.withoutGrowing(() => state.jobs.move(job, 'ready'));

@@ -28,7 +28,8 @@ import {
   uncatchableFailure,
 } from './clean-up-journal.js';
 import { isUnclaimed, nextPod, releasePod } from './attempt-pods.js';
-import { forgetAttempt } from './forget-attempt.js';
+import { forgetAttempt, returnToQueue } from './forget-attempt.js';
+import { releaseWorker } from './release-worker.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
@@ -419,7 +420,10 @@ export function loseAttempt(
   const wasRecallable = isRecallable(state, job);
   // A unique key has only one pending job, so a job that has got a successor meanwhile must go on counting as started.
   const mayBePending = job.cancelRequested || state.jobs.unique.pending(job.terms) === undefined;
-  if (wasRecallable && isGivenBack && mayBePending) return forgetAttempt(state, entry, job);
+  if (wasRecallable && isGivenBack && mayBePending) {
+    forgetAttempt(state, job);
+    return job.cancelRequested ? finishJob(state, entry, job, 'cancelled') : returnToQueue(state, entry, job);
+  }
   if (wasRecallable && !isGivenBack) end = { ...end, errorType: START_UNKNOWN };
   if (isDrained) job.drainedAttempts += 1;
   else if (!isGivenBack && !wasRecallable) job.lostAttempts += 1;
@@ -581,15 +585,6 @@ export function closeActiveAttempt(
     workerId,
     end,
   });
-}
-
-/** Takes an active attempt off its worker, and returns that worker. */
-export function releaseWorker(state: JobsState, job: JobEntry, { workerId, prefetched }: AttemptEntry): WorkerEntry {
-  const worker = state.workers.get(workerId);
-  assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
-  if (prefetched) state.workers.prefetched.remove(worker, job);
-  state.activeByQueue.remove(job.spec.queue, workerId);
-  return worker;
 }
 
 function finalStateAfter(outcome: AttemptOutcome, cancelRequested: boolean): JobState {

@@ -28,7 +28,7 @@ import { loseAttempts } from '../features/jobs/lose-attempts.js';
 import { applyNotificationCommand } from '../features/notifications/handlers.js';
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { addPods, claimPod, notePods } from '../features/pods/handlers.js';
-import { recallBeforeChange } from '../features/placement/recalls.js';
+import { recallBeforeChange } from '../features/recalls/recalls.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
 import { resetTime } from '../features/cluster-time/reset-time.js';

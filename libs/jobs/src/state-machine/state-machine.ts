@@ -33,7 +33,7 @@ import type { NotificationsView } from '../model/records/cluster/notification.js
 import type { JobsOptions } from '../model/records/options.js';
 import { resolveJobsOptions } from '../model/records/options.js';
 import { prefetchingView } from '../features/placement/prefetching-view.js';
-import { recallAfterCommand } from '../features/placement/recalls.js';
+import { recallAfterCommand } from '../features/recalls/recalls.js';
 import type { Placement } from '../model/records/workers/placement.js';
 import type { QueueRecord } from '../model/records/queues/queue.js';
 import type { QueueRetention } from '../model/records/queues/retention.js';

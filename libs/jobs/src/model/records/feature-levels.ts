@@ -197,6 +197,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a duplicate can cancel the started job of its unique key',
       'a tenth of the room for reserved keys stays for other queues',
       'small values that are uploaded together share one object',
+      'the reply to a cancellation says whether it has ended the waits for stopped handlers',
       'prefetched attempts are recalled, and one that was given back leaves no trace',
     ],
   },

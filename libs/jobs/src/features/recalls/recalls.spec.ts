@@ -5,7 +5,7 @@ import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver, refused, reported } from '../../testing/machine.spec-support.js';
-import { featureLabels } from './worker-features.js';
+import { featureLabels } from '../placement/worker-features.js';
 
 const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });
 const TASK = { kind: 'handler', handler: 'mail', payload: '' } as const;
@@ -135,7 +135,8 @@ describe('a prefetched job', () => {
     ['a more urgent job', submission({ priority: 1, queue: 'urgent' })],
     ['a less urgent job, which another worker could start first', submission({ priority: -1 })],
   ])('is recalled by %s, unless its worker is older', (_, command) => {
-    const [cluster, older] = [new FullWorker(), new FullWorker({ features: ['prefetch'] })];
+    const cluster = new FullWorker();
+    const older = new FullWorker({ features: ['prefetch'] });
     cluster.prefetched();
     older.prefetched();
     expect([cluster.recalls(command), older.recalls(command)]).toEqual([true, false]);
