@@ -549,7 +549,7 @@ describe("a worker's hooks, events and log", () => {
 });
 
 describe('prefetching', () => {
-  const prefetched = (token: number) => ({ ...assignment(token), prefetched: true });
+  const prefetched = (token: number) => ({ ...assignment(token), prefetched: true, recallable: true });
   const GIVEN_BACK = { outcome: 'ATTEMPT_STATE_LOST', errorType: 'notStarted' };
 
   /** Starts a worker whose only slot is busy with `j1` until `release` resolves, and which has prefetched `j2`. */
@@ -575,10 +575,49 @@ describe('prefetching', () => {
     return { bench, worker, session, release, started, endOf };
   }
 
-  it('a worker does not offer to prefetch by default', async () => {
+  it.each([
+    [undefined, ['recalls']],
+    [true, ['recalls', 'prefetch']],
+    [false, []],
+  ])('a worker whose option prefetch is %s announces %j', async (prefetch, expected) => {
     const bench = new Bench();
-    await start(bench, () => 1);
-    expect((await bench.session(1)).hello.features).not.toContain('prefetch');
+    await start(bench, () => 1, 1, {}, 1, { prefetch });
+    const { features } = (await bench.session(1)).hello;
+    expect(features.filter((feature) => ['recalls', 'prefetch'].includes(feature))).toEqual(expected);
+  });
+
+  it('a recalled attempt emits no event, and its job then runs with the same attempt number', async () => {
+    const { bench, worker, session, release, started, endOf } = await startFull();
+    const events: string[] = [];
+    worker.on('finished', ({ jobId, outcome }) => events.push(`${jobId} ${outcome}`));
+    worker.on('recorded', ({ fencingToken }) => events.push(`recorded ${fencingToken}`));
+    session.stream.write({ recall: {} });
+    bench.assign(session, { ...assignment(3), jobId: 'j2' });
+    expect(await endOf('j2')).toMatchObject({ ...GIVEN_BACK, message: 'the cluster has recalled it' });
+    release.resolve();
+    await worker.stop();
+    expect(started).toEqual(['j1', 'j2']);
+    expect(events.sort()).toEqual(['j1 succeeded', 'j2 succeeded', 'recorded 1', 'recorded 3']);
+    expect(emitWarning).not.toHaveBeenCalled();
+  });
+
+  it('a recallable attempt that is cancelled before its start is given back', async () => {
+    const { session, release, endOf } = await startFull();
+    session.stream.write({ cancellations: { attempts: [{ jobId: 'j2', attempt: 1, fencingToken: '2' }] } });
+    expect(await endOf('j2')).toMatchObject(GIVEN_BACK);
+    release.resolve();
+  });
+
+  it('after a broken session, a prefetched attempt waits for a recall that may follow the Welcome', async () => {
+    const { bench, session, release, started, endOf } = await startFull();
+    bench.acknowledges = false;
+    session.stream.end();
+    const next = await bench.session(2);
+    release.resolve();
+    await endOf('j1');
+    next.stream.write({ recall: {} });
+    expect(await endOf('j2')).toMatchObject(GIVEN_BACK);
+    expect(started).toEqual(['j1']);
   });
 
   it('a count as the option prefetch is refused', () => {

@@ -41,8 +41,9 @@ export interface SynodWorkerOptions {
   /** How many attempts the worker runs concurrently, from 1 to 10,000. Defaults to 10. */
   readonly capacity?: number;
   /**
-   * Lets the cluster assign short jobs in advance, so that a free slot needn't wait for its next job. Such a job may
-   * start after its queue was paused, or before a more urgent job. The capacity still holds. Defaults to false.
+   * By default, the cluster assigns up to four short jobs for each slot in advance, so that a free slot needn't wait for
+   * its next job. It recalls them before it answers a pause, a change or a more urgent submission. `false` turns this
+   * off. `true` allows 64 such jobs whatever the capacity, even on a cluster older than 0.7, which recalls none.
    */
   readonly prefetch?: boolean | undefined;
   readonly labels?: Readonly<Record<string, string>>;
@@ -107,7 +108,7 @@ export class SynodWorker {
       addresses,
       security: this.credentials.security,
       capacity: options.capacity ?? DEFAULT_CAPACITY,
-      prefetch: options.prefetch ?? false,
+      prefetch: options.prefetch ?? undefined,
       labels: options.labels ?? {},
       resources: options.resources,
       keep: options.keep && checked('KeepPolicy', options.keep, 'keep.'),
@@ -213,7 +214,7 @@ export class SynodWorker {
 function checkOptions({ addresses, capacity, prefetch, handlers }: SessionOptions, maxBlockedMs: number): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
   checkCapacity(capacity, 1);
-  if (typeof prefetch !== 'boolean')
+  if (prefetch !== undefined && typeof prefetch !== 'boolean')
     throw invalidOption('prefetch', `prefetch is true or false, not ${refusedValue(prefetch)}`);
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
   if (typeof maxBlockedMs !== 'number' || !(maxBlockedMs >= 0))

@@ -60,9 +60,11 @@ export interface SessionOwner {
    */
   hello(): WireHelloInput;
   welcomed(welcome: WireWelcome, address: string): void;
+  /** Called when {@link WorkerSession.isCaughtUp} becomes true later than the Welcome. */
+  caughtUp?(): void;
   /**
-   * Handles a coordinator's message: an assignment, cancellation, eviction or log request. Throw if the message can't
-   * be understood, as may happen with a newer or broken coordinator. Throwing moves the session to another coordinator.
+   * Handles a coordinator's assignment, recall, cancellation, eviction or log request. Throw if the message can't be
+   * understood, as may happen with a newer or broken coordinator. Throwing moves the session to another coordinator.
    */
   received(message: WireSessionResponse, address: string): void;
   /**
@@ -153,7 +155,7 @@ export class WorkerSession {
     return this.#open;
   }
 
-  /** True if the session is open, and the cancellations that follow its Welcome have arrived. Needs a journal outbox. */
+  /** True if the session is open, and the cancellations and the recall after its Welcome have arrived. Needs a journal outbox. */
   get isCaughtUp(): boolean {
     return this.#open && this.#catchUpSequence === undefined;
   }
@@ -418,7 +420,10 @@ export class WorkerSession {
     if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') void this.#followHint(leaderHint, address);
     for (const sequence of sequences) {
       this.modules.outbox.acknowledged(Number(sequence));
-      if (Number(sequence) === this.#catchUpSequence) this.#catchUpSequence = undefined;
+      if (Number(sequence) === this.#catchUpSequence) {
+        this.#catchUpSequence = undefined;
+        this.owner.caughtUp?.();
+      }
       if (Number(sequence) === this.#drainSequence) for (const decided of this.#drained.splice(0)) decided();
     }
     this.#endSilence();

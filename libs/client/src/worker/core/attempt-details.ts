@@ -26,6 +26,8 @@ export class AttemptDetails {
   readonly handlerName: string;
   /** Whether the attempt was assigned beyond the worker's capacity (ADR 0026). */
   readonly isPrefetched: boolean;
+  /** Whether the cluster may recall this prefetched attempt. If it is given back, the next attempt has the same number. */
+  readonly isRecallable: boolean;
   /** Two attempts with the same key never run at once. It is the job's id, except for a clean-up that overtakes. */
   readonly exclusionKey: string;
   /** Whether a clean-up may follow this attempt. */
@@ -51,6 +53,7 @@ export class AttemptDetails {
     this.fencingToken = fencingToken;
     this.handlerName = spec?.handler?.handler ?? '';
     this.isPrefetched = assignment.prefetched;
+    this.isRecallable = assignment.recallable === true;
     this.exclusionKey = assignment.overtakes ? overtakingKey(jobId) : jobId;
     this.hasCleanUp = assignment.cleansUpAfterTimeout === true;
     const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';

@@ -89,6 +89,14 @@ class Bench {
 }
 
 describe('attempts of a worker', () => {
+  it('a recall reports the start of a running prefetched attempt without waiting for a sweep', () => {
+    const bench = new Bench();
+    bench.runner.assign({ ...assignment(1), prefetched: true, recallable: true });
+    bench.runner.recall('recalled');
+    expect(bench.reports).toMatchObject([{ jobId: 'j1', startedAtMs: bench.clock.wallMs() }]);
+    expect(bench.ends()).toEqual([]);
+  });
+
   it('what ends before a sweep is reported once; what goes on has its start reported', async () => {
     const bench = new Bench();
     bench.runner.assign(assignment(1));

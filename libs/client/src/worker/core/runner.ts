@@ -78,7 +78,7 @@ export class AttemptRunner {
    * The attempts whose start has not been reported yet. The periodic `sweep()` reports them. An attempt that finishes
    * before the next sweep sends only its final report.
    */
-  private recent: HeldAttempt[] = [];
+  private readonly recent: HeldAttempt[] = [];
   /**
    * The highest fencing token of any accepted assignment. Tokens only increase, so an assignment whose token is not
    * higher is a duplicate.
@@ -271,6 +271,20 @@ export class AttemptRunner {
     this.end(attempt, endOfGivingBack(message));
   }
 
+  /** Gives back the prefetched attempts that wait for a slot or for their inputs, and reports the starts of the others. */
+  recall(reason: string): void {
+    for (const attempt of this.held.values()) {
+      if (attempt.isPrefetched && attempt.state.kind === 'waiting') this.giveBack(attempt, reason);
+    }
+    this.reportStarts();
+  }
+
+  private reportStarts(): void {
+    for (const attempt of this.recent.splice(0)) {
+      if (attempt.state.kind !== 'ended') this.modules.report(attempt.fencingToken, startReport(attempt));
+    }
+  }
+
   private failWithUncaught(attempt: HeldAttempt, error: unknown): boolean {
     if (!occupiesSlot(attempt.state) || this.abandonAtMs.has(attempt)) return false;
     const askedAtMs = this.modules.clock.monotonicMs();
@@ -347,7 +361,8 @@ export class AttemptRunner {
 
   private endBeforeStart(attempt: HeldAttempt, cause: OutsideCause): void {
     const end = endOfCause(cause);
-    if (!isLoss(cause)) return this.end(attempt, end);
+    // A cancelled job whose recallable attempt is given back ends without any attempt, as a waiting job does.
+    if (!isLoss(cause) && !attempt.isRecallable) return this.end(attempt, end);
     this.warnOfLoss(attempt, REASONS[cause]);
     this.end(attempt, endOfGivingBack(end.message ?? ''), cause);
   }
@@ -408,13 +423,13 @@ export class AttemptRunner {
   /** Forgets an attempt, but keeps its log readable for a while. */
   private drop(attempt: HeldAttempt): void {
     this.held.delete(attempt.fencingToken);
-    if (attempt.writtenLog !== undefined) this.recentLogs.add(attempt, attempt.writtenLog);
+    if (attempt.writtenLog !== undefined && !isForgotten(attempt)) this.recentLogs.add(attempt, attempt.writtenLog);
   }
 
   /** The log of an attempt that is running on this worker or finished recently. */
   logOf(jobId: string, attempt: number): AttemptLog | undefined {
     for (const held of this.held.values()) {
-      if (held.jobId !== jobId || held.attempt !== attempt) continue;
+      if (held.jobId !== jobId || held.attempt !== attempt || isForgotten(held)) continue;
       return held.state.kind === 'ended' ? held.writtenLog : held.readableLog();
     }
     return this.recentLogs.find(jobId, attempt);
@@ -447,11 +462,7 @@ export class AttemptRunner {
     const nowMs = this.modules.clock.monotonicMs();
     // A long-lived map keeps its deleted values alive until the next full garbage collection: see `SlidingWindow`.
     this.held = new Map(this.held);
-    const recent = this.recent;
-    this.recent = [];
-    for (const attempt of recent) {
-      if (attempt.state.kind !== 'ended') this.modules.report(attempt.fencingToken, startReport(attempt));
-    }
+    this.reportStarts();
     for (const attempt of this.held.values()) {
       const { state } = attempt;
       if (state.kind !== 'running' && state.kind !== 'stopping') continue;
@@ -520,6 +531,11 @@ function isLastTryCutShort(attempt: HeldAttempt, end: WireAttemptEndInput): bool
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */
 function isLoss(cause: StopCause): boolean {
   return cause !== 'cancelled' && cause !== 'timedOut' && cause !== 'uncaughtError';
+}
+
+/** Whether the cluster forgets this attempt, so that its number belongs to the job's next attempt. */
+function isForgotten({ isRecallable, state }: HeldAttempt): boolean {
+  return isRecallable && state.kind === 'ended' && state.start === undefined;
 }
 
 function endOfGivingBack(message: string): WireAttemptEndInput {

@@ -50,7 +50,7 @@ export interface SessionOptions {
   readonly addresses: readonly string[];
   readonly security: RpcSecurity;
   readonly capacity: number;
-  readonly prefetch: boolean;
+  readonly prefetch: boolean | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly resources: Resources | undefined;
   readonly keep?: KeepPolicy | undefined;
@@ -151,6 +151,7 @@ export class Session {
       {
         hello: () => this.hello(),
         welcomed: (welcome, address) => this.welcomed(welcome, address),
+        caughtUp: () => this.queue.wake(),
         received: (message, address) => this.receive(message, address),
         closed: (cause, address) => this.sessionClosed(cause, address),
         recorded: (outcomes) => {
@@ -254,7 +255,7 @@ export class Session {
   private sweep(): void {
     this.warnings.sweep();
     this.runner.sweep();
-    if (this.phase === 'draining') this.queue.giveBackPrefetched('the worker is stopping');
+    if (this.phase === 'draining') this.runner.recall('the worker is stopping');
     this.queue.sweep();
     this.availability.update();
     this.endWhenDrained();
@@ -262,6 +263,8 @@ export class Session {
 
   private mayStart(attempt: HeldAttempt): boolean {
     if (attempt.isPrefetched && !this.takesJobs) return false;
+    // A recall may have been sent while the worker had no session.
+    if (attempt.isRecallable && !this.stream.isCaughtUp) return false;
     if (!this.runner.mayStart(attempt)) return false;
     if (this.outbox.isEmpty) this.hasDelayedReports = false;
     return !this.hasDelayedReports;
@@ -327,6 +330,7 @@ export class Session {
         'values',
         'resultCopies',
         'storedMessages',
+        ...(this.options.prefetch === false ? [] : ['recalls']),
         ...(this.options.prefetch ? ['prefetch'] : []),
         ...(extraSlots ? ['moreHandlers'] : []),
       ],
@@ -357,13 +361,14 @@ export class Session {
   }
 
   private receive(message: WireSessionResponse, address: string): void {
-    const { assignments, cancellations, evictions, tailLogs } = message;
+    const { assignments, recall, cancellations, evictions, tailLogs } = message;
     this.runner.catchUp();
     if (tailLogs) this.logs.push(tailLogs, address);
     if (assignments) {
       for (const it of assignments.assignments) this.runner.assign(it);
       this.heartbeats.assigned();
     }
+    if (recall) this.runner.recall('the cluster has recalled it');
     if (cancellations) {
       for (const ref of cancellations.withoutGrace) this.runner.cancel(ref, { force: true });
       for (const ref of cancellations.attempts) this.runner.cancel(ref);

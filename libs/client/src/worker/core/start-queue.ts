@@ -139,7 +139,7 @@ export class StartQueue {
   /** Gives back the attempts that have waited too long for another handler. Call this periodically. */
   sweep(): void {
     const nowMs = this.modules.time.monotonicMs();
-    if (this.openTurns().some(({ expiresAtMs }) => nowMs >= expiresAtMs)) this.giveBackPrefetched(STAYED_FULL);
+    if (this.openTurns().some(({ expiresAtMs }) => nowMs >= expiresAtMs)) this.giveBackPrefetched();
     for (const [turn, giveBackAtMs] of this.parked) {
       if (turn.attempt.state.kind !== 'waiting') this.parked.delete(turn);
       else if (nowMs >= giveBackAtMs && !this.hasRoomFor(turn.attempt)) this.giveBack(turn);
@@ -148,8 +148,8 @@ export class StartQueue {
   }
 
   /** Gives back all prefetched attempts that wait. Keeping the later ones would let them overtake the earlier ones. */
-  giveBackPrefetched(reason: string): void {
-    for (const { attempt } of this.openTurns()) if (attempt.isPrefetched) this.modules.giveBack(attempt, reason);
+  private giveBackPrefetched(): void {
+    for (const { attempt } of this.openTurns()) if (attempt.isPrefetched) this.modules.giveBack(attempt, STAYED_FULL);
   }
 
   private openTurns(): Turn[] {

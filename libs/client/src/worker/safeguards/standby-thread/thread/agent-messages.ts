@@ -10,9 +10,14 @@ export interface StandbyReport {
   readonly end?: { readonly outcome: keyof typeof OUTCOMES; readonly message: string; readonly errorType?: string };
 }
 
+export interface StandbyAssignment {
+  readonly ref: WireAttemptRef;
+  readonly isPrefetched: boolean;
+}
+
 export interface StandbyResponse {
   readonly welcome: { readonly clusterId: string; readonly knowsReady: boolean } | undefined;
-  readonly assigned: readonly WireAttemptRef[];
+  readonly assigned: readonly StandbyAssignment[];
   readonly cancelled: readonly WireAttemptRef[];
 }
 
@@ -59,9 +64,13 @@ export function decodeSessionResponse(bytes: Buffer): StandbyResponse {
   const welcome = response.message(1);
   return {
     welcome: welcome && { clusterId: welcome.text(1), knowsReady: welcome.integer(6) === 1n },
-    assigned: response.message(2)?.messages(1).map(refOf) ?? [],
+    assigned: response.message(2)?.messages(1).map(assignmentOf) ?? [],
     cancelled: response.message(3)?.messages(1).map(refOf) ?? [],
   };
+}
+
+function assignmentOf(message: DecodedMessage): StandbyAssignment {
+  return { ref: refOf(message), isPrefetched: message.integer(7) === 1n };
 }
 
 /** Reads an AttemptRef, or the same three fields of an Assignment. */

@@ -1,9 +1,8 @@
 import type { Clock } from '@synod/base';
-import type { WireAttemptRef } from '@synod/wire';
 import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadEvent } from '../messages.js';
 import type { RunningHandler, SharedState } from '../shared-state.js';
 import { decodeSessionResponse, encodeDraining, encodeReport, encodeReports } from './agent-messages.js';
-import type { StandbyReport } from './agent-messages.js';
+import type { StandbyAssignment, StandbyReport } from './agent-messages.js';
 import type { GrpcCall, GrpcStream } from './grpc-stream.js';
 
 export interface StandbySessionModules {
@@ -20,8 +19,7 @@ export interface StandbySessionOwner {
 }
 
 /** An attempt that the cluster has assigned to this worker, and whose end this session has not reported. */
-interface ActiveAttempt {
-  readonly ref: WireAttemptRef;
+interface ActiveAttempt extends StandbyAssignment {
   isStartReported: boolean;
   cancelledAtMs: number;
 }
@@ -105,9 +103,10 @@ export class StandbySession {
     return { startedAtMs };
   }
 
-  private giveBack({ ref }: ActiveAttempt): StandbyReport | undefined {
+  private giveBack({ ref, isPrefetched }: ActiveAttempt): StandbyReport | undefined {
     if (!this.isDraining || !this.modules.shared.claimToGiveBack(BigInt(ref.fencingToken))) return undefined;
-    this.modules.post({ type: 'gaveBack', ref });
+    // Giving a prefetched attempt back costs its job nothing, so the main thread has nothing to warn of.
+    if (!isPrefetched) this.modules.post({ type: 'gaveBack', ref });
     return { end: { outcome: 'lost', message: BLOCKED_BEFORE_START, errorType: 'notStarted' } };
   }
 
@@ -115,8 +114,8 @@ export class StandbySession {
     if (this.isClosed) return;
     const { welcome, assigned, cancelled } = decodeSessionResponse(message);
     if (welcome !== undefined) this.welcomed(welcome.clusterId, welcome.knowsReady);
-    for (const ref of assigned) {
-      this.active.set(ref.fencingToken, { ref, isStartReported: false, cancelledAtMs: Infinity });
+    for (const { ref, isPrefetched } of assigned) {
+      this.active.set(ref.fencingToken, { ref, isPrefetched, isStartReported: false, cancelledAtMs: Infinity });
     }
     for (const ref of cancelled) {
       const attempt = this.active.get(ref.fencingToken);
