@@ -273,6 +273,11 @@ class Runner:
 
     def stop(self, refs: Sequence[wire.AttemptRef], cause: StopCause, *, grace: bool = True) -> None:
         tokens = {ref.fencing_token for ref in refs}
+        # Only an attempt that is given back leaves nothing in its job's record.
+        self._end_waiting(
+            lambda attempt: attempt.assignment.fencing_token in tokens and attempt.assignment.recallable,
+            outcome.lost("it was asked to stop"),
+        )
         self._end_waiting(lambda attempt: attempt.assignment.fencing_token in tokens, outcome.of_stop(cause))
         for child in self._pool.children:
             for key, attempt in child.attempts.items():
@@ -302,6 +307,11 @@ class Runner:
 
         self._outbox.journal.add(write, answered)
 
+    def recall(self) -> None:
+        """Gives back the prefetched attempts that wait, and reports the other starts. A caller is waiting for both."""
+        self._give_back_prefetched("the cluster recalled it")
+        self._report_starts()
+
     def give_back_waiting(self, reason: str) -> None:
         self._end_waiting(lambda _: True, outcome.lost(reason))
 
@@ -330,6 +340,9 @@ class Runner:
             self._resume(attempt)
         # A blocked event loop may be running again.
         self.dispatch()
+        self._report_starts()
+
+    def _report_starts(self) -> None:
         for attempt in self.attempts():
             if attempt.started_at_ms is not None and not attempt.start_reported:
                 attempt.start_reported = True
@@ -350,7 +363,10 @@ class Runner:
         oldest = next((attempt for attempt in self._waiting if attempt.assignment.prefetched), None)
         if oldest is not None and now - oldest.received_at >= _MAX_PREFETCH_WAIT_SECONDS:
             # Keeping the later ones would let them overtake the oldest.
-            self._end_waiting(lambda attempt: attempt.assignment.prefetched, outcome.lost("the worker was busy"))
+            self._give_back_prefetched("the worker was busy")
+
+    def _give_back_prefetched(self, reason: str) -> None:
+        self._end_waiting(lambda attempt: attempt.assignment.prefetched, outcome.lost(reason))
 
     def _stop_storing(self, attempt: Attempt, cause: StopCause, *, grace: bool) -> None:
         if attempt.stop_cause is None:
@@ -382,7 +398,7 @@ def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
     number, job_id = attempt.assignment.attempt, attempt.assignment.job_id
     if end.outcome == wire.ATTEMPT_STATE_LOST and attempt.started_at_ms is None:
         # Giving back a prefetched attempt is routine, and costs its job nothing.
-        level = logging.INFO if attempt.assignment.prefetched else logging.WARNING
+        level = logging.DEBUG if attempt.assignment.prefetched else logging.WARNING
         _logger.log(level, "Attempt %d of job %s was lost: %s. It had not started.", number, job_id, end.message)
     elif end.outcome == wire.ATTEMPT_STATE_LOST:
         _logger.warning("Attempt %d of job %s was lost: %s", number, job_id, end.message)

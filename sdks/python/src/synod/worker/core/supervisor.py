@@ -163,7 +163,7 @@ class Supervisor:
         # they would wait for its imports, and be given back as lost.
         has_fixed_processes = self._most_processes <= self._options.processes and not self._options.replaces_processes
         if has_fixed_processes and self._runner.needs.may_prefetch:
-            features.append("prefetch")
+            features += ["prefetch", "recalls"]
         return wire.Hello(
             worker_id=self._options.worker_id,
             incarnation=self._incarnation,
@@ -196,6 +196,8 @@ class Supervisor:
                 self._runner.stop(response.cancellations.without_grace, "cancelled", grace=False)
                 spared = self._spared(response.cancellations.lost)
                 self._runner.stop([ref for ref in response.cancellations.attempts if ref not in spared], "cancelled")
+            case "recall":
+                self._runner.recall()
             case "keys_taken":
                 self._runner.keys_taken(set(response.keys_taken.keys))
             case "evictions":
