@@ -6,7 +6,7 @@ import { futureJobClass, mayStartAtOnce } from './future-job.js';
 import { ClassMerge } from './order/class-merge.js';
 import type { JobOrder } from './order/job-order.js';
 import { QueueMerge } from './order/queue-merge.js';
-import { clusterSize } from './order/shares.js';
+import { clusterSize, heldSlots } from './order/shares.js';
 import type { ClusterSize } from './order/shares.js';
 import { hasRoom } from './plan-round.js';
 import type { PlanRound } from './plan-round.js';
@@ -26,7 +26,9 @@ export type PlannerView = Pick<
   JobsView,
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 > &
-  Partial<Pick<JobsView, 'sharing' | 'workerHolds' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'>>;
+  Partial<
+    Pick<JobsView, 'sharing' | 'prefetching' | 'workerHolds' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'>
+  >;
 
 export interface PlannerOptions {
   /**
@@ -276,7 +278,9 @@ export class Planner {
   private jobOrder(view: PlannerView): JobOrder {
     if (!view.sharing?.isInUse) return new ClassMerge(view.readyClasses());
     this.size ??= clusterSize(view.workers());
-    return new QueueMerge(view.readyClasses(), view.sharing, this.size, this.reservations);
+    return new QueueMerge(view.readyClasses(), view.sharing, this.size, this.reservations, (queue, usage) =>
+      heldSlots(view, queue, usage),
+    );
   }
 
   private beginRound(view: PlannerView, eligible: (workerId: string) => boolean): PlanRound {

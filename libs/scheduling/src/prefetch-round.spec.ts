@@ -1,13 +1,15 @@
-import { featureLabels } from '@synod/jobs';
+import { featureLabels, NO_QUEUE_SETTINGS, shownView } from '@synod/jobs';
 import type { JobSpec, ProposedAssignment } from '@synod/jobs';
+import { explainJob } from './explain/explain.js';
+import { queueShares } from './order/shares.js';
 import { Planner } from './planner.js';
 import { aSpec, Cluster, everyone } from './planner.spec-support.js';
 
 /** Returns a cluster with a worker of capacity 2 for each entry of `depths`, in which all jobs are short. */
-function scene(depths: Readonly<Record<string, number>>) {
+function scene(depths: Readonly<Record<string, number>>, feature = 'prefetch') {
   const cluster = new Cluster();
   cluster.newestLevel();
-  for (const name of Object.keys(depths)) cluster.open(name, { labels: { name, ...featureLabels(['prefetch']) } });
+  for (const name of Object.keys(depths)) cluster.open(name, { labels: { name, ...featureLabels([feature]) } });
   const planner = new Planner({
     prefetch: {
       kindOf: (jobId) => (cluster.machine.prefetching.suits(jobId) ? 'short' : undefined),
@@ -96,5 +98,33 @@ describe('prefetching', () => {
     cluster.submit(3, { mode: 'atMostOnce' });
     cluster.submit(5);
     expect(prefetchers(assign())).toEqual([]);
+  });
+});
+
+describe('a prefetched job that waits for a slot', () => {
+  it('is explained by its worker and its place there', () => {
+    const { cluster, assign } = scene({ w1: 2 }, 'recalls');
+    const [, , , last = ''] = cluster.submit(4);
+    assign();
+    expect(explainJob(shownView(cluster.machine), last)).toMatchObject({
+      state: 'ready',
+      jobsBefore: 1,
+      summary: 'it waits for a free slot on w1, which has prefetched it, behind 1 other job',
+      hindrances: [{ code: 'workersFull' }],
+    });
+  });
+
+  it.each(['applied', 'in flight'])("adds nothing to its queue's share while its assignment is %s", (stage) => {
+    const { cluster, assign, propose } = scene({ w1: 8 }, 'recalls');
+    const settings = { ...NO_QUEUE_SETTINGS, weight: 1 };
+    cluster.command({ type: 'setQueue', queue: 'weighted', settings, ifRevision: undefined });
+    cluster.submit(20);
+    expect(prefetchers(stage === 'applied' ? assign() : propose())).toHaveLength(8);
+
+    cluster.open('w2', { capacity: 6, labels: { name: 'w2' } });
+    const weighted = cluster.submit(20, { queue: 'weighted', workerLabels: { name: 'w2' } });
+    expect(queueShares(cluster.machine).get('default')?.share).toBe(stage === 'applied' ? 2 / 8 : 0);
+    const onSecond = propose().filter(({ workerId }) => workerId === 'w2');
+    expect(onSecond.filter(({ jobId }) => weighted.includes(jobId))).toHaveLength(4);
   });
 });

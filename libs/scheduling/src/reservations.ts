@@ -36,7 +36,7 @@ export class Reservations {
     this.byJob.set(proposed.jobId, { proposed, queue, resources });
     if (resources !== undefined) this.hold(proposed.workerId, queue, resources, 1);
     this.byWorker.set(proposed.workerId, (this.byWorker.get(proposed.workerId) ?? 0) + 1);
-    this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
+    if (!proposed.prefetch) this.byQueue.set(queue, (this.byQueue.get(queue) ?? 0) + 1);
   }
 
   /**
@@ -51,7 +51,7 @@ export class Reservations {
     if (proposed.jobRevision !== settled.jobRevision || proposed.workerId !== settled.workerId) return;
     this.byJob.delete(settled.jobId);
     lower(this.byWorker, settled.workerId);
-    lower(this.byQueue, queue);
+    if (!proposed.prefetch) lower(this.byQueue, queue);
     if (reserved.resources !== undefined) this.hold(settled.workerId, queue, reserved.resources, -1);
   }
 
@@ -65,7 +65,7 @@ export class Reservations {
     return hasResources(labels, wanted, withResources(heldResources, this.resources.get(workerId), 1));
   }
 
-  /** The number of this queue's jobs whose assignment to a worker is proposed but not yet committed. */
+  /** The number of this queue's jobs whose assignment to a worker is proposed but not yet committed, apart from prefetches. */
   ofQueue(queue: string): number {
     return this.byQueue.get(queue) ?? 0;
   }

@@ -20,11 +20,14 @@ export function forgetAttempt(state: JobsState, job: JobEntry): void {
   state.backlog.countAttempts(job, 1);
 }
 
-/** Makes a job whose attempt was forgotten ready, as if it had never been assigned. */
+/** Forgets the job's attempt, and makes the job ready as if it had never been assigned. It keeps its revision. */
 export function returnToQueue(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const { revision } = job;
+  forgetAttempt(state, job);
   state.parents.childMoved(job, 'ready');
   // If this job recalled the later jobs of other workers, those would in turn recall the next ones, without an end.
   state.jobs.ready.withoutGrowing(() => state.jobs.move(job, 'ready'));
+  job.revision = revision;
   if (!job.part?.quiet) emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
 }
 

@@ -278,7 +278,10 @@ export function assignJob(
   const surplus = worker.activeJobs.size - worker.description.capacity;
   assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
   state.queues.charge(job, entry.timeMs);
+  const { revision } = job;
   state.jobs.move(job, 'assigned');
+  // To its users, a prefetched job is still waiting. A change that names this revision recalls it.
+  if (isRecallable(state, job)) job.revision = revision;
   emitJobEvent(entry, job, {
     type: 'attemptAssigned',
     jobId: job.jobId,
@@ -421,8 +424,9 @@ export function loseAttempt(
   // A unique key has only one pending job, so a job that has got a successor meanwhile must go on counting as started.
   const mayBePending = job.cancelRequested || state.jobs.unique.pending(job.terms) === undefined;
   if (wasRecallable && isGivenBack && mayBePending) {
+    if (!job.cancelRequested) return returnToQueue(state, entry, job);
     forgetAttempt(state, job);
-    return job.cancelRequested ? finishJob(state, entry, job, 'cancelled') : returnToQueue(state, entry, job);
+    return finishJob(state, entry, job, 'cancelled');
   }
   if (wasRecallable && !isGivenBack) end = { ...end, errorType: START_UNKNOWN };
   if (isDrained) job.drainedAttempts += 1;

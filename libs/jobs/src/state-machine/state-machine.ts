@@ -617,10 +617,11 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.nodes.records();
   }
 
-  private outdatedReads(): OutdatedReads {
+  /** This is a bound function, so that the views that inherit from this object share its cache. */
+  private readonly outdatedReads = (): OutdatedReads => {
     if (!this.lastOutdatedReads?.isCurrent) this.lastOutdatedReads = new OutdatedReads(this.state);
     return this.lastOutdatedReads;
-  }
+  };
 
   private applyOnce(entry: EntryContext, envelope: CommandEnvelope): CommandReply {
     const { state } = this;

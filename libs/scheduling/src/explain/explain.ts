@@ -8,6 +8,7 @@ import { cleanUpText, postponedReasons, progressText, sampleChildren } from './c
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { endedPodNote, podReason } from './pod-reasons.js';
 import { signalReason } from './signal-reason.js';
+import { slotReason } from './slot-reason.js';
 import { snoozeReason } from './snooze-reason.js';
 import { stoppedHandlerNote, stoppedHandlerReasons, successorReason } from './stopped-handler-reasons.js';
 import { suspensionReasons } from './suspension-reasons.js';
@@ -50,7 +51,9 @@ export function explainJob(
     return explainParent(view, job, job.parts, isReachable, nowMs);
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
-  const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
+  const jobsBefore = hasPlace
+    ? ((view.readyPlace(jobId) ?? view.prefetching.slotWait(jobId))?.jobsBefore ?? 0)
+    : undefined;
   const summary =
     summaryOf(job, hindrances) +
     stoppedHandlerNote(view, job) +
@@ -107,6 +110,8 @@ function pendingReasonsOf(
   isReachable: (workerId: string) => boolean,
   nowMs: number,
 ): readonly PendingReason[] {
+  const slotWait = view.prefetching.slotWait(job.jobId);
+  if (slotWait !== undefined) return [slotReason(slotWait)];
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [podReason(job) ?? []].flat();
   if (view.hold !== undefined) return [CLUSTER_FROZEN];

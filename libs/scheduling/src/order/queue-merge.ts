@@ -32,6 +32,7 @@ export class QueueMerge implements JobOrder {
     sharing: SharingView,
     private readonly size: ClusterSize,
     private readonly reservations: Pick<Reservations, 'ofQueue' | 'resourcesOfQueue'>,
+    private readonly heldSlots: (queue: string, usage: QueueUsage) => number,
   ) {
     this.queues = new Heap(sharing.isWeighted ? isFirstByShare : isFirstByAge);
     for (const [queue, ownClasses] of groupByQueue(classes)) {
@@ -71,7 +72,7 @@ export class QueueMerge implements JobOrder {
   private rank(jobs: JobOrder, usage: QueueUsage, lastServed: number): void {
     const { job, readyClass } = jobs;
     if (job === undefined || readyClass === undefined) return;
-    const running = usage.running + this.reservations.ofQueue(readyClass.queue);
+    const running = this.heldSlots(readyClass.queue, usage) + this.reservations.ofQueue(readyClass.queue);
     const resources = withResources(usage.resources, this.reservations.resourcesOfQueue(readyClass.queue), 1);
     this.queues.push({
       jobs,

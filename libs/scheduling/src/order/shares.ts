@@ -40,8 +40,15 @@ export function dominantShare(used: Pick<QueueUsage, 'running' | 'resources'>, s
   return share;
 }
 
+/** Returns how many slots the queue holds. Its prefetched jobs that wait for a slot hold none. */
+export function heldSlots(view: Partial<Pick<JobsView, 'prefetching'>>, queue: string, usage: QueueUsage): number {
+  return usage.running - (view.prefetching?.slotWaits().byQueue.get(queue)?.count ?? 0);
+}
+
 /** Returns the share of each queue, by the queue's name. */
-export function queueShares(view: Pick<JobsView, 'workers' | 'queues' | 'sharing'>): ReadonlyMap<string, QueueShare> {
+export function queueShares(
+  view: Pick<JobsView, 'workers' | 'queues' | 'sharing' | 'prefetching'>,
+): ReadonlyMap<string, QueueShare> {
   const size = clusterSize(view.workers());
   const queues = view.queues().map(({ queue, paused, pausedUntilMs, counts, waitingForKey }) => {
     const usage = view.sharing.usage(queue);
@@ -54,8 +61,9 @@ export function queueShares(view: Pick<JobsView, 'workers' | 'queues' | 'sharing
   const busyWeight = queues.reduce((sum, { usage, isBusy }) => (isBusy ? sum + usage.weight : sum), 0);
   const shares = new Map<string, QueueShare>();
   for (const { queue, usage, isBusy } of queues) {
-    // Prefetched attempts can take a queue beyond the cluster's capacity.
-    const share = Math.min(1, dominantShare(usage, size));
+    const used = { running: heldSlots(view, queue, usage), resources: usage.resources };
+    // The prefetched attempts of older workers can take a queue beyond the cluster's capacity.
+    const share = Math.min(1, dominantShare(used, size));
     shares.set(queue, { weight: usage.weight, share, fairShare: isBusy ? usage.weight / busyWeight : 0 });
   }
   return shares;

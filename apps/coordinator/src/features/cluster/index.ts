@@ -1,3 +1,4 @@
+import { shownView } from '@synod/jobs';
 import type { AccessMode } from '@synod/jobs';
 import { noteRequest } from '../../api/access/note-request.js';
 import { leaderLookup } from '../../api/at-leader.js';
@@ -49,7 +50,7 @@ export function clusterFeature(
       address,
       incarnation,
       version,
-      view,
+      view: shownView(view),
       clock,
       backlog: () => view.backlog(kernel.memoryLimits.current),
       history: kernel.history,

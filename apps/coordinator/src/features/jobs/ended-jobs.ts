@@ -74,7 +74,16 @@ export async function retryJob({ propose, findJob }: EndedJobModules, command: R
   if (ended !== undefined && command.corrected === undefined) checkSecretsKept(ended);
   if (ended !== undefined) checkSecretResultsKept(ended, command);
   const last = ended === undefined ? reply : await propose({ ...command, ended });
-  return expectReply(last, 'jobChanged').revision;
+  return expectReply(await withShownState(findJob, last), 'jobChanged').revision;
+}
+
+/** The state machine calls a prefetched job `assigned`, but its users see it as `ready`. */
+async function withShownState(findJob: EndedJobModules['findJob'], reply: CommandReply): Promise<CommandReply> {
+  if (reply.type !== 'refused') return reply;
+  const { refusal } = reply;
+  if (refusal.code !== 'jobStateUnfit' || refusal.state !== 'assigned') return reply;
+  const job = await findJob(refusal.jobId);
+  return job?.state === 'ready' ? { ...reply, refusal: { ...refusal, state: 'ready' } } : reply;
 }
 
 /** Changes a job and returns its new revision. Of a job in the history, only the payload can be changed. */

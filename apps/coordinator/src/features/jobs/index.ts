@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { shownView } from '@synod/jobs';
 import { errorDescriber } from '../../api/describe-refusal.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { History } from '../../kernel/history/history.js';
@@ -56,7 +57,7 @@ export function jobsFeature(
   setMaxListeners(0, draining.signal);
   return {
     rpcs: jobRpcs({
-      view,
+      view: shownView(view),
       reads,
       propose,
       findJob: reportingLosses(findJob, kernel.history),
@@ -81,7 +82,7 @@ export function jobsFeature(
       relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),
     }),
     leaderTasks: [timeAdvancer],
-    metrics: (registry) => addJobMetrics(registry, view),
+    metrics: (registry) => addJobMetrics(registry, shownView(view)),
     drain: () => draining.abort(),
   } satisfies Feature;
 }

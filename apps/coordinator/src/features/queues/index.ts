@@ -1,3 +1,4 @@
+import { shownView } from '@synod/jobs';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
@@ -18,7 +19,9 @@ interface QueuesOptions {
  * Implements the queue operations: listing queues, setting their limits, pausing them, and retrying all their failed
  * jobs (a redrive).
  */
-export function queuesFeature({ view, reads, history, clock }: Kernel, { propose, workers }: QueuesOptions) {
+export function queuesFeature(kernel: Kernel, { propose, workers }: QueuesOptions) {
+  const { reads, history, clock } = kernel;
+  const view = shownView(kernel.view);
   const wallMs = () => clock.wallMs();
   return {
     rpcs: defineRpcs({

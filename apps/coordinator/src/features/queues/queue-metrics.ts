@@ -7,7 +7,10 @@ import { headWaitsMs } from '../stats/index.js';
 
 export function addQueueMetrics(
   metrics: ExposedMetrics,
-  view: Pick<JobsView, 'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job' | 'workers' | 'sharing'>,
+  view: Pick<
+    JobsView,
+    'hold' | 'queues' | 'queueRoom' | 'readyClasses' | 'job' | 'workers' | 'sharing' | 'prefetching'
+  >,
   clock: Pick<Clock, 'wallMs'>,
 ): void {
   addHeadMetric(metrics, view, clock);
@@ -75,7 +78,10 @@ export function addQueueMetrics(
   addQueueGauge('synod_queue_paused', '1 while the queue is paused', ({ paused }) => (paused ? 1 : 0));
 }
 
-function addShareMetrics(metrics: ExposedMetrics, view: Pick<JobsView, 'workers' | 'queues' | 'sharing'>): void {
+function addShareMetrics(
+  metrics: ExposedMetrics,
+  view: Pick<JobsView, 'workers' | 'queues' | 'sharing' | 'prefetching'>,
+): void {
   const addShareGauge = (name: string, help: string, field: keyof QueueShare): void => {
     metrics.observed(name, `${help}; absent until some queue has a weight`, ['queue'], () => {
       if (!view.sharing.isWeighted) return [];

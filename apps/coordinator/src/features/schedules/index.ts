@@ -1,3 +1,4 @@
+import { shownView } from '@synod/jobs';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
@@ -75,7 +76,7 @@ export function schedulesFeature(kernel: Kernel, options: SchedulesOptions) {
         timeSlices,
         wallMs: () => clock.wallMs(),
       }),
-      ...runRpcs({ view, reads, findJob, history: finishedJobs }),
+      ...runRpcs({ view: shownView(view), reads, findJob, history: finishedJobs }),
       ...daysRpcs({
         view,
         reads,

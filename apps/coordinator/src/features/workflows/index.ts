@@ -1,3 +1,5 @@
+import { shownView } from '@synod/jobs';
+import { findingShown } from '../../api/shown-jobs.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
@@ -26,11 +28,13 @@ export interface WorkflowsOptions {
 
 /**
  * Makes the child jobs of a workflow or an array addressable by name, such as `ID.load` or `ID.17`, and serves
- * overviews of them.
+ * overviews of them. Its `findJob` returns jobs as users see them.
  */
-export function workflowsFeature({ view, history, reads, clock }: Kernel, options: WorkflowsOptions) {
+export function workflowsFeature(kernel: Kernel, options: WorkflowsOptions) {
+  const { history, reads, clock } = kernel;
+  const view = shownView(kernel.view);
   const { explainingViewOfCaller = viewOfCaller } = options;
-  const modules = { view, history, findJob: options.findJob };
+  const modules = { view, history, findJob: findingShown(view, options.findJob) };
   const readChildren: ReadChildren = (parent, children) => new ChildReader(modules, parent, children);
   const findJob = findingChildren(modules);
   return {

@@ -49,7 +49,7 @@ class Scene {
       type: 'cancelJob',
       jobId: this.jobId,
       reason: '',
-      ifRevision: this.state.machine.job(this.jobId)?.revision,
+      ifRevision: this.state.machine.job(this.jobId)?.revision ?? 0,
     };
   }
 

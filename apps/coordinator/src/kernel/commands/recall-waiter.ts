@@ -8,7 +8,7 @@ export const RECALL_WAIT_MS = 1_000;
 export const SUBMISSION_RECALL_WAIT_MS = 50;
 
 export interface RecallWaiterModules {
-  readonly view: Pick<JobsView, 'prefetching' | 'job'>;
+  readonly view: Pick<JobsView, 'prefetching'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Pick<Timers, 'after'>;
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
@@ -72,7 +72,7 @@ export class RecallWaiter {
     const lastMs = endMs ?? clock.monotonicMs() + waitMs;
     return Promise.all(recalls.map(({ workerId }) => this.answerOf(workerId, waitMs, lastMs))).then(async (answers) => {
       if (recalls.every(({ jobIds }) => jobIds === undefined)) return reply;
-      const repeated = answers.every(Boolean) ? this.afterAnswer(command) : afterSilence(command);
+      const repeated = answers.every(Boolean) ? command : afterSilence(command);
       return repeated ? this.settle(repeated, options, await propose(repeated, options), waitMs, lastMs) : reply;
     });
   }
@@ -96,15 +96,6 @@ export class RecallWaiter {
       });
       open.listeners.add(onAnswer);
     });
-  }
-
-  /** Giving a job back raises its revision by one, which must not fail a command that expects the earlier revision. */
-  private afterAnswer(command: Command): Command {
-    if ((command.type !== 'changeJob' && command.type !== 'cancelJob') || command.ifRevision === undefined)
-      return command;
-    const job = this.modules.view.job(command.jobId);
-    const wasGivenBack = job?.state === 'ready' && job.attempts.length === 0 && job.revision === command.ifRevision + 1;
-    return wasGivenBack ? { ...command, ifRevision: job.revision } : command;
   }
 }
 

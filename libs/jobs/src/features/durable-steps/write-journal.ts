@@ -74,7 +74,10 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
   if (job.awaitsCleanUp && kind !== 'step') {
     return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);
   }
+  const { revision } = job;
   const result = record(state, entry, job, attempt, written, stored);
+  // The job is still waiting, and the step is removed again before a change of the job is applied.
+  if (isBeforeStart) job.revision = revision;
   if (job.awaitsCleanUp) cancelWaitingEntries(state, entry, job);
   const wait = written.kind === 'step' ? undefined : findEntry(job.journal, written.name);
   if (wait !== undefined) finishWaitIfDue(state, entry, job, wait);

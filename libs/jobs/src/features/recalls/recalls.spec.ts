@@ -173,11 +173,12 @@ describe('a prefetched job', () => {
 
   it('leaves no trace when it is given back, and then runs as attempt 1', () => {
     const cluster = new FullWorker();
-    const jobId = cluster.prefetched();
-    const first = cluster.attemptOf(jobId);
+    const jobId = cluster.add();
     const { revision } = cluster.job(jobId);
+    cluster.tryPrefetch(jobId);
+    const first = cluster.attemptOf(jobId);
     cluster.giveBack(jobId);
-    expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts: [], lostAttempts: 0, revision: revision + 1 });
+    expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts: [], lostAttempts: 0, revision });
     expect(cluster.tryPrefetch(jobId)).toBe(true);
     expect(cluster.report('w1', first, { end: GIVEN_BACK })).toEqual(reported('duplicate'));
     expect(cluster.job(jobId)).toMatchObject({ state: 'assigned', attempts: [{ attempt: 1 }] });
@@ -194,11 +195,13 @@ describe('a prefetched job', () => {
       isCaught: false,
       beforeStart: true,
     } as const;
+    const { revision } = cluster.job(jobId);
     const writes = [{ ...cluster.attemptOf(jobId), entry }];
     cluster.command({ type: 'writeJournal', workerId: 'w1', incarnation: 1, writes });
     expect(cluster.job(jobId)).toMatchObject({ state: 'assigned', journal: { entries: [{ name: 'start' }] } });
     cluster.giveBack(jobId);
     expect(cluster.job(jobId).journal).toBeUndefined();
+    expect(cluster.job(jobId).revision).toBe(revision);
   });
 
   it.each([{}, { cleanUpTimeoutMs: 1_000 }])('with %j is cancelled like a waiting job', (changes) => {

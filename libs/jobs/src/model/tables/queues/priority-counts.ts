@@ -1,7 +1,7 @@
 import type { QueueRecord } from '../../records/queues/queue.js';
 
 /** A queue's record lists at most this many priorities, because the planner reads records often. */
-const MAX_LISTED_PRIORITIES = 100;
+export const MAX_LISTED_PRIORITIES = 100;
 
 /** Counts a queue's ready jobs whose priority is not 0. */
 export class PriorityCounts {
