@@ -204,6 +204,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       preparer,
       storer,
       guard: guardPort(() => guard),
+      hurryStarts: (keys) => guardEvents.hurry(keys),
       health,
       reportUnhealthy: (problem) => session.reportUnhealthy(problem),
       containers,
@@ -214,6 +215,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       onEnded: ({ ref, isCheck }) => (isCheck ? pruner.checkEnded(ref.jobId) : pruner.attemptEnded()),
     },
   );
+  const guardEvents = deferStarts(guardListener(agent, health), { clock: systemClock, timers });
   const guard: GuardLink = new GuardLink(
     {
       ...worker,
@@ -228,7 +230,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       target: target(),
     },
     { timers, log },
-    deferStarts(guardListener(agent, health), { clock: systemClock, timers }),
+    guardEvents,
   );
   coordinators.onChange(() => guard.setTarget(target()));
   const heartbeats = heartbeatsOf(worker, agent, coordinators, { security, log, session: () => session });
@@ -317,7 +319,7 @@ function containerHost(
 
 /** The features that the agent announces. Its guard may be of an older release, which lacks some. */
 function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): WorkerFeature[] {
-  const features: WorkerFeature[] = ['params', 'prefetch', 'longTimeouts'];
+  const features: WorkerFeature[] = ['params', 'prefetch', 'recalls', 'longTimeouts'];
   // A script is saved beside the result file, which the guard provides.
   if (guard.supports('results')) features.push('scripts');
   if (guard.supports('webhooks')) features.push('webhooks');

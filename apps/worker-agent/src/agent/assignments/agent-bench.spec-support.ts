@@ -68,6 +68,7 @@ export class Bench {
   /** The attempts whose values the agent has started to store, by job id. */
   readonly storing = new Map<string, { signal: AbortSignal; finish(ending: ReportedEnding): void }>();
   readonly removedInputs: string[] = [];
+  readonly hurried: string[] = [];
   doubts = 0;
   /** Why the host can't run jobs, or undefined if it can. */
   problem: string | undefined;
@@ -99,6 +100,7 @@ export class Bench {
         files: files as unknown as AttemptFiles,
         spool,
         guard: { isConnected: () => this.connected, send: (message) => void this.sent.push(message) },
+        hurryStarts: (keys) => void this.hurried.push(...keys),
         preparer: {
           prepare: ({ jobId }, _task, signal) => new Promise((finish) => this.preparing.set(jobId, { signal, finish })),
           removeInputs: async (key) => void this.removedInputs.push(key),

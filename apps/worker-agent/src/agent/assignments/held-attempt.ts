@@ -32,6 +32,8 @@ export interface HeldAttempt {
   readonly isCheck: boolean;
   /** True if the attempt was assigned beyond the worker's capacity. It is given back if it can't start soon. */
   prefetched: boolean;
+  /** True if the cluster may recall the attempt. If it is given back, the job's next attempt has the same key. */
+  recallable: boolean;
   /** False if the attempt certainly gets nothing from the value store, so that nothing has to be removed after it. */
   readonly mayHaveInputs: boolean;
   /** True once the job's `files`, `fetch` and stored inputs are in place. */
@@ -73,6 +75,7 @@ export function heldAttempt(
     isCheck: spec?.poll !== undefined,
     mayHaveInputs: spec === undefined || spec.storedInputs !== undefined,
     prefetched: false,
+    recallable: false,
     prepared: false,
     phase,
     spec,

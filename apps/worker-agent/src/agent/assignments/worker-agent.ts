@@ -13,6 +13,7 @@ import type {
   StartOrder,
   StopOrder,
 } from '../../shared/protocol/guard-protocol.js';
+import { attemptKey } from '../../shared/storage/data-directory.js';
 import type { ContainerHost } from '../containers/container-host.js';
 import { endReport, startReport, type ReportedEnding } from '../../shared/reports/attempt-report.js';
 import type { AssignedSpec } from './assigned-spec.js';
@@ -62,6 +63,8 @@ export interface WorkerAgentModules {
      */
     supports?(feature: GuardFeature): boolean;
   };
+  /** Asks for the starts of these attempts to be passed to {@link WorkerAgent.guardStarted} without any delay. */
+  hurryStarts?(keys: readonly string[]): void;
   /** Puts the `files`, `fetch` and stored inputs of a job in place. */
   readonly preparer: Pick<DirectoryPreparer, 'prepare' | 'removeInputs'>;
   /** Uploads the outputs and the large result of an attempt. */
@@ -95,6 +98,8 @@ export interface Assignment {
   readonly spec: AssignedSpec | undefined;
   /** True if the attempt was assigned beyond the worker's capacity. */
   readonly prefetched?: boolean;
+  /** True if the cluster may recall this prefetched attempt. */
+  readonly recallable?: boolean;
 }
 
 /**
@@ -104,6 +109,7 @@ export interface Assignment {
 const MIN_LEASE_LEFT_MS = 500;
 
 const GIVEN_BACK = 'given back before it started, because the worker stayed full';
+const RECALLED = 'given back before it started, because the cluster recalled it';
 const OLD_GUARD = 'its guard is of an older release';
 
 const NOT_STARTED = { errorType: 'notStarted' } as const;
@@ -166,6 +172,7 @@ export class WorkerAgent {
       if (record.report !== undefined) this.#report(held, record.report);
     }
     for (const started of this.modules.files.unfinished()) {
+      this.#dropGivenBack(refFromProcess(started));
       if (!this.#held.has(started.key)) this.#held.adopt(refFromProcess(started), started.leaseMs);
     }
   }
@@ -242,13 +249,16 @@ export class WorkerAgent {
 
   assigned(assignments: readonly Assignment[]): void {
     const batch: HeldAttempt[] = [];
-    for (const { ref, spec, prefetched = false } of assignments) {
+    for (const { ref, spec, prefetched = false, recallable = false } of assignments) {
       if (compareFencingTokens(ref.fencingToken, this.#highestToken) <= 0) continue;
       this.#highestToken = ref.fencingToken;
       const held = heldAttempt(ref, spec === undefined ? 0 : leaseOf(spec), 'waiting', spec);
+      // The guard would ignore the order to start an attempt whose key it still knows.
+      if (this.#dropGivenBack(ref)) this.modules.guard.send({ type: 'forget', keys: [held.key] });
       if (this.#held.has(held.key)) continue;
       this.#held.add(held);
       held.prefetched = prefetched;
+      held.recallable = recallable;
       if (prefetched) batch.push(held);
       const refusal = spec && refusalOf(spec, this.options.rules ?? NO_RULES);
       if (spec === undefined) this.#endWithoutGuard(held, 'lost', 'this agent is too old to understand the job');
@@ -267,9 +277,30 @@ export class WorkerAgent {
    */
   #giveBackOverdue(batch: readonly HeldAttempt[]): void {
     if (!batch.some((held) => held.prefetched && this.#waiting.has(held))) return;
-    const prefetched = [...this.#waiting].filter((held) => held.prefetched);
-    for (const held of prefetched) this.#waiting.delete(held);
-    for (const held of prefetched) this.#endWithoutGuard(held, 'lost', GIVEN_BACK, NOT_STARTED);
+    this.#giveBackWaiting((held) => held.prefetched, GIVEN_BACK);
+  }
+
+  /**
+   * Gives back the recallable attempts that wait, even for their files. The guard already has the others, so their starts
+   * are reported as soon as it confirms them.
+   */
+  recalled(): void {
+    this.#giveBackWaiting((held) => held.recallable, RECALLED);
+    this.modules.hurryStarts?.(this.#held.withGuard().map(({ key }) => key));
+    this.#batcher.sendNow();
+  }
+
+  /**
+   * Drops the ended attempt that has the key of `next` and an older fencing token, and returns whether there was one. The
+   * cluster reuses a number only after it has recorded that the attempt was given back. `next` inherits the record in the
+   * spool and the directory.
+   */
+  #dropGivenBack(next: AttemptRef): boolean {
+    const held = this.#held.get(attemptKey(next.jobId, next.attempt));
+    if (held?.phase !== 'ended' || compareFencingTokens(held.ref.fencingToken, next.fencingToken) >= 0) return false;
+    this.outbox.drop(held.key);
+    this.#held.remove(held.key);
+    return true;
   }
 
   /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
@@ -458,6 +489,7 @@ export class WorkerAgent {
   }
 
   #reconcile(snapshot: AttemptSnapshot): void {
+    this.#dropGivenBack(refFromProcess(snapshot));
     const held = this.#held.get(snapshot.key) ?? this.#held.adopt(refFromProcess(snapshot), snapshot.leaseMs);
     if (held.phase === 'ended') {
       if (snapshot.ending !== null) this.modules.guard.send({ type: 'forget', keys: [held.key] });
@@ -471,7 +503,9 @@ export class WorkerAgent {
   #startWaiting(): void {
     if (this.#waiting.size === 0 || this.#stopping) return;
     const problem = this.modules.health?.problem;
-    if (problem !== undefined && this.#reportUnhealthy(problem)) return this.#giveBackWaiting(problem);
+    if (problem !== undefined && this.#reportUnhealthy(problem)) {
+      return this.#giveBackWaiting(() => true, `the host can't run jobs: ${problem}`);
+    }
     if (!this.modules.guard.isConnected()) return;
     let free = this.options.capacity - this.#held.withGuard().length;
     const nowMs = this.modules.clock.monotonicMs();
@@ -487,10 +521,11 @@ export class WorkerAgent {
     }
   }
 
-  #giveBackWaiting(problem: string): void {
-    const waiting = [...this.#waiting];
-    this.#waiting.clear();
-    for (const held of waiting) this.#endWithoutGuard(held, 'lost', `the host can't run jobs: ${problem}`, NOT_STARTED);
+  #giveBackWaiting(matches: (held: HeldAttempt) => boolean, message: string): void {
+    const attempts = [...this.#waiting].filter(matches);
+    // Ending one attempt starts the next waiting one, so all of them must leave the queue first.
+    for (const held of attempts) this.#waiting.delete(held);
+    for (const held of attempts) this.#endWithoutGuard(held, 'lost', message, NOT_STARTED);
   }
 
   #mayStart({ leaseMs }: HeldAttempt, nowMs: number): boolean {
@@ -577,7 +612,10 @@ export class WorkerAgent {
     why: Pick<AttemptEnding, 'errorType' | 'causedByHost'> = {},
   ): void {
     const times = { startedAtMs: null, finishedAtMs: this.modules.clock.wallMs() };
-    this.#ended(held, endingWithoutGuard(outcome, message, { ...times, ...why }));
+    // A recallable attempt is given back, so that it leaves no trace in its job's record.
+    const givesBack = held.recallable && outcome !== 'failed';
+    const facts = { ...times, ...why, ...(givesBack && NOT_STARTED) };
+    this.#ended(held, endingWithoutGuard(givesBack ? 'lost' : outcome, message, facts));
   }
 
   #endedInGuard(held: HeldAttempt, ending: AttemptEnding): void {
@@ -603,7 +641,7 @@ export class WorkerAgent {
       // Tell the guard (the helper process that runs jobs) to forget the attempt only after the report is on disk.
       // Until then, the guard has the only record of how the attempt ended that survives an agent crash.
       void this.modules.spool.put(held.key, { ...spooled(held), report }).then((kept) => {
-        if (kept) this.modules.guard.send({ type: 'forget', keys: [held.key] });
+        if (kept && this.#held.get(held.key) === held) this.modules.guard.send({ type: 'forget', keys: [held.key] });
       });
       this.#sendReports();
     }

@@ -23,7 +23,7 @@ function setUp() {
     const exit = { outcome: 'succeeded', exitCode: 0, signal: '', message: '' } as const;
     listener.ended(key, { ...exit, startedAtMs, finishedAtMs: clock.wallMs() });
   };
-  return { clock, passed, start, run };
+  return { clock, listener, passed, start, run };
 }
 
 describe('the start of an attempt', () => {
@@ -41,6 +41,18 @@ describe('the start of an attempt', () => {
     expect(passed).not.toContain('long started');
     clock.advance(SHORT_ATTEMPT_MS);
     expect(passed).toContain('long started');
+  });
+
+  test('is passed on at once when it is hurried, before or after the guard has reported it', () => {
+    const { clock, listener, passed, start, run } = setUp();
+    run('short', 1);
+    start('earlier');
+    listener.hurry(['earlier', 'later']);
+    start('later');
+    start('other');
+    expect(passed.slice(2)).toEqual(['earlier started', 'later started']);
+    clock.advance(SHORT_ATTEMPT_MS);
+    expect(passed.slice(4)).toEqual(['other started']);
   });
 
   test.each([

@@ -62,6 +62,7 @@ describe('an agent and its coordinator', () => {
     expect(session.hello?.features).toEqual([
       'params',
       'prefetch',
+      'recalls',
       'longTimeouts',
       'scripts',
       'webhooks',

@@ -5,7 +5,6 @@ import type { AttemptRef } from '@synod/jobs';
 import { AddressRotation, callUnary, connect, rpcError, RpcError, withFailover } from '@synod/rpc';
 import type { CoordinatorAddresses, RpcSecurity } from '@synod/rpc';
 import { services } from '@synod/wire';
-import { attemptKey } from '../../shared/storage/data-directory.js';
 import { PreparationError } from './errors.js';
 
 /** Resolves with the verified archive of a bundle that the attempt uses. Rejects with {@link PreparationError}. */
@@ -74,11 +73,9 @@ async function verify(archive: Uint8Array, sha256: string): Promise<void> {
   }
 }
 
-function downloadFailure(cause: RpcError, sha256: string, { jobId, attempt }: AttemptRef): PreparationError {
+function downloadFailure(cause: RpcError, sha256: string, ref: AttemptRef): PreparationError {
   return new PreparationError(
-    cause.reason === 'ATTEMPT_NOT_HELD'
-      ? { code: 'attemptNotHeld', key: attemptKey(jobId, attempt) }
-      : { code: 'bundleUnavailable', sha256 },
+    cause.reason === 'ATTEMPT_NOT_HELD' ? { code: 'attemptNotHeld', ref } : { code: 'bundleUnavailable', sha256 },
     `the cluster did not deliver the bundle ${sha256}: ${cause.message}`,
     { cause },
   );

@@ -37,10 +37,11 @@ class Bench {
         log,
         values: { download: () => Promise.reject(new Error('these jobs have no inputs')) },
         onPrepared: () => undefined,
-        bundles: async (sha256, { jobId }) => {
+        bundles: async (sha256, ref) => {
+          const { jobId } = ref;
           this.downloads.push(jobId);
           await this.beforeAnswer?.();
-          if (jobId === 'stale') throw new PreparationError({ code: 'attemptNotHeld', key: 'stale.1' }, 'not held');
+          if (jobId === 'stale') throw new PreparationError({ code: 'attemptNotHeld', ref }, 'not held');
           const archive = this.archives.get(sha256);
           if (archive === undefined) throw new PreparationError({ code: 'bundleUnavailable', sha256 }, 'no leader');
           return archive;
@@ -49,10 +50,10 @@ class Bench {
     );
   }
 
-  prepare(jobId: string, bundles: readonly PackedBundle[], rest: Partial<ExecTask> = {}) {
+  prepare(jobId: string, bundles: readonly PackedBundle[], rest: Partial<ExecTask> = {}, signal = NEVER) {
     for (const { sha256, archive } of bundles) this.archives.set(sha256, archive);
     const task = { ...COMMAND, files: bundles.map(({ sha256 }) => ({ sha256, paths: [] })), ...rest };
-    return this.#preparer.prepare({ jobId, attempt: 1, fencingToken: { generation: 1, counter: 1 } }, task, NEVER);
+    return this.#preparer.prepare({ jobId, attempt: 1, fencingToken: { generation: 1, counter: 1 } }, task, signal);
   }
 
   path(jobId: string, name = ''): string {
@@ -196,6 +197,24 @@ describe('a preparation that goes wrong', () => {
     expect(await bench.prepare('current', [bundle])).toBeUndefined();
     expect(await stale).toMatchObject({ outcome: 'lost' });
     expect(bench.downloads).toEqual(['stale', 'current']);
+  });
+
+  test('of a recalled attempt is cleaned up before the next attempt with that number gets its files', async () => {
+    const bench = new Bench();
+    const bundle = await bundleOf({ a: 'text' });
+    const events: string[] = [];
+    const recall = new AbortController();
+    const recalled = bench.prepare('job', [bundle], {}, recall.signal).then(() => events.push('recalled'));
+    const use = bench.cache.use.bind(bench.cache);
+    jest.spyOn(bench.cache, 'use').mockImplementation((download, signal, read) => {
+      if (signal === NEVER) events.push('next is filled');
+      return use(download, signal, read);
+    });
+    recall.abort();
+    expect(await bench.prepare('job', [bundle])).toBeUndefined();
+    await recalled;
+    expect(events).toEqual(['recalled', 'next is filled']);
+    expect(fileText(bench.path('job', 'a'))).toBe('text');
   });
 
   test('loses the attempt if the host can’t write', async () => {

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { AttemptRef, ExecTask } from '@synod/jobs';
 import type { AttemptValues } from '@synod/rpc';
 import { requireRoom } from '@synod/storage';
@@ -53,6 +54,9 @@ export type PreparationFailure = Pick<
  * the guard later opens the directories to the job's user, and runs the command there.
  */
 export class DirectoryPreparer {
+  /** The latest unfinished work on each attempt's directory, by key. */
+  readonly #latestWork = new Map<string, Promise<unknown>>();
+
   constructor(
     readonly options: DirectoryPreparerOptions,
     readonly modules: DirectoryPreparerModules,
@@ -62,7 +66,16 @@ export class DirectoryPreparer {
    * Resolves with undefined when the directory is ready. After a failure or an abort it removes the directory, and
    * resolves with the cause. Never rejects.
    */
-  async prepare(
+  prepare(
+    ref: AttemptRef,
+    task: ExecTask,
+    signal: AbortSignal,
+    inputs?: StoredInputs,
+  ): Promise<PreparationFailure | undefined> {
+    return this.#inTurn(attemptKey(ref.jobId, ref.attempt), () => this.#prepare(ref, task, signal, inputs));
+  }
+
+  async #prepare(
     ref: AttemptRef,
     task: ExecTask,
     signal: AbortSignal,
@@ -100,13 +113,29 @@ export class DirectoryPreparer {
 
   /** Deletes the inputs of an attempt that has ended. Never rejects. */
   async removeInputs(key: string): Promise<void> {
-    await removeInputs(attemptDirectory(this.options.directory, key)).catch((error: unknown) => {
-      this.modules.log.warn({ key, error: messageOf(error) }, 'the inputs of an attempt were not removed');
-    });
+    await this.#inTurn(key, () => removeInputs(attemptDirectory(this.options.directory, key))).catch(
+      (error: unknown) => {
+        this.modules.log.warn({ key, error: messageOf(error) }, 'the inputs of an attempt were not removed');
+      },
+    );
+  }
+
+  /**
+   * Runs `work` after all earlier work on the same directory. A recalled attempt shares its directory with the job's next
+   * attempt, whose files its clean-up must not remove.
+   */
+  async #inTurn<Result>(key: string, work: () => Promise<Result>): Promise<Result> {
+    const result = this.#latestWork.get(key)?.then(work, work) ?? work();
+    this.#latestWork.set(key, result);
+    try {
+      return await result;
+    } finally {
+      if (this.#latestWork.get(key) === result) this.#latestWork.delete(key);
+    }
   }
 
   async #createDirectory(files: AttemptDirectory, owner: HostUser | undefined): Promise<string> {
-    // A cluster that was restored from a backup may run an attempt number again.
+    // An attempt number is used again after a recall, and by a cluster that was restored from a backup.
     await removeWorkDirectory(files);
     await mkdir(files.work, { recursive: true, mode: 0o700 });
     await writeFile(files.preparedFile, '');
@@ -154,9 +183,9 @@ async function otherUser(name: string | undefined): Promise<HostUser | undefined
   return process.getuid?.() === 0 && user.uid !== 0 ? user : undefined;
 }
 
-function isRefusalOfOther(error: unknown, { jobId, attempt }: AttemptRef): boolean {
+function isRefusalOfOther(error: unknown, ref: AttemptRef): boolean {
   if (!(error instanceof PreparationError)) return false;
-  return error.facts.code === 'attemptNotHeld' && error.facts.key !== attemptKey(jobId, attempt);
+  return error.facts.code === 'attemptNotHeld' && !isDeepStrictEqual(error.facts.ref, ref);
 }
 
 /** An attempt fails if its job is at fault. Otherwise it is lost, so that the job runs again, perhaps elsewhere. */

@@ -97,13 +97,14 @@ export class AgentSessionOwner implements SessionOwner {
     onWelcome();
   }
 
-  received({ assignments, cancellations, evictions, tailLogs }: WireSessionResponse, address: string): void {
+  received({ assignments, recall, cancellations, evictions, tailLogs }: WireSessionResponse, address: string): void {
     const { agent, heartbeats, logs } = this.modules;
     if (assignments) {
       const received = assignments.assignments.map((it) => this.#assignment(it));
       agent.assigned(this.modules.adapt?.(received) ?? received);
       heartbeats.assigned();
     }
+    if (recall) agent.recalled();
     if (evictions) agent.evicted(refsOf(evictions.attempts));
     if (cancellations) agent.cancelled(refsOf(cancellations.attempts), refsOf(cancellations.withoutGrace));
     if (tailLogs) logs.push(tailLogs, address);
@@ -128,6 +129,7 @@ export class AgentSessionOwner implements SessionOwner {
         ref,
         spec: wire.spec === null ? undefined : assignedSpec(jobSpecFromWire(wire.spec), wire, this.modules.host),
         prefetched: wire.prefetched,
+        recallable: wire.recallable === true,
       };
     } catch (error) {
       this.modules.log.error({ jobId: ref.jobId, error: messageOf(error) }, 'a job was not understood');
