@@ -1,7 +1,9 @@
+import { featureLabels } from '@synod/jobs';
+import type { ActiveAttempt } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import type { WireGetJobLogsResponse, WireGetJobLogsResponseInput } from '@synod/wire';
 import { JobChanges } from '../../kernel/state/job-changes.js';
-import { aWorker, codeOf, settled, TestState } from '../../testing/basics.spec-support.js';
+import { anEnd, aWorker, codeOf, settled, TestState } from '../../testing/basics.spec-support.js';
 import { JobLogs } from './job-logs.js';
 import type { JobLogsRequest } from './job-logs.js';
 import type { TailRequest } from './log-tails.js';
@@ -103,6 +105,35 @@ describe('job logs', () => {
     await settled();
     expect(read.outcome).toBe('jobUnknown');
   });
+
+  it.each([undefined, 1])(
+    'follows the first run of a prefetched job that is given back (attempt %s)',
+    async (attempt) => {
+      const test = new TestLogs({ assigned: false });
+      const { state, jobId } = test;
+      state.apply({ type: 'setFeatureLevel', level: 17 });
+      state.apply({
+        type: 'openAgentSession',
+        worker: aWorker('w2', { capacity: 1, labels: featureLabels(['recalls']) }),
+        held: [],
+      });
+      state.assign(state.submit(1)[0] ?? '', 'w2');
+      state.apply({ type: 'assignJobs', assignments: [{ ...state.assignment(jobId, 'w2'), prefetch: true }] });
+      const { fencingToken } = state.machine.activeAttempt(jobId) as ActiveAttempt;
+      const read = test.read({ attempt });
+      await settled();
+
+      const end = anEnd({ outcome: 'lost', errorType: 'notStarted' });
+      const reports = [{ jobId, attempt: 1, fencingToken, startedAtMs: undefined, finishedAtMs: undefined, end }];
+      test.apply(state.apply({ type: 'reportAttempts', workerId: 'w2', incarnation: 1, reports }));
+      await settled();
+      test.worker = () => these(chunk('first run'));
+      test.apply(state.assign(jobId, 'w1'));
+      await settled();
+      expect(read.texts).toEqual(['first run']);
+      read.abort.abort();
+    },
+  );
 
   it('without follow, returns the output so far and does not wait', async () => {
     const test = new TestLogs();

@@ -100,6 +100,9 @@ export class JobLogs {
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
     // A launcher has no output. The attempt moves to its pod before it starts.
     if (awaitsPod(attempt)) return tail.follow && attempt.end === undefined ? 'broken' : 'complete';
+    // A prefetched attempt may be given back, and the job's next attempt then has the same number.
+    const mayBeGivenBack = attempt.prefetched && attempt.startedAtMs === undefined && attempt.end === undefined;
+    if (tail.follow && mayBeGivenBack) return 'broken';
     // The archive may have more than the worker, which keeps only the end of a long output.
     const isArchived = attempt.end !== undefined && this.modules.archive?.hasWhole(tail) === true;
     if (isArchived && (yield* this.readArchive(attempt, tail, position))) return 'complete';
