@@ -30,9 +30,7 @@ export const FAIR_SHARE_MUTANTS = [
     id: 'p22-share-omits-proposals',
     title: 'a queue’s share leaves out its assignments in flight',
     quietBecause: 'only one queue has jobs',
-    edits: [
-      edit(order('queue-merge.ts'), 'usage.running + this.reservations.ofQueue(readyClass.queue)', 'usage.running'),
-    ],
+    edits: [edit(order('queue-merge.ts'), ' + this.reservations.ofQueue(readyClass.queue)', '')],
     ...ORDER,
   }),
   mutant({
