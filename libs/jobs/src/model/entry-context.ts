@@ -40,7 +40,7 @@ export interface Recall {
   readonly workerId: string;
   /** True if the worker has yet to answer an earlier recall, which covers the same attempts. */
   readonly isRepeated: boolean;
-  /** Set if the command was refused because these jobs are prefetched. It can be repeated after the worker's answer. */
+  /** Set if the command was refused because jobs are prefetched: those jobs and their parents. It can be repeated after the worker's answer. */
   readonly jobIds: readonly string[] | undefined;
 }
 

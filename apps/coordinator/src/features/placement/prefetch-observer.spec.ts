@@ -53,6 +53,13 @@ class OneAgent {
     return this.state.machine.activeAttempts('w1').length;
   }
 
+  /** Notes a recall for a change of the array that the agent works on. */
+  recallForChange(): void {
+    const jobIds = this.state.machine.runningParentIds(1);
+    const recall = { commandIndex: 0, workerId: 'other', isRepeated: false, jobIds };
+    this.observer.applied({ events: [], recalls: [recall] }, []);
+  }
+
   private apply(body: Command): void {
     this.observer.applied(this.state.apply(body), [{ body }]);
   }
@@ -76,6 +83,13 @@ describe('the prefetch observer', () => {
   ])('lets an agent prefetch nothing of %s', (_, specs, durationMs) => {
     const agent = new OneAgent(specs);
     agent.warmUp(durationMs);
+    expect(agent.assign()).toBe(CAPACITY);
+  });
+
+  it('lets an agent prefetch no task of an array whose change waits for a recall', () => {
+    const agent = new OneAgent([array(50)]);
+    agent.warmUp(5);
+    agent.recallForChange();
     expect(agent.assign()).toBe(CAPACITY);
   });
 

@@ -35,7 +35,7 @@ export class PrefetchObserver implements PrefetchView {
   private readonly shortJobs = new ShortJobs();
   /** The active attempts on workers that can prefetch. A job may leave the state before its end is observed. */
   private readonly active = new Map<JobId, ObservedAttempt>();
-  /** The jobs that were recalled for a change, and until when they are left to it, oldest first. */
+  /** The jobs that were recalled for a change and their parents, and until when they are left to it, oldest first. */
   private readonly changing = new Map<JobId, number>();
 
   constructor(private readonly modules: PrefetchObserverModules) {}
@@ -64,11 +64,11 @@ export class PrefetchObserver implements PrefetchView {
   }
 
   kindOf(jobId: JobId): string | undefined {
-    const { view, clock } = this.modules;
+    const { view } = this.modules;
     if (this.shortJobs.isEmpty || !view.prefetching.suits(jobId)) return undefined;
-    if (this.changing.size > 0 && (this.changing.get(jobId) ?? -Infinity) > clock.monotonicMs()) return undefined;
     const job = view.job(jobId);
-    return job && kindOf(job);
+    if (job === undefined || this.isChanging(jobId) || (job.part && this.isChanging(job.part.parent))) return undefined;
+    return kindOf(job);
   }
 
   kindOfSubmission(spec: JobSpec): string {
@@ -81,6 +81,11 @@ export class PrefetchObserver implements PrefetchView {
 
   depths(kind: string): ReadonlyMap<string, number> {
     return this.shortJobs.depths(kind, this.modules.clock.monotonicMs());
+  }
+
+  private isChanging(jobId: JobId): boolean {
+    const untilMs = this.changing.get(jobId);
+    return untilMs !== undefined && untilMs > this.modules.clock.monotonicMs();
   }
 
   private assigned(jobId: JobId, workerId: string): void {

@@ -1,5 +1,5 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
+import type { InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
@@ -230,6 +230,25 @@ describe('a prefetched job', () => {
       expect(cluster.tryPrefetch([...cluster.machine.readyClasses()][0]?.first().jobId ?? '')).toBe(true);
       expect(cluster.recalls(commandFor(arrayId))).toBe(true);
     }
+  });
+
+  it('is recalled by a change of the workflow above its array', () => {
+    const cluster = new FullWorker();
+    const job = aSpec({ task: TASK, array: { size: 5, maxRunning: 0, maxFailed: 0 } });
+    const workflowId = cluster.add({
+      task: { kind: 'workflow', steps: [{ name: 'a', needs: {}, job: job as InnerSpec }] },
+    });
+    const jobId = [...cluster.machine.readyClasses()][0]?.first().jobId ?? '';
+    expect(cluster.tryPrefetch(jobId)).toBe(true);
+    const { recalls } = cluster.apply(cluster.envelope(priorityChange(workflowId)));
+    expect(recalls).toMatchObject([{ jobIds: [cluster.job(jobId).part?.parent, jobId] }]);
+  });
+
+  it('is not disturbed by a change that names an outdated revision', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    const ifRevision = cluster.job(jobId).revision + 1;
+    expect(cluster.recalls({ type: 'cancelJob', jobId, reason: '', ifRevision })).toBe(false);
   });
 
   it('is replaced after it has been given back', () => {

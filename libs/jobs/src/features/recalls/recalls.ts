@@ -21,26 +21,36 @@ import { hasRival, isBeingRecalled } from '../placement/prefetch-order.js';
 export function recallBeforeChange(state: JobsState, entry: EntryContext, command: Command): StoredReply | undefined {
   if (state.workers.prefetched.isEmpty) return undefined;
   const jobs = jobsChangedBy(state, command).filter((job) => isRecallable(state, job));
-  if (jobs[0] === undefined) return undefined;
-  const jobIds = jobs.map(({ jobId }) => jobId).sort();
+  const [firstId] = jobs.map(({ jobId }) => jobId).sort();
+  if (firstId === undefined) return undefined;
+  // If the siblings of these jobs were prefetched meanwhile, the repeated change of their parent would be refused again.
+  const jobIds = [...new Set(jobs.flatMap(({ jobId, part }) => (part ? [jobId, part.parent] : [jobId])))].sort();
   for (const workerId of new Set(jobs.map((job) => (job.activeAttempt as AttemptEntry).workerId))) {
     recall(state, entry, state.workers.get(workerId) as WorkerEntry, jobIds);
   }
-  return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId: jobIds[0] as JobId, state: 'assigned' } };
+  return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId: firstId, state: 'assigned' } };
 }
 
 function jobsChangedBy(state: JobsState, command: Command): JobEntry[] {
   if (command.type === 'submitJobs') return duplicatedJobs(state, command);
+  if (command.type !== 'cancelJob' && command.type !== 'changeJob') return [];
   // A cancellation without a condition applies whether or not its job has started.
   const isConditional = command.type === 'cancelJob' && command.ifRevision !== undefined;
   // Only a handler that has started knows its fencing token.
   const isChange =
     command.type === 'changeJob' && !command.releaseKey && command.correction?.fencingToken === undefined;
   const job = isConditional || isChange ? state.jobs.peek(command.jobId) : undefined;
-  if (job === undefined) return [];
+  // An outdated revision fails the command either way.
+  if (job === undefined || (command.ifRevision ?? job.revision) !== job.revision) return [];
   if (job.parts === undefined) return [job];
+  // A change with `part` concerns only a step that has no job yet.
+  if (!isChange || command.part !== undefined) return [];
   const prefetched = [...state.workers.prefetched.workers()].flatMap((worker) => state.workers.prefetched.of(worker));
-  return isChange ? prefetched.filter(({ part }) => part?.parent === job.jobId) : [];
+  return prefetched.filter((child) => isBelow(state, child, job));
+}
+
+function isBelow(state: JobsState, { part }: JobEntry, ancestor: JobEntry): boolean {
+  return part !== undefined && (part.parent === ancestor.jobId || isBelow(state, state.parents.of(part), ancestor));
 }
 
 function duplicatedJobs(state: JobsState, { specs, skipsRecall }: SubmitJobs): JobEntry[] {
