@@ -335,7 +335,7 @@ export type { SecretsView } from './features/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
 export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
 export type { SlotWait } from './features/placement/prefetching-view.js';
-export { shownJob, shownView } from './features/placement/shown-view.js';
+export { shownJob, shownView } from './state-machine/shown-view.js';
 export type { Recall } from './model/entry-context.js';
 export { START_UNKNOWN } from './life-cycle/transitions.js';
 export {

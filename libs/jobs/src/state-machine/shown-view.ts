@@ -1,13 +1,13 @@
 // Users see a prefetched job that waits for a slot as `ready`, although the state has it as `assigned`. Its record keeps
 // the assigned attempt, because its handler may read it before the cluster knows that it has started.
-import type { JobFilter } from '../../model/records/jobs/job-filter.js';
-import type { JobId, JobRecord, JobState } from '../../model/records/jobs/job.js';
-import type { QueueRecord } from '../../model/records/queues/queue.js';
-import { ChildStates } from '../../model/records/workflows/child-states.js';
-import type { FoundJobs } from '../../model/tables/jobs/job-index.js';
-import { MAX_LISTED_PRIORITIES } from '../../model/tables/queues/priority-counts.js';
-import type { JobsView } from '../../state-machine/state-machine-port.js';
-import type { QueueSlotWaits } from './slot-waits.js';
+import type { JobFilter } from '../model/records/jobs/job-filter.js';
+import type { JobId, JobRecord, JobState } from '../model/records/jobs/job.js';
+import type { QueueRecord } from '../model/records/queues/queue.js';
+import { ChildStates } from '../model/records/workflows/child-states.js';
+import type { FoundJobs } from '../model/tables/jobs/job-index.js';
+import { MAX_LISTED_PRIORITIES } from '../model/tables/queues/priority-counts.js';
+import type { JobsView } from './state-machine-port.js';
+import type { QueueSlotWaits } from '../features/placement/slot-waits.js';
 
 type View = Pick<JobsView, 'prefetching'>;
 
