@@ -1,13 +1,13 @@
 import { LocalCluster } from '@synod/e2e';
 import { comparedRows, takeTurns } from '../comparison.js';
-import { redisServer } from '../peers/replica-sets.js';
+import { redisName, startRedis } from '../peers/replica-sets.js';
 import { withResources } from '../peers/resources.js';
 import type { Keep } from '../peers/resources.js';
 import { installPeers } from '../peers/servers.js';
 import { WorkloadProcess } from '../peers/workload-process.js';
 import type { Row } from '../report.js';
 import type { Caller } from './caller.js';
-import { setupsOf } from './setups.js';
+import { setupsOf, sizesOf } from './setups.js';
 import type { Setup, SetupOptions } from './setups.js';
 
 export interface OneAtATimeOptions extends SetupOptions {
@@ -29,7 +29,8 @@ const TO_RESULT = 'submit to result';
 export function measureOneAtATime({ rounds, calls, ...options }: OneAtATimeOptions): Promise<Row[]> {
   const setups = setupsOf(options);
   return withResources(async (keep) => {
-    const contenders = [await startBullMq(keep)];
+    const contenders: Contender[] = [];
+    for (const copies of sizesOf(options)) contenders.push(await startBullMq(copies, keep));
     for (const setup of setups) contenders.push(await startSynod(setup, keep));
     for (const { caller } of contenders) await caller.call('runInLoop', calls / 2);
     const results = await takeTurns(SCENARIO, contenders, rounds, async ({ caller }) => ({
@@ -41,11 +42,12 @@ export function measureOneAtATime({ rounds, calls, ...options }: OneAtATimeOptio
   });
 }
 
-async function startBullMq(keep: Keep): Promise<Contender> {
-  const { servers, packages } = installPeers('redis');
-  const { address } = keep(await redisServer(servers.redis, []));
-  const caller = keep(new WorkloadProcess<Caller>('caller', 'bullmq', { addresses: [address], packages }));
-  return { name: 'BullMQ, 1 Redis that flushes always', caller };
+async function startBullMq(copies: number, keep: Keep): Promise<Contender> {
+  const installed = installPeers('redis');
+  const { packages } = installed;
+  const addresses = (await startRedis(installed, copies, keep)).map(({ address }) => address);
+  const caller = keep(new WorkloadProcess<Caller>('caller', 'bullmq', { addresses, packages }));
+  return { name: `BullMQ, ${redisName(copies)}`, caller };
 }
 
 async function startSynod({ name, coordinators, apps, packages }: Setup, keep: Keep): Promise<Contender> {

@@ -12,10 +12,14 @@ export interface Setup extends SynodBuild {
   readonly coordinators: number;
 }
 
+/** Returns the numbers of coordinators to measure. Other systems get as many copies. */
+export function sizesOf({ coordinators }: Pick<SetupOptions, 'coordinators'>): number[] {
+  return coordinators === undefined ? [1, 3] : [coordinators];
+}
+
 export function setupsOf(options: SetupOptions): Setup[] {
   const builds = synodBuilds(options.beside);
-  const sizes = options.coordinators === undefined ? [1, 3] : [options.coordinators];
-  return sizes.flatMap((coordinators) =>
+  return sizesOf(options).flatMap((coordinators) =>
     builds.map((build) => ({
       ...build,
       name: `${build.name}, ${coordinators} ${coordinators === 1 ? 'coordinator' : 'coordinators'}`,

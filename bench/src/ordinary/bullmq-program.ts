@@ -1,4 +1,5 @@
 // The BullMQ program, which is the same on Redis and on Synod.
+import { randomUUID } from 'node:crypto';
 import { loadPackage } from '../peers/load-package.js';
 import { connectToRedis } from '../peers/redis-client.js';
 import type { Contender, Payload, WorkerSettings } from './contender.js';
@@ -31,7 +32,7 @@ function selectBackend({ kind, address, packages }: WorkerSettings) {
     return connectToRedis(address, packages);
   }
   const backend = loadPackage<SynodBackend>('@synod/client/bullmq', packages);
-  backend.useSynod({ addresses: [address], prefetch: kind === 'bullmq-prefetch' });
+  backend.useSynod({ addresses: [address] });
   return undefined;
 }
 
@@ -45,8 +46,15 @@ export function startBullMqWorker(
   return new Worker(`${settings.kind}-${concurrency}`, ({ data }) => run(data), options).waitUntilReady();
 }
 
-/** Returns the contender that feeds the workers with these settings. */
-export function bullMqContender(name: string, settings: WorkerSettings): Contender {
+/** Returns the contenders that feed the workers with these settings: one without job ids, and one with them. */
+export function bullMqContenders(name: string, settings: WorkerSettings): Contender[] {
+  return [
+    bullMqContender(name, settings, () => ({ attempts: 3 })),
+    bullMqContender(`${name}, jobId`, settings, () => ({ attempts: 3, jobId: randomUUID() })),
+  ];
+}
+
+function bullMqContender(name: string, settings: WorkerSettings, jobOptions: () => object): Contender {
   const { Queue } = loadPackage<BullMq>('bullmq', settings.packages);
   return {
     name,
@@ -55,7 +63,7 @@ export function bullMqContender(name: string, settings: WorkerSettings): Contend
       const queue = new Queue(`${settings.kind}-${capacity}`, { connection: redis ?? {} });
       try {
         await queue.pause();
-        await queue.addBulk(payloads.map((data) => ({ name: 'wait', data, opts: { attempts: 3 } })));
+        await queue.addBulk(payloads.map((data) => ({ name: 'wait', data, opts: jobOptions() })));
         await queue.resume();
       } finally {
         await queue.close();

@@ -33,7 +33,7 @@ export interface Testbed {
 /** The arguments of the program that holds a system's TypeScript workers. */
 export interface WorkerSettings {
   /** A worker's handler or queue is named by this kind, a dash and its capacity. */
-  readonly kind: 'synod' | 'prefetch' | 'bullmq-redis' | 'bullmq-synod' | 'bullmq-prefetch';
+  readonly kind: 'synod' | 'no-prefetch' | 'bullmq-redis' | 'bullmq-synod';
   readonly address: string;
   readonly packages: string;
   readonly endsFile: string;

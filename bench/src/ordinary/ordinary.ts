@@ -1,5 +1,5 @@
 import { comparedRows, takeTurns } from '../comparison.js';
-import { setupsOf } from '../one-at-a-time/setups.js';
+import { setupsOf, sizesOf } from '../one-at-a-time/setups.js';
 import type { SetupOptions } from '../one-at-a-time/setups.js';
 import { withResources } from '../peers/resources.js';
 import type { Row } from '../report.js';
@@ -46,7 +46,9 @@ function measureOnNetwork(roundTripMs: number, options: OrdinaryOptions): Promis
       await withResources(async (keep) => {
         const meter = keep(new BacklogMeter());
         const testbed = { endsFile: meter.endsFile, route, keep };
-        const contenders = language === 'python' ? await startCelery(testbed) : [await startBullMq(testbed)];
+        const contenders: Contender[] = [];
+        if (language === 'python') contenders.push(...(await startCelery(testbed)));
+        else for (const copies of sizesOf(options)) contenders.push(...(await startBullMq(copies, testbed)));
         for (const system of systems) contenders.push(...(await system.startContenders(language, queues, testbed)));
         rows.push(...(await compare(`${language}, ${networkName}`, contenders, meter, options)));
       });

@@ -1,21 +1,22 @@
 import { ROOT } from '@synod/e2e';
-import { redisServer } from '../peers/replica-sets.js';
+import { redisName, redisServer, startRedis } from '../peers/replica-sets.js';
 import { installPeers } from '../peers/servers.js';
 import { Program } from '../programs.js';
 import { installPeerPackages, installSynod } from '../python/environment.js';
 import { PythonProcess } from '../python/python-process.js';
-import { bullMqContender } from './bullmq-program.js';
+import { bullMqContenders } from './bullmq-program.js';
 import { CAPACITIES } from './contender.js';
 import type { Contender, Testbed, WorkerSettings } from './contender.js';
 
 const CELERY_WORKER = ['-m', 'celery', '--app=ordinary_celery', 'worker', '--without-gossip', '--without-mingle'];
 
-export async function startBullMq({ endsFile, route, keep }: Testbed): Promise<Contender> {
-  const { servers, packages } = installPeers('redis');
-  const { address } = keep(await redisServer(servers.redis, []));
+export async function startBullMq(copies: number, { endsFile, route, keep }: Testbed): Promise<Contender[]> {
+  const installed = installPeers('redis');
+  const { packages } = installed;
+  const [{ address }] = await startRedis(installed, copies, keep);
   const settings: WorkerSettings = { kind: 'bullmq-redis', address: await route(address), packages, endsFile };
   keep(await Program.start('ordinary-workers', [JSON.stringify(settings)]));
-  return bullMqContender('BullMQ, 1 Redis that flushes always', { ...settings, address });
+  return bullMqContenders(`BullMQ, ${redisName(copies)}`, { ...settings, address });
 }
 
 export async function startCelery({ endsFile, route, keep }: Testbed): Promise<Contender[]> {

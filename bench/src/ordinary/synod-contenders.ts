@@ -7,7 +7,7 @@ import { installPeers } from '../peers/servers.js';
 import { Program } from '../programs.js';
 import { installSynod } from '../python/environment.js';
 import { PythonProcess } from '../python/python-process.js';
-import { bullMqContender } from './bullmq-program.js';
+import { bullMqContenders } from './bullmq-program.js';
 import { CAPACITIES } from './contender.js';
 import type { Contender, Language, Payload, QueueKind, Testbed, WorkerSettings } from './contender.js';
 import { routedNetwork } from './network.js';
@@ -41,10 +41,10 @@ export class SynodSystem {
     const contenders = queues.map((queue) =>
       this.contender(queue === 'fair' ? `${name}, fair queue` : name, kind, queue),
     );
-    // The library of another checkout may lack prefetching and the BullMQ backend.
+    // The library of another checkout may lack the option `prefetch` and the BullMQ backend.
     if (language === 'typescript' && queues.includes('plain') && checkout === ROOT) {
-      await this.startTypeScriptWorkers('prefetch', testbed);
-      contenders.push(this.contender(`${name}, prefetch`, 'prefetch', 'plain'));
+      await this.startTypeScriptWorkers('no-prefetch', testbed);
+      contenders.push(this.contender(`${name}, prefetch: false`, 'no-prefetch', 'plain'));
       contenders.push(...(await this.startBullMq(testbed)));
     }
     return contenders;
@@ -53,10 +53,7 @@ export class SynodSystem {
   private async startBullMq(testbed: Testbed): Promise<Contender[]> {
     const name = `BullMQ on ${this.setup.name}`;
     const packages = bundleBullMqBackend(installPeers('redis').packages);
-    return [
-      bullMqContender(name, await this.startTypeScriptWorkers('bullmq-synod', testbed, packages)),
-      bullMqContender(`${name}, prefetch`, await this.startTypeScriptWorkers('bullmq-prefetch', testbed, packages)),
-    ];
+    return bullMqContenders(name, await this.startTypeScriptWorkers('bullmq-synod', testbed, packages));
   }
 
   private contender(name: string, workerKind: string, queue: QueueKind): Contender {

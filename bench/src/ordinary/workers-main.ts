@@ -23,7 +23,7 @@ function startWorker(capacity: number): Promise<unknown> {
     addresses: [address],
     capacity,
     handlers: [defineHandler<Payload, void>(name).handler(({ payload }) => wait(payload))],
-    ...(kind === 'prefetch' && { prefetch: true }),
+    ...(kind === 'no-prefetch' && { prefetch: false }),
   }).start();
 }
 

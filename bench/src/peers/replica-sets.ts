@@ -18,9 +18,9 @@ export async function startRedis(
   { servers: { redis }, packages }: Installed<'redis'>,
   copies: number,
   keep: Keep,
-): Promise<PeerServer[]> {
+): Promise<[PeerServer, ...PeerServer[]]> {
   const primary = keep(await redisServer(redis, ['--repl-diskless-sync-delay', '0']));
-  const servers = [primary];
+  const servers: [PeerServer, ...PeerServer[]] = [primary];
   while (servers.length < copies) {
     servers.push(keep(await redisServer(redis, ['--replicaof', ...primary.address.split(':')])));
   }
@@ -31,6 +31,10 @@ export async function startRedis(
   });
   await client.quit();
   return servers;
+}
+
+export function redisName(copies: number): string {
+  return copies === 1 ? '1 Redis that flushes always' : `Redis with ${copies - 1} replicas`;
 }
 
 /** Starts a Redis server that flushes each write before it answers, unless `flags` say otherwise. */

@@ -1,7 +1,8 @@
 import { LocalCluster, ROOT } from '@synod/e2e';
 import { comparedRows, takeTurns } from '../comparison.js';
 import type { Figures } from '../comparison.js';
-import { redisServer } from '../peers/replica-sets.js';
+import { sizesOf } from '../one-at-a-time/setups.js';
+import { redisName, redisServer, startRedis } from '../peers/replica-sets.js';
 import { withResources } from '../peers/resources.js';
 import { installPeers } from '../peers/servers.js';
 import type { Row } from '../report.js';
@@ -33,14 +34,13 @@ const UNITS_BY_METRIC = {
 export function measureCelery({ rounds, jobs = 800, coordinators }: CeleryOptions): Promise<Row[]> {
   return withResources(async (keep) => {
     const python = installSynod(ROOT);
-    const { redis } = installPeers('redis').servers;
-    const broker = keep(await redisServer(redis, []));
-    const backend = keep(await redisServer(redis, ['--appendonly', 'no']));
+    const installed = installPeers('redis');
+    const backend = keep(await redisServer(installed.servers.redis, ['--appendonly', 'no']));
     const common = { PYTHONPATH: installPeerPackages(python), CELERY_RESULT_BACKEND: `redis://${backend.address}` };
-    const contenders: { name: string; env: NodeJS.ProcessEnv }[] = [
-      { name: 'Redis flushing', env: { CELERY_BROKER_URL: `redis://${broker.address}` } },
-    ];
-    for (const size of coordinators === undefined ? [1, 3] : [coordinators]) {
+    const contenders: { name: string; env: NodeJS.ProcessEnv }[] = [];
+    for (const size of sizesOf({ coordinators })) {
+      const [broker] = await startRedis(installed, size, keep);
+      contenders.push({ name: redisName(size), env: { CELERY_BROKER_URL: `redis://${broker.address}` } });
       const cluster = keep(await LocalCluster.start({ coordinators: size, agents: 0 }));
       const leader = await cluster.leader();
       const env = {
