@@ -1,12 +1,14 @@
+import { majorityWait } from '../peers/bullmq.js';
 import type { Place } from '../peers/job-library.js';
 import { loadPackage } from '../peers/load-package.js';
+import { connectToRedis } from '../peers/redis-client.js';
 import { loadClient } from '../peers/synod.js';
 
 /** A producer whose jobs a worker in the same process runs. Both stay connected until the process ends. */
 export interface Connection {
   /** Resolves when the servers have acknowledged the job. */
   submit(payload: object): Promise<unknown>;
-  /** Resolves with the job's result. */
+  /** Resolves when the job's result has arrived. */
   run(payload: object): Promise<unknown>;
 }
 
@@ -40,17 +42,23 @@ const synod: Connect = async ({ addresses, packages }, handler) => {
   };
 };
 
-const bullmq: Connect = async ({ addresses: [address = ''], packages }, handler) => {
+const bullmq: Connect = async ({ addresses, packages }, handler) => {
+  const [address = ''] = addresses;
   const { Queue, QueueEvents, Worker } = loadPackage<BullMq>('bullmq', packages);
   const [host, port] = address.split(':');
   const connection = { host, port: Number(port) };
-  const queue = new Queue(NAME, { connection });
+  const producer = connectToRedis(address, packages);
+  const replicated = majorityWait(producer, addresses.length);
+  const queue = new Queue(NAME, { connection: producer });
   const events = new QueueEvents(NAME, { connection });
   const worker = new Worker(NAME, handler, { connection, concurrency: CAPACITY });
   await Promise.all([events.waitUntilReady(), worker.waitUntilReady()]);
   return {
-    submit: (payload) => queue.add(NAME, payload),
-    run: async (payload) => (await queue.add(NAME, payload)).waitUntilFinished(events),
+    submit: (payload) => queue.add(NAME, payload).then(replicated),
+    run: async (payload) => {
+      const job = await queue.add(NAME, payload);
+      await Promise.all([replicated(), job.waitUntilFinished(events)]);
+    },
   };
 };
 

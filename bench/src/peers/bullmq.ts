@@ -62,7 +62,7 @@ export const bullmq: JobLibrary = {
  * Returns a function that waits until a majority of the servers has the connection's writes. `WAIT` blocks the whole
  * connection, so callers share it rather than queue up behind each other's.
  */
-function majorityWait(connection: RedisClient, servers: number): () => Promise<unknown> {
+export function majorityWait(connection: RedisClient, servers: number): () => Promise<unknown> {
   const replicas = Math.floor(servers / 2);
   return replicas === 0 ? () => Promise.resolve() : sharedWait(() => connection.wait(replicas, NO_TIMEOUT));
 }
