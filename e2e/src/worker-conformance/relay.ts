@@ -9,6 +9,7 @@ import type {
   WirePushLogsResponse,
   WireSessionRequest,
   WireSessionResponse,
+  WireSessionResponseInput,
 } from '@synod/wire';
 import { until } from '../harness/until.js';
 import { ValueRelay } from './value-relay.js';
@@ -26,7 +27,7 @@ export interface Message {
   readonly answer?: (response: WireHeartbeatResponse) => void;
 }
 
-type SessionCall = ServerDuplexStream<WireSessionRequest, WireSessionResponse>;
+type SessionCall = ServerDuplexStream<WireSessionRequest, WireSessionResponseInput>;
 type HeartbeatCall = ServerDuplexStream<WireHeartbeatRequest, WireHeartbeatResponse>;
 type LogsCall = ServerReadableStream<WirePushLogsRequest, WirePushLogsResponse>;
 type AgentClient = InstanceType<typeof services.AgentService>;
@@ -44,7 +45,7 @@ export class Relay {
   readonly messages: Message[] = [];
   readonly values = new ValueRelay();
   private route = deliverAtOnce;
-  private readonly sessions = new Set<{ cancel(): void }>();
+  private readonly sessions = new Map<SessionCall, { cancel(): void }>();
   private readonly servers: Server[] = [];
   private readonly clients: AgentClient[] = [];
 
@@ -74,7 +75,12 @@ export class Relay {
 
   /** Ends the open sessions with UNAVAILABLE, as a broken connection does. */
   breakSessions(): void {
-    for (const session of this.sessions) session.cancel();
+    for (const session of this.sessions.values()) session.cancel();
+  }
+
+  /** Sends a message on the open sessions in place of the coordinator. */
+  sendToWorker(response: WireSessionResponseInput): void {
+    for (const worker of this.sessions.keys()) send(worker, response);
   }
 
   /** Waits for the first matching message, which may have arrived already. */
@@ -115,8 +121,8 @@ export class Relay {
   private relaySession(coordinatorId: string, worker: SessionCall, client: AgentClient): void {
     const coordinator = client.session();
     endTogether(worker, coordinator);
-    this.sessions.add(coordinator);
-    coordinator.on('status', () => this.sessions.delete(coordinator));
+    this.sessions.set(worker, coordinator);
+    coordinator.on('status', () => this.sessions.delete(worker));
     worker.on('data', (request: WireSessionRequest) => {
       this.receive({ coordinatorId, request, deliver: () => send(coordinator, request) });
     });

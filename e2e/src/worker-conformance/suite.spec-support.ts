@@ -3,6 +3,7 @@ import { ISOLATION_CASES } from './cases/isolation.spec-support.js';
 import { JOURNAL_V2_CASES } from './cases/journals-v2.spec-support.js';
 import { JOURNAL_CASES } from './cases/journals.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
+import { RECALL_CASES } from './cases/recalls.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
 import { SESSION_CASES } from './cases/sessions.spec-support.js';
 import { STOPPING_CASES } from './cases/stopping.spec-support.js';
@@ -27,6 +28,7 @@ const SETUPS: readonly Setup[] = [
       stopping: STOPPING_CASES,
       isolation: ISOLATION_CASES,
       blocking: BLOCKING_CASES,
+      recalls: RECALL_CASES,
       journals: JOURNAL_CASES,
       journalsV2: JOURNAL_V2_CASES,
     },
