@@ -12,6 +12,7 @@ import {
   JOURNALS_V2_LEVEL,
   LOSS_BACK_OFF_LEVEL,
   RETRY_ADVICE_LEVEL,
+  RECALLS_LEVEL,
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
@@ -271,7 +272,8 @@ export function assignJob(
   state.jobs.give(job, given);
   state.backlog.countAttempts(job, 1);
   state.parents.childMoved(job, 'running');
-  state.parents.childAssigned(job, entry.timeMs);
+  // A recallable attempt starts its parent only when it can no longer be given back.
+  if (!isRecallable(state, job)) state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
   state.workers.prefetched.add(worker, job);
   state.activeByQueue.add(job.spec.queue, workerId);
@@ -292,6 +294,10 @@ export function assignJob(
   });
 }
 
+function startParentOfPrefetched(state: JobsState, job: JobEntry, attempt: AttemptEntry): void {
+  if (attempt.prefetched && state.featureLevel >= RECALLS_LEVEL) state.parents.childAssigned(job, attempt.assignedAtMs);
+}
+
 export function startAttempt(
   state: JobsState,
   entry: EntryContext,
@@ -300,6 +306,7 @@ export function startAttempt(
   startedAtMs: number,
 ): void {
   assert(job.state === 'assigned' && attempt.isActive, 'an attempt starts once', () => job.jobId);
+  startParentOfPrefetched(state, job, attempt);
   attempt.state = 'running';
   attempt.startedAtMs = startedAtMs;
   if (attempt.prefetched) state.workers.prefetched.remove(state.workers.get(attempt.workerId) as WorkerEntry, job);
@@ -571,6 +578,7 @@ export function closeActiveAttempt(
   const attempt = job.activeAttempt;
   assert(attempt !== undefined, 'an attempt ends once', () => job.jobId);
   const { workerId, fencingToken } = attempt;
+  startParentOfPrefetched(state, job, attempt);
   const worker = releaseWorker(state, job, attempt);
   state.backlog.countAttempts(job, -1);
   attempt.close(end, finishedAtMs);

@@ -244,6 +244,21 @@ describe('a prefetched job', () => {
     expect(recalls).toMatchObject([{ jobIds: [cluster.job(jobId).part?.parent, jobId] }]);
   });
 
+  it.each([{ startedAtMs: 1 }, { end: anEnd('succeeded') }])(
+    'starts its array only with a start or an end (%#)',
+    (report) => {
+      const cluster = new FullWorker();
+      const arrayId = cluster.add({ array: { size: 5, maxRunning: 0, maxFailed: 0 } });
+      const jobId = [...cluster.machine.readyClasses()][0]?.first().jobId ?? '';
+      cluster.tryPrefetch(jobId);
+      cluster.giveBack(jobId);
+      expect(cluster.tryPrefetch(jobId)).toBe(true);
+      expect(cluster.job(arrayId).parts?.startedAtMs).toBe(0);
+      cluster.report('w1', cluster.attemptOf(jobId), report);
+      expect(cluster.job(arrayId).parts?.startedAtMs).toBeGreaterThan(0);
+    },
+  );
+
   it('is not disturbed by a change that names an outdated revision', () => {
     const cluster = new FullWorker();
     const jobId = cluster.prefetched();
