@@ -35,6 +35,11 @@ describe('the checks at the end of an episode', () => {
     expect(runsOf(new Map(), [job('j1', 'succeeded', ['succeeded', 'succeeded'])])).toHaveLength(1);
   });
 
+  it('a prefetched job may run again after an attempt whose start is unknown', () => {
+    const attempts = [{ state: 'lost', errorType: 'startUnknown' }, { state: 'succeeded' }] as Attempt[];
+    expect(runsOf(new Map([['j1', ['1/5', '2/9']]]), [{ ...job('j1', 'succeeded'), attempts }])).toEqual([]);
+  });
+
   describe('the journal of one command', () => {
     const submissions = [submission('k', 'exec', 'j1')];
     const wrong = (...lines: string[]) => journalOf(`${lines.join('\n')}\n`, submissions, [job('j1', 'succeeded')]);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Job, SynodClient } from '@synod/client';
 import { isFinal, SynodClientError } from '@synod/client';
 import type { LocalCluster } from '@synod/e2e';
-import { untilWithin } from '@synod/e2e';
+import { lossesThatMayHaveRun, untilWithin } from '@synod/e2e';
 import type { Submission, Workload } from './workload.js';
 
 /** The result of the checks at the end of a chaos run, after all injected faults have ended. */
@@ -84,11 +84,13 @@ export function endsOf(submissions: readonly Submission[], jobs: readonly Job[])
  * attempts that ran, by job id.
  */
 export function runsOf(handled: ReadonlyMap<string, readonly string[]>, jobs: readonly Job[]): string[] {
-  return jobs.flatMap(({ jobId, attempts, lostAttempts }) => {
+  return jobs.flatMap((job) => {
+    const { jobId, attempts } = job;
+    const losses = lossesThatMayHaveRun(job);
     const runs = handled.get(jobId) ?? [];
     const twice = new Set(runs).size < runs.length ? [`${jobId} ran an attempt twice: ${runs.join(' ')}`] : [];
     const unasked = attempts.slice(0, -1).filter(({ state }) => state !== 'lost');
-    const many = runs.length > lostAttempts + 1 ? [`${jobId} ran ${runs.length} times for ${lostAttempts} lost`] : [];
+    const many = runs.length > losses + 1 ? [`${jobId} ran ${runs.length} times for ${losses} lost`] : [];
     return [...twice, ...many, ...(unasked.length > 0 ? [`${jobId} was run again without a loss`] : [])];
   });
 }

@@ -21,7 +21,7 @@ export { until, untilPasses, untilWithin } from './harness/until.js';
 export { FencedJobs, numbered } from './harness/fenced-jobs.js';
 export { guardPidOf, limitOpenFiles } from './harness/file-limits.js';
 export { Gate } from './harness/gate.js';
-export { statesWithLossesMerged, untilRunning } from './harness/jobs.js';
+export { lossesThatMayHaveRun, statesWithLossesMerged, untilRunning } from './harness/jobs.js';
 export { hasEnded } from './harness/pids.js';
 export { WorkerPair } from './harness/worker-pair.js';
 export { Authority } from './harness/authority.js';

@@ -17,3 +17,8 @@ export function statesWithLossesMerged({ attempts }: Job): string[] {
   const states = attempts.map(({ state }) => state);
   return states.filter((state, index) => state !== 'lost' || states[index - 1] !== 'lost');
 }
+
+/** Counts a job's lost attempts that may have run. `lostAttempts` leaves out a prefetched one whose start is unknown. */
+export function lossesThatMayHaveRun({ attempts, lostAttempts }: Job): number {
+  return lostAttempts + attempts.filter(({ errorType }) => errorType === 'startUnknown').length;
+}

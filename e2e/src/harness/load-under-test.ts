@@ -2,6 +2,7 @@ import { SynodWorker } from '@synod/client';
 import type { Job } from '@synod/client';
 import type { LocalCluster } from './cluster.js';
 import { FreshReads } from './fresh-reads.js';
+import { lossesThatMayHaveRun } from './jobs.js';
 import { SteadyLoad, type SteadyLoadOptions } from './steady-load.js';
 import { until } from './until.js';
 
@@ -144,10 +145,11 @@ export class LoadUnderTest {
     this.cluster.keepDirectory();
   }
 
-  private ranTwice({ jobId, attempts, lostAttempts }: Job): boolean {
+  private ranTwice(job: Job): boolean {
+    const { jobId, attempts } = job;
     const tokens = this.runs.get(jobId) ?? [];
     const unasked = attempts.slice(0, -1).some(({ state }) => state !== 'lost');
-    return unasked || new Set(tokens).size < tokens.length || tokens.length > lostAttempts + 1;
+    return unasked || new Set(tokens).size < tokens.length || tokens.length > lossesThatMayHaveRun(job) + 1;
   }
 
   private async ends(): Promise<Job[]> {

@@ -35,6 +35,7 @@ class Bench {
   session: GrpcCall | undefined;
   /** The fencing tokens of the attempts that the cluster has assigned. */
   assigned = [1];
+  prefetched = false;
   silentAddress: string | undefined;
   leaderRound = 2;
   readonly standby: Standby;
@@ -114,7 +115,8 @@ class Bench {
     if (!request.hello) return;
     this.send({ welcome: { clusterId: 'k', knowsReady: true } });
     const spec = { handler: { handler: 'work', payload: Buffer.alloc(300) } };
-    this.send({ assignments: { assignments: this.assigned.map((token) => ({ ...refOf(token), spec })) } });
+    const assignments = this.assigned.map((token) => ({ ...refOf(token), spec, prefetched: this.prefetched }));
+    this.send({ assignments: { assignments } });
   }
 }
 
@@ -166,6 +168,15 @@ describe('the standby thread', () => {
     expect(bench.shared.claimToStart(3n)).toBe(true);
     bench.runFreely(200);
     expect(bench.session).toBeUndefined();
+  });
+
+  it.each([false, true])('announces an attempt that it gives back, unless that is prefetched (%s)', (prefetched) => {
+    const bench = new Bench();
+    bench.assigned = [1, 2];
+    bench.prefetched = prefetched;
+    bench.block(5_000);
+    expect(bench.reports.at(-1)).toMatchObject({ ...refOf(2), end: { errorType: 'notStarted' } });
+    expect(bench.events.some(({ type }) => type === 'gaveBack')).toBe(!prefetched);
   });
 
   it('never gives back an attempt that has finished, but whose report the block holds up', () => {
