@@ -199,6 +199,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'small values that are uploaded together share one object',
       'the reply to a cancellation says whether it has ended the waits for stopped handlers',
       'prefetched attempts are recalled, and one that was given back leaves no trace',
+      'a prefetched job keeps its revision, and does not start its parent, until it has started',
     ],
   },
 ];
