@@ -115,7 +115,7 @@ const RESULTS = {
     types: { spec: 'JobSpec & { readonly queue: string }' },
   },
   JobCounts: { from: 'CountJobsResponse', optional: ['notKept'] },
-  JobEvent: { from: 'Event', optional: ['parent', 'part', 'job', 'waitsUntilMs'] },
+  JobEvent: { from: 'Event', optional: ['parent', 'part', 'job', 'waitsUntilMs', 'prefetched'] },
   JobLines: {
     from: 'GetJobLinesResponse',
     optional: ['fromCursor', 'toCursor'],

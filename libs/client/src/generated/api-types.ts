@@ -1112,6 +1112,12 @@ export interface JobEvent {
   readonly waitsUntilMs?: number | undefined;
   /** On a queueChanged event, whether the queue is paused until somebody resumes it. */
   readonly paused: boolean | undefined;
+  /**
+   * True on the attemptAssigned and attemptStarted events of a prefetched attempt that the cluster can recall,
+   * and on the jobReady event that follows if the attempt is given back. Such a job counts as ready until it
+   * starts.
+   */
+  readonly prefetched?: boolean | undefined;
 }
 
 /** A range of lines from a job's output. */

@@ -46,6 +46,7 @@ export function eventToWire(
 ): WireEventInput | undefined {
   const wire: WireEventInput = { cursor: at.cursor, timeMs: at.timeMs, type: event.type };
   if (event.part !== undefined) Object.assign(wire, { parent: event.part.parent, part: childName(event.part) });
+  if (event.prefetched) wire.prefetched = true;
   return withDetails(wire, event);
 }
 

@@ -28,7 +28,7 @@ export function returnToQueue(state: JobsState, entry: EntryContext, job: JobEnt
   // If this job recalled the later jobs of other workers, those would in turn recall the next ones, without an end.
   state.jobs.ready.withoutGrowing(() => state.jobs.move(job, 'ready'));
   job.revision = revision;
-  if (!job.part?.quiet) emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
+  if (!job.part?.quiet) emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId, prefetched: true });
 }
 
 /** Keeps only what others have sent to the job, such as signals and messages. */

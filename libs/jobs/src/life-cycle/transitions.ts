@@ -291,6 +291,7 @@ export function assignJob(
     fencingToken,
     workerId,
     workerIncarnation: incarnation,
+    ...(isRecallable(state, job) && { prefetched: true }),
   });
 }
 
@@ -307,13 +308,19 @@ export function startAttempt(
 ): void {
   assert(job.state === 'assigned' && attempt.isActive, 'an attempt starts once', () => job.jobId);
   startParentOfPrefetched(state, job, attempt);
+  const wasRecallable = isRecallable(state, job);
   attempt.state = 'running';
   attempt.startedAtMs = startedAtMs;
   if (attempt.prefetched) state.workers.prefetched.remove(state.workers.get(attempt.workerId) as WorkerEntry, job);
   state.jobs.move(job, 'running');
   if (job.part?.quiet) return;
-  const { workerId } = attempt;
-  emitJobEvent(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
+  emitJobEvent(entry, job, {
+    type: 'attemptStarted',
+    jobId: job.jobId,
+    attempt: attempt.attempt,
+    workerId: attempt.workerId,
+    ...(wasRecallable && { prefetched: true }),
+  });
 }
 
 /**

@@ -228,6 +228,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "DuplicatePolicy.DUPLICATE_POLICY_UNSPECIFIED",
   "Event.job",
   "Event.paused",
+  "Event.prefetched",
   "Event.waitsUntilMs",
   "ExchangeTokenRequest.identityToken",
   "ExchangeTokenRequest.renew",

@@ -535,6 +535,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Event.job": "If the watch has asked for jobs, the event's job as it is when the event is sent, which may be a later state. Unset if the job is gone or takes more than 1 MiB.",
   "Event.waitsUntilMs": "On a jobWaits event, when the wait ends, in Unix milliseconds. Unset if that is not known.",
   "Event.paused": "On a queueChanged event, whether the queue is paused until somebody resumes it.",
+  "Event.prefetched": "True on the attemptAssigned and attemptStarted events of a prefetched attempt that the cluster can recall, and on the jobReady event that follows if the attempt is given back. Such a job counts as ready until it starts.",
   "KeepPolicy": "Says when a finished job is removed. Its queue counts it until then, even if the policy is empty.",
   "KeepPolicy.succeeded": "The rule for a job that has succeeded.",
   "KeepPolicy.failed": "The rule for a job that has failed or expired.",

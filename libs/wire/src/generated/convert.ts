@@ -1675,6 +1675,7 @@ export interface ReadEvent {
   readonly job: ReadJob | undefined;
   readonly waitsUntilMs: number | undefined;
   readonly paused: boolean | undefined;
+  readonly prefetched: boolean | undefined;
 }
 
 export function readEvent(wire: WireEvent): ReadEvent {
@@ -1699,6 +1700,7 @@ export function readEvent(wire: WireEvent): ReadEvent {
     job: wire.job ? readJob(wire.job) : undefined,
     waitsUntilMs: wire.waitsUntilMs === undefined ? undefined : Number(wire.waitsUntilMs),
     paused: wire.paused,
+    prefetched: wire.prefetched,
   };
 }
 

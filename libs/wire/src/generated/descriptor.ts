@@ -3544,6 +3544,11 @@ const schema: unknown = {
                   "oneof": [
                     "paused"
                   ]
+                },
+                "_prefetched": {
+                  "oneof": [
+                    "prefetched"
+                  ]
                 }
               },
               "fields": {
@@ -3641,6 +3646,13 @@ const schema: unknown = {
                 "paused": {
                   "type": "bool",
                   "id": 330,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "prefetched": {
+                  "type": "bool",
+                  "id": 420,
                   "options": {
                     "proto3_optional": true
                   }

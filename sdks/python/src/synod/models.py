@@ -2227,6 +2227,10 @@ class JobEvent:
     """On a jobWaits event, when the wait ends. Unset if that is not known."""
     paused: bool | None = None
     """On a queueChanged event, whether the queue is paused until somebody resumes it."""
+    prefetched: bool | None = None
+    """True on the attemptAssigned and attemptStarted events of a prefetched attempt that the cluster can
+    recall, and on the jobReady event that follows if the attempt is given back. Such a job counts as
+    ready until it starts."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -88,6 +88,16 @@ describe('a worker that answers recalls', () => {
     expect(cluster.tryPrefetch(cluster.add())).toBe(false);
   });
 
+  it('marks the events of a prefetched attempt, and of no other', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    cluster.giveBack(jobId);
+    cluster.tryPrefetch(jobId);
+    cluster.report('w1', cluster.attemptOf(jobId), { startedAtMs: 1 });
+    const marked = cluster.events.filter(({ prefetched }) => prefetched).map(({ type }) => type);
+    expect(marked).toEqual(['attemptAssigned', 'jobReady', 'attemptAssigned', 'attemptStarted']);
+  });
+
   it('ignores the jobs of paused queues, and those that it could not run', () => {
     const cluster = new FullWorker();
     cluster.command({ ...PAUSE, queue: 'paused' });

@@ -12,6 +12,8 @@ import type { WorkerScheduling, WorkerState } from '../records/workers/worker.js
 export type JobEvent = Change & {
   /** Set if the event is about a child job of a workflow or an array. */
   part?: ChildPlace;
+  /** Set if a recallable attempt is assigned or has started, or if the job is ready because one was given back. */
+  prefetched?: true;
 };
 
 type Change =

@@ -797,6 +797,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "job": Field("job", "Job", has_presence=True),
         "waits_until": Field("waitsUntilMs", "time", has_presence=True),
         "paused": Field("paused", "bool", has_presence=True),
+        "prefetched": Field("prefetched", "bool", has_presence=True),
     },
     "JobCounts": {
         "total": Field("total", "int64"),

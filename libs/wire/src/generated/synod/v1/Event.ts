@@ -26,12 +26,14 @@ export interface Event {
   'job'?: (_synod_v1_Job | null) | undefined;
   'waitsUntilMs'?: (number | string | Long) | undefined;
   'paused'?: (boolean) | undefined;
+  'prefetched'?: (boolean) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_nominalMs'?: "nominalMs" | undefined;
   '_parent'?: "parent" | undefined;
   '_part'?: "part" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_paused'?: "paused" | undefined;
+  '_prefetched'?: "prefetched" | undefined;
 }
 
 export interface Event__Output {
@@ -55,10 +57,12 @@ export interface Event__Output {
   'job': (_synod_v1_Job__Output | null);
   'waitsUntilMs'?: (string);
   'paused'?: (boolean);
+  'prefetched'?: (boolean);
   '_exitCode'?: "exitCode";
   '_nominalMs'?: "nominalMs";
   '_parent'?: "parent";
   '_part'?: "part";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_paused'?: "paused";
+  '_prefetched'?: "prefetched";
 }
