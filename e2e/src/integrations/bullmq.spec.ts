@@ -23,7 +23,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
   let queueCount = 0;
   let queue: Queue;
 
-  function useRole(role: keyof typeof tokens, prefetch = false): void {
+  function useRole(role: keyof typeof tokens, prefetch?: boolean): void {
     useSynod({ addresses: cluster.addresses, token: tokens[role], workerToken: tokens.worker, prefetch });
   }
 
@@ -138,24 +138,174 @@ describe('BullMQ on a cluster that requires tokens', () => {
       expect((await worker.getNextJob('token'))?.priority).toBe(priority);
   });
 
-  test.each([false, true])('a worker takes only as many jobs as it may run (prefetch: %s)', async (prefetch) => {
-    useRole('submitter', prefetch);
-    const running: (() => void)[] = [];
-    const finish = async (count: number) => {
-      await untilPasses('the processors', async () => expect(running).toHaveLength(count));
-      for (const resolve of running.splice(0)) resolve();
-    };
-    await queue.addBulk(Array.from({ length: 5 }, () => ({ name: 'job', data: {} })));
-    const worker = work(() => new Promise<void>((resolve) => running.push(resolve)), { concurrency: 2 });
-    await untilPasses('the first jobs', async () => expect(running).toHaveLength(2));
-    await worker.pause(true);
-    await finish(2);
-    await untilCounts({ completed: 2, active: 0, waiting: 3 });
-    worker.concurrency = 3;
-    await worker.resume();
-    await finish(3);
-    await untilCounts({ completed: 5 });
-    expect(worker.concurrency).toBe(3);
+  test.each([false, undefined, true])(
+    'a worker takes only as many jobs as it may run (prefetch: %s)',
+    async (prefetch) => {
+      useRole('submitter', prefetch);
+      const running: (() => void)[] = [];
+      const finish = async (count: number) => {
+        await untilPasses('the processors', async () => expect(running).toHaveLength(count));
+        for (const resolve of running.splice(0)) resolve();
+      };
+      await queue.addBulk(Array.from({ length: 5 }, () => ({ name: 'job', data: {} })));
+      const worker = work(() => new Promise<void>((resolve) => running.push(resolve)), { concurrency: 2 });
+      await untilPasses('the first jobs', async () => expect(running).toHaveLength(2));
+      await worker.pause(true);
+      await finish(2);
+      await untilCounts({ completed: 2, active: 0, waiting: 3 });
+      worker.concurrency = 3;
+      await worker.resume();
+      await finish(3);
+      await untilCounts({ completed: 5 });
+      expect(worker.concurrency).toBe(3);
+    },
+  );
+
+  describe('with prefetched jobs', () => {
+    const JOBS = 80;
+    const ids = Array.from({ length: JOBS }, (_, index) => `job-${index}`);
+    /** The ids of the jobs whose processors were called. */
+    let ran: string[];
+
+    beforeEach(async () => {
+      ran = [];
+      useRole('operator');
+      queue = open(new Queue(queue.name, { connection }));
+    });
+
+    const addBacklog = () => queue.addBulk(ids.map((jobId) => ({ name: 'job', data: 'old', opts: { jobId } })));
+    const idAfter = ({ id = '' }: Job, steps: number) => ids[ids.indexOf(id) + steps] ?? '';
+
+    async function isAssigned(id: string): Promise<boolean> {
+      for await (const { attempts } of cluster.client.list({ queue: queue.name, uniqueKey: `id:${id}` })) {
+        return attempts.length > 0;
+      }
+      return false;
+    }
+
+    /** Works through a backlog in one slot. The first processor with two prefetched jobs behind it calls `act`. */
+    async function whilePrefetched(act: (job: Job, worker: Worker) => Promise<unknown>, options = {}) {
+      await addBacklog();
+      let acting: Job | undefined;
+      const worker = work(async (job) => {
+        ran.push(job.id ?? '');
+        if (acting || !(await isAssigned(idAfter(job, 2)))) return job.data as unknown;
+        acting = job;
+        return act(job, worker);
+      }, options);
+      await untilPasses('a job to be prefetched', async () => expect(acting).toBeDefined());
+      return { worker, job: acting as Job, count: ids.indexOf(acting?.id ?? '') + 1 };
+    }
+
+    test('a processor sees its own job as active, the earlier ones as completed, and the next as waiting', async () => {
+      const { job, count } = await whilePrefetched(async (active) => {
+        const [state, counts, running, next] = await Promise.all([
+          active.getState(),
+          queue.getJobCounts('active', 'waiting', 'completed'),
+          queue.getActive(),
+          queue.getJob(idAfter(active, 1)),
+        ]);
+        const nextJob = [await next?.getState(), next?.attemptsStarted, next?.processedOn ?? null];
+        return { state, counts, running: running.map(({ id }) => id), nextJob };
+      });
+      await untilCounts({ completed: JOBS });
+      expect((await read(job)).returnvalue).toEqual({
+        state: 'active',
+        counts: { active: 1, waiting: JOBS - count, completed: count - 1 },
+        running: [job.id],
+        nextJob: ['waiting', 0, null],
+      });
+    });
+
+    test.each<[string, (job: Job, worker: Worker) => Promise<unknown>]>([
+      ['queue.pause', () => queue.pause()],
+      ['rateLimit', () => queue.rateLimit(HOUR_MS)],
+      ['worker.pause', (_job, worker) => worker.pause(true)],
+      ['worker.close', async (_job, worker) => void worker.close()],
+    ])('no job starts after %s, and the waiting jobs keep no attempt', async (_name, act) => {
+      const { job, count } = await whilePrefetched(act);
+      await untilCounts({ completed: count, active: 0, waiting: JOBS - count });
+      await untilPasses('the give-back', async () => expect(await isAssigned(idAfter(job, 1))).toBe(false));
+      expect(ran).toEqual(ids.slice(0, count));
+    });
+
+    test('drain removes them', async () => {
+      const { count } = await whilePrefetched(() => queue.drain());
+      await untilCounts({ completed: count, active: 0, waiting: 0 });
+      expect(ran).toEqual(ids.slice(0, count));
+    });
+
+    test('they can be removed and changed, and QueueEvents reports each start once', async () => {
+      const seen: Record<string, string[]> = {};
+      const events = await watch();
+      for (const name of ['waiting', 'active', 'completed', 'removed', 'stalled'] as const) {
+        events.on(name, ({ jobId }: { jobId: string }) => (seen[jobId] ??= []).push(name));
+      }
+      const { job } = await whilePrefetched(async (active) => {
+        await (await queue.getJob(idAfter(active, 2)))?.updateData('new');
+        await queue.remove(idAfter(active, 1));
+        await (await queue.getJob(idAfter(active, 3)))?.changePriority({ priority: 1 });
+      });
+      const [removed, changed, last] = [1, 2, 3].map((steps) => idAfter(job, steps));
+      const eventsOf = (id: string) => (id === removed ? ['waiting', 'removed'] : ['waiting', 'active', 'completed']);
+      await untilPasses('the events', async () =>
+        expect(seen).toEqual(Object.fromEntries(ids.map((id) => [id, eventsOf(id)]))),
+      );
+      expect(ran).toEqual([...ids.filter((id) => id !== removed && id !== last), last]);
+      expect(await queue.getJob(changed ?? '')).toMatchObject({ returnvalue: 'new', attemptsStarted: 1 });
+    });
+
+    test('keepLastIfActive keeps the duplicate of a running job, and drops that of a prefetched one', async () => {
+      const add = (id: string, name: string) => queue.add(name, id, { deduplication: { id, keepLastIfActive: true } });
+      for (const id of ids.slice(0, 30)) await add(id, 'first');
+      work(async ({ name, data }) => {
+        if (name !== 'first') ran.push(data as string);
+        else if (data === 'job-25') await Promise.all([add('job-25', 'again'), add('job-27', 'again')]);
+      });
+      await untilCounts({ completed: 31, active: 0, waiting: 0, delayed: 0 });
+      expect(ran).toEqual(['job-25']);
+    });
+
+    test('drained fires once, after the last job has completed, also for a listener that came late', async () => {
+      const seen: string[] = [];
+      await whilePrefetched(async (_job, worker) => {
+        worker.on('completed', ({ id = '' }) => seen.push(id)).on('drained', () => seen.push('drained'));
+      });
+      await untilPasses('the event', async () => expect(seen.slice(-2)).toEqual([ids.at(-1), 'drained']));
+      expect(seen.indexOf('drained')).toBe(seen.length - 1);
+    });
+
+    test('a processor that has moved its job keeps its slot until it ends', async () => {
+      let ranMeanwhile: string | undefined;
+      const { job } = await whilePrefetched(async (active) => {
+        await active.moveToDelayed(Date.now() + HOUR_MS, active.token);
+        await untilCounts({ delayed: 1 });
+        ranMeanwhile = ran.at(-1);
+        throw new DelayedError();
+      });
+      await untilCounts({ completed: JOBS - 1 });
+      expect(ranMeanwhile).toBe(job.id);
+    });
+
+    test.each([{ maxStalledCount: 0 }, { maxStartedAttempts: 1 }])('a worker with %j gets none', async (options) => {
+      useRole('operator', true);
+      await addBacklog();
+      work((job) => isAssigned(idAfter(job, 1)), options);
+      await untilCounts({ completed: JOBS });
+      expect((await queue.getCompleted()).filter(({ returnvalue }) => returnvalue)).toEqual([]);
+    });
+
+    test('a program that fetches jobs itself gets none', async () => {
+      useRole('operator', true);
+      await addBacklog();
+      const worker = work(null);
+      let job: Job | undefined = await worker.getNextJob('token');
+      for (let count = 0; count < 20; count += 1) {
+        await job?.moveToCompleted(null, 'token', false);
+        job = await worker.getNextJob('token');
+      }
+      expect(await isAssigned(idAfter(job, 1))).toBe(false);
+    });
   });
 
   test('a job fails when it has stalled more often than its worker allows', async () => {

@@ -13,8 +13,8 @@ export interface UseSynodOptions extends SynodClientOptions {
   /** A file with an OpenID Connect token whose rule gives the role `worker`, in place of `workerToken`. */
   readonly workerIdentityTokenFile?: string | undefined;
   /**
-   * Lets the cluster assign short jobs in advance, as for a `SynodWorker`. A job may then start before the previous
-   * job's `completed` event. Defaults to false.
+   * By default, the cluster assigns short jobs in advance, as for a `SynodWorker`. A job may then start before the
+   * previous job's `completed` event. `false` turns this off, and `true` assigns more jobs in advance.
    */
   readonly prefetch?: boolean | undefined;
   /** The copy of the module `bullmq` to redirect, if the program has several. Defaults to the one that this package finds. */

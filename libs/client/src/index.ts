@@ -285,3 +285,5 @@ export type {
   StepContext,
   DurableStepOptions,
 } from './worker/durable/methods.js';
+/** @internal */
+export type { AdapterContext } from './worker/handlers/adapter-context.js';

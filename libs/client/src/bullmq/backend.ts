@@ -40,6 +40,21 @@ export function createBackend(connection: Connection, name: string, options: Opt
   return Object.assign(backend, backend.methodsFor(name, options.prefix));
 }
 
+/** Makes these reads show a prefetched job that runs in this process as active, and the jobs before it as finished. */
+function caughtUp<Methods extends Record<string, Request>>({ activeJobs, queue }: Scope, methods: Methods): Methods {
+  return wrapped(methods, (method) => async (...args) => {
+    await activeJobs.catchUp(queue);
+    return method(...args);
+  });
+}
+
+function wrapped<Methods extends Record<string, Request>>(
+  methods: Methods,
+  wrap: (method: Request) => Request,
+): Methods {
+  return Object.fromEntries(Object.entries(methods).map(([name, method]) => [name, wrap(method)])) as Methods;
+}
+
 /** The life cycle of a backend. It must have no property `client`, which bull-board would take for Redis. */
 export class SynodBackend extends EventEmitter {
   readonly keys = {};
@@ -83,8 +98,8 @@ export class SynodBackend extends EventEmitter {
       ...this.#tracked({
         addFlow: (entries: Parameters<IQueueBackend['addFlow']>[0]) => addFlows(scope, entries),
         ...addMethods(scope),
-        ...readMethods(scope, qualifiedName),
-        ...listMethods(scope),
+        ...caughtUp(scope, readMethods(scope, qualifiedName)),
+        ...caughtUp(scope, listMethods(scope)),
         ...changeMethods(scope),
         ...removeMethods(scope),
         ...dependencyMethods(scope, qualifiedName),
@@ -172,6 +187,6 @@ export class SynodBackend extends EventEmitter {
           this.#requests.delete(request);
         }
       };
-    return Object.fromEntries(Object.entries(methods).map(([name, method]) => [name, track(method)])) as Methods;
+    return wrapped(methods, track);
   }
 }

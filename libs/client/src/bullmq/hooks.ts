@@ -1,6 +1,7 @@
-// BullMQ's backend interface doesn't tell a backend how many jobs a worker wants, or which events have listeners, and
-// doesn't let it choose the ids in a flow. These hooks wrap the public members that do (ADR 0100). They change nothing
-// for an object with another backend.
+// BullMQ's backend interface doesn't tell a backend how many jobs a worker wants, when a processor ends, or which events
+// have listeners. It doesn't let a backend delay `drained` or choose the ids in a flow. These hooks wrap the members that
+// do (ADR 0100). They change nothing for an object with another backend.
+import type { EventEmitter } from 'node:events';
 import type * as Bullmq from 'bullmq';
 import { SynodBackend } from './backend.js';
 import { refuse } from './errors.js';
@@ -33,6 +34,17 @@ function hookWorker(prototype: Bullmq.Worker): void {
       backendOf(this)?.intake?.follow(this, concurrency, setOriginal);
     },
   });
+  const callProcessJob = prototype['callProcessJob'];
+  prototype['callProcessJob'] = function (job, token, signal) {
+    const result = callProcessJob.call(this, job, token, signal);
+    backendOf(this)?.intake?.followProcessor(job.id ?? '', token, result);
+    return result;
+  };
+  const emit = Reflect.get<EventEmitter, 'emit'>(prototype, 'emit');
+  prototype.emit = function (event, ...args) {
+    if (event === 'drained' && backendOf(this)?.intake?.holdBackDrained()) return false;
+    return emit.call(this, event, ...args);
+  };
 }
 
 function hookEvents(events: Bullmq.QueueEvents, queue: Bullmq.Queue): void {

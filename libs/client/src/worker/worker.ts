@@ -74,6 +74,8 @@ export interface SynodWorkerOptions {
   readonly disableSafeguards?: readonly SafeguardName[] | 'all' | undefined;
   /** Called when the session with a coordinator breaks. The worker reconnects automatically. */
   readonly onDisconnected?: (error: SynodClientError) => void;
+  /** @internal Whether each handler takes an `AdapterContext`. */
+  readonly isAdapter?: boolean;
 }
 
 /**
@@ -115,6 +117,7 @@ export class SynodWorker {
       handlers: withMiddleware(handlersByName(options.handlers), options.middleware),
       submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),
       logOutput: logOutputOf(options.log),
+      isAdapter: options.isAdapter,
     };
     const maxBlockedMs = options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS;
     checkOptions(sessionOptions, maxBlockedMs);
@@ -169,6 +172,11 @@ export class SynodWorker {
   setCapacity(capacity: number): void {
     checkCapacity(capacity, 0);
     runOutsideAttempts(() => this.session.setCapacity(capacity));
+  }
+
+  /** @internal Turns prefetching off, or back to what the option `prefetch` says. */
+  allowPrefetching(isAllowed: boolean): void {
+    this.session.allowPrefetching(isAllowed);
   }
 
   /** Calls `listener` whenever an attempt ends in that way. The worker doesn't wait for it, and warns if it throws. */

@@ -7,7 +7,7 @@ import { handlerOf } from '../names.js';
 import { readQueue, type Scope } from '../scope.js';
 import { WakeUp } from '../wake-up.js';
 import { ProgressFollower } from './progress.js';
-import { JOB_EVENT_TYPES, translate, type Fields } from './translate.js';
+import { JOB_EVENT_TYPES, isSilent, translate, type Fields } from './translate.js';
 import { settleWaiters } from './waiters.js';
 
 /** The events for which the cluster records nothing, with their alternatives. */
@@ -134,7 +134,7 @@ export class EventFeed {
     })) {
       this.cursor = event.cursor;
       if (event.type === 'queueChanged') this.onQueueChanged(event);
-      else await this.onJobEvent(event).catch(this.onError);
+      else if (!isSilent(event)) await this.onJobEvent(event).catch(this.onError);
     }
   }
 
@@ -152,7 +152,8 @@ export class EventFeed {
       this.followers.delete(job.jobId);
     }
     for (const fields of await translate(this.scope, event, job)) this.push({ jobId: id, ...fields });
-    if (event.type === 'attemptAssigned' && this.wantsProgress) this.followProgress(job, id, event.attempt, 0);
+    const isActive = event.type === 'attemptAssigned' || event.type === 'attemptStarted';
+    if (isActive && this.wantsProgress) this.followProgress(job, id, event.attempt, 0);
     this.mayBeDrained = event.type === 'jobFinished' && event.jobState !== 'cancelled';
   }
 

@@ -1,6 +1,6 @@
 import type { Job, JobEvent } from '../../index.js';
 import { readEnvelope } from '../jobs/find.js';
-import { hasStalled, jobJson } from '../jobs/json.js';
+import { START_UNKNOWN, hasStalled, jobJson } from '../jobs/json.js';
 import { readResult } from '../jobs/read.js';
 import type { Scope } from '../scope.js';
 
@@ -12,11 +12,17 @@ export const JOB_EVENT_TYPES = [
   'jobWaits',
   'jobReady',
   'attemptAssigned',
+  'attemptStarted',
   'attemptFinished',
   'jobRetried',
   'jobReopened',
   'jobFinished',
 ];
+
+/** Whether BullMQ has nothing to show for this event. A prefetched job is active from its start, and any other from its assignment. */
+export function isSilent({ type, prefetched = false }: JobEvent): boolean {
+  return type === 'attemptStarted' ? !prefetched : prefetched;
+}
 
 /** Returns BullMQ's events for one of Synod's, without the job's id. `job` may be newer than the event. */
 export async function translate(scope: Scope, event: JobEvent, job: Job): Promise<Fields[]> {
@@ -34,6 +40,7 @@ export async function translate(scope: Scope, event: JobEvent, job: Job): Promis
       return waiting({ prev: 'delayed' });
     case 'jobRetried': {
       const ended = attempts.findLast(({ finishedAtMs = Infinity }) => finishedAtMs <= event.timeMs);
+      if (ended?.errorType === START_UNKNOWN) return [];
       const { backoff } = (await readEnvelope(scope, job)).opts;
       const isDelayed =
         ended?.state === 'failed' ? typeof backoff === 'object' && backoff.delay !== 0 : ended?.snoozeMs;
@@ -44,6 +51,7 @@ export async function translate(scope: Scope, event: JobEvent, job: Job): Promis
       return waiting({ prev: previous?.state === 'succeeded' ? 'completed' : 'failed' });
     }
     case 'attemptAssigned':
+    case 'attemptStarted':
       return [{ event: 'active', prev: 'waiting' }];
     case 'attemptFinished':
       return attempts.some((attempt) => attempt.attempt === event.attempt && hasStalled(attempt))

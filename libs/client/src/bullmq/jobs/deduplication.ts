@@ -7,7 +7,7 @@ import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { newestWithKey, readEnvelope } from './find.js';
-import { stateOf } from './json.js';
+import { isPrefetched, stateOf } from './json.js';
 
 /** The range of an idempotency key's lifetime. */
 const MIN_TTL_MS = 1_000;
@@ -54,7 +54,7 @@ async function submitOrUpdate(scope: Scope, spec: HandlerJob, options: Deduplica
     return submitOrUpdate(scope, spec, options);
   }
   const replacement: HandlerJob = { ...spec, onDuplicate: 'replace' };
-  if (stateOf(holder) === 'active' && options.keepLastIfActive) {
+  if (options.keepLastIfActive && (await hasStarted(scope, holder))) {
     await scope.client.submit(replacement);
   } else if (stateOf(holder) === 'delayed' && options.replace) {
     const added = await scope.client.submit(replacement);
@@ -67,6 +67,18 @@ async function submitOrUpdate(scope: Scope, spec: HandlerJob, options: Deduplica
     await moveStart(scope, holder, spec);
   }
   return holder.jobId;
+}
+
+/** Only its worker knows whether a prefetched job has started. The cluster asks that worker before it accepts a change. */
+async function hasStarted({ client }: Scope, job: Job): Promise<boolean> {
+  if (!isPrefetched(job)) return stateOf(job) === 'active';
+  try {
+    await client.change(job.jobId, { priority: job.spec.priority ?? 0 });
+    return false;
+  } catch (error) {
+    if (!hasCode(error, 'failedPrecondition', 'notFound')) throw error;
+    return true;
+  }
 }
 
 /** Whether a job that can be replaced has had its id for its whole `ttl`. With `extend`, each replacement renews it. */

@@ -5,12 +5,19 @@ import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
-import { idOf, stateOf } from './json.js';
+import { idOf, isPrefetched, stateOf } from './json.js';
 
 const SYNOD_ID = /^j[\da-z]{16}$/;
 
 /** Finds a job by its BullMQ id. Each kind of id leads to an index, so a miss costs no scan. Loads no stored result. */
 export async function findJob(scope: Scope, id: string): Promise<Job | undefined> {
+  const own = scope.activeJobs.find(scope.queue, id);
+  const job = await findRecord(scope, id);
+  // The cluster learns late of a prefetched job's start.
+  return own && job?.jobId === own.context.jobId && isPrefetched(job) ? { ...job, state: 'running' } : job;
+}
+
+async function findRecord(scope: Scope, id: string): Promise<Job | undefined> {
   const job = SYNOD_ID.test(id) ? await getRecord(scope, id) : undefined;
   if (job && isVisible(scope, job)) return job;
   const holder = await findHolder(scope, id);

@@ -5,11 +5,18 @@ import { textOf, type Envelope } from './envelope.js';
 import { LOCK_EXPIRED, NOT_STARTED, hasNote, requestedDelayMs } from './log-lines.js';
 import { negated } from './spec.js';
 
-/** The error types of lost attempts that never reached a handler. */
-const UNSTARTED_ERRORS = new Set(['notStarted', 'undelivered']);
+/** The error type of a prefetched attempt that was lost without a recorded start. */
+export const START_UNKNOWN = 'startUnknown';
+/** The error types of lost attempts that count as never having reached a handler. */
+const UNSTARTED_ERRORS = new Set(['notStarted', 'undelivered', START_UNKNOWN]);
 
 export function idOf({ opts }: Envelope, jobId: string): string {
   return opts.jobId || jobId;
+}
+
+/** Whether the job is shown as waiting although a worker holds it. That worker may have started it a moment ago. */
+export function isPrefetched({ state, attempts }: Job): boolean {
+  return state === 'ready' && attempts.at(-1)?.state === 'assigned';
 }
 
 export function stateOf(job: Job | undefined): JobState | 'unknown' {
@@ -63,7 +70,8 @@ export function newJobJson(envelope: Envelope, jobId: string, priority?: number,
   return json;
 }
 
-export function jobJson(job: Job, envelope: Envelope): JobJson {
+export function jobJson(record: Job, envelope: Envelope): JobJson {
+  const job = isPrefetched(record) ? { ...record, attempts: record.attempts.slice(0, -1) } : record;
   const { attempts, retriedAtMs = 0 } = job;
   const sinceRetry = attempts.filter(({ assignedAtMs }) => assignedAtMs >= retriedAtMs);
   const last = sinceRetry.findLast(wasStarted);

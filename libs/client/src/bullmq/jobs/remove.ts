@@ -60,7 +60,8 @@ export function removeMethods(scope: Scope) {
         if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
         if (await isNeededInFlow(scope, job))
           refuse('Removing a part of a flow', "remove the flow's root with its children");
-        return Number(await removeJob(scope, job));
+        // A prefetched job whose worker doesn't answer counts as active.
+        return (await removeJob(scope, job).catch(ignoring('failedPrecondition'))) ? 1 : 0;
       });
     },
 

@@ -1,8 +1,12 @@
 import type { JobJson } from 'bullmq';
-import type { Attempt, HandlerContext, RetryMethods, WorkerEvents } from '../../index.js';
+import type { AdapterContext, Attempt, WorkerEvents } from '../../index.js';
 import type { Envelope } from '../jobs/envelope.js';
+import { WakeUp } from '../wake-up.js';
 
-export type Context = HandlerContext & RetryMethods;
+/** How long a read waits for the cluster to record the outcomes of this process's jobs. */
+const CATCH_UP_MS = 1_000;
+
+export type Context = AdapterContext;
 export type Recorded = WorkerEvents['recorded'];
 
 /** Runs as the last statement of an attempt's handler: it returns the result, or throws. */
@@ -16,12 +20,14 @@ export class ActiveJob {
   /** True if the last check for stalled jobs has found the lock expired. */
   wasLockExpired = false;
   hasEnded = false;
+  /** True while the processor runs, which it may do after it has moved its job. */
+  isProcessing = false;
   logRows: Promise<number> | undefined;
   onRecorded!: (recorded: Recorded) => void;
   private resolveEnding!: (ending: Ending) => void;
   private lastWrite: Promise<unknown> | undefined;
   readonly ending = new Promise<Ending>((resolve) => (this.resolveEnding = resolve));
-  private readonly recorded = new Promise<Recorded>((resolve) => (this.onRecorded = resolve));
+  readonly recorded = new Promise<Recorded>((resolve) => (this.onRecorded = resolve));
 
   constructor(
     readonly context: Context,
@@ -66,6 +72,19 @@ export class ActiveJobs {
   /** Returns the job that is locked with `token`. Without a token, which BullMQ writes as "0", returns the newest. */
   find(queue: string, id: string, token = '0'): ActiveJob | undefined {
     return this.byId.get(`${queue} ${id}`)?.find((job) => (token === '0' ? !job.hasEnded : job.token === token));
+  }
+
+  /**
+   * Waits for the outcomes of the queue's jobs that have ended here, if a prefetched job has taken the slot of one. Until
+   * they are recorded, the cluster shows those jobs as active, and the prefetched job as waiting.
+   */
+  async catchUp(queue: string): Promise<void> {
+    const jobs = [...this.byId.values()].flat().filter(({ context }) => context.queue === queue);
+    const ended = jobs.filter(({ hasEnded }) => hasEnded);
+    if (ended.length === 0 || !jobs.some(({ context, hasEnded }) => context.isPrefetched && !hasEnded)) return;
+    const wakeUp = new WakeUp();
+    void Promise.all(ended.map(({ recorded }) => recorded)).then(() => wakeUp.notify());
+    await wakeUp.wait(CATCH_UP_MS);
   }
 
   delete(queue: string, job: ActiveJob): void {

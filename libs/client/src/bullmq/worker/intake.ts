@@ -1,7 +1,7 @@
 // Synod pushes jobs to a worker, while BullMQ's worker fetches them. So a native handler offers its job to BullMQ, and
 // waits for the outcome. The native worker's capacity follows what BullMQ is ready to take, so no offer waits for long.
 import type { JobJson, Worker, WorkerOptions } from 'bullmq';
-import type { AbortReason, SynodWorker } from '../../index.js';
+import type { SynodWorker } from '../../index.js';
 import type { ConnectionOptions } from '../connection.js';
 import { hasCode, ignoring, warn } from '../errors.js';
 import { hasStalled } from '../jobs/json.js';
@@ -12,6 +12,7 @@ import { WakeUp } from '../wake-up.js';
 import type { ActiveJob, Context } from './active-job.js';
 import { prepareJob } from './prepare.js';
 import { createSession } from './session.js';
+import { SpareSlots } from './spare-slots.js';
 
 const MAX_CAPACITY = 10_000;
 /** How long a closing worker tries to give its jobs back to a cluster that doesn't answer. */
@@ -19,8 +20,6 @@ const CLOSE_GRACE_MS = 5_000;
 /** While a job is ready, a fetch waits for it in rounds, because another worker may get it. */
 const FETCH_ROUND_MS = 50;
 const MAX_FETCH_ROUNDS = 100;
-/** With `prefetch`, this many finished jobs may wait for the cluster's confirmation without holding up the next ones. */
-const UNCONFIRMED_JOBS = 256;
 
 /** A job with its id, or nothing. */
 export type Fetched = [job: JobJson, id: string, rateLimitMs: 0, nextDelayedMs: 0] | [];
@@ -37,6 +36,11 @@ export class Intake {
   /** The attempts whose outcome the cluster has not recorded yet, by fencing token. */
   private readonly unrecorded = new Map<string, ActiveJob>();
   private readonly wakeUp = new WakeUp();
+  private readonly spareSlots = new SpareSlots();
+  /** True if BullMQ's last fetch was for a spare slot. */
+  private wasSpareFetch = false;
+  /** True from a `drained` event that was held back until BullMQ takes a job or the event is emitted. */
+  private owesDrained = false;
   private started: Promise<void> | undefined;
   private manualFetches = 0;
   private isAccepted = false;
@@ -44,15 +48,19 @@ export class Intake {
 
   constructor(
     private readonly scope: Scope,
-    private readonly connection: ConnectionOptions,
+    connection: ConnectionOptions,
     private readonly options: WorkerOptions,
     private readonly onError: (error: unknown) => void,
   ) {
     this.session = createSession(connection, scope.queue, options, (context) => this.handle(context));
     this.session.stopped.catch(onError);
     this.session.on('recorded', (recorded) => {
-      this.unrecorded.get(recorded.fencingToken)?.onRecorded(recorded);
+      const job = this.unrecorded.get(recorded.fencingToken);
+      if (!job) return;
       this.unrecorded.delete(recorded.fencingToken);
+      job.onRecorded(recorded);
+      this.spareSlots.recorded(job);
+      if (this.hasFreedSlot) this.wakeUp.notify();
     });
   }
 
@@ -65,6 +73,18 @@ export class Intake {
     return this.isClosed || this.worker?.isPaused() === true || this.worker?.closing !== undefined;
   }
 
+  /** Whether one of the worker's own slots has become free since a fetch for a spare slot. */
+  private get hasFreedSlot(): boolean {
+    return this.wasSpareFetch && !this.spareSlots.areInUse(this.concurrency);
+  }
+
+  /** Whether a job is on offer, and a processor may start. */
+  private get hasOffer(): boolean {
+    if (this.offered.length === 0) return false;
+    const { count, lingering } = this.spareSlots;
+    return count === 0 || this.isManual || this.taken.size + lingering.size < this.concurrency;
+  }
+
   /** Called whenever the worker's concurrency is set, first by its constructor. */
   follow(worker: Worker, concurrency: number, setLoopConcurrency: (slots: number) => void): void {
     if (!this.worker) worker.on('paused', () => this.interrupt());
@@ -73,6 +93,24 @@ export class Intake {
     this.setLoopConcurrency = setLoopConcurrency;
     // A busy BullMQ worker uses a higher concurrency only from its next fetch on.
     this.setCapacity(Math.min(concurrency, this.session.capacity));
+  }
+
+  /** Called with the result of each call of the processor. */
+  followProcessor(id: string, token: string, result: unknown): void {
+    const job = this.scope.activeJobs.find(this.scope.queue, id, token);
+    if (!job) return;
+    job.isProcessing = true;
+    const onEnd = () => {
+      job.isProcessing = false;
+      if (this.spareSlots.lingering.delete(job) && this.wasSpareFetch) this.wakeUp.notify();
+    };
+    Promise.resolve(result).then(onEnd, onEnd);
+  }
+
+  /** Whether BullMQ's `drained` event must wait, because it was only a spare slot that has found no job. */
+  holdBackDrained(): boolean {
+    this.owesDrained = this.wasSpareFetch;
+    return this.owesDrained;
   }
 
   /** Resolves when the cluster has accepted the worker. If the limiter couldn't be set, the next call tries again. */
@@ -108,6 +146,8 @@ export class Intake {
   }
 
   async fetch(token: string): Promise<Fetched> {
+    this.session.allowPrefetching(!this.isManual);
+    this.wasSpareFetch = !this.isManual && this.spareSlots.areInUse(this.concurrency);
     if (this.isManual) {
       await this.start();
       this.manualFetches += 1;
@@ -120,11 +160,13 @@ export class Intake {
       }
     }
     this.resize();
+    if (this.wasSpareFetch) return this.take(token);
     // BullMQ emits `drained` after an empty fetch. Only a program that listens pays for making sure of that.
     if (this.worker?.listenerCount('drained')) {
       if (!this.isAccepted && !this.isHalted) await this.wakeUp.wait(MAX_FETCH_ROUNDS * FETCH_ROUND_MS);
       await this.awaitReadyJob().catch(this.onError);
     }
+    if (this.owesDrained && !this.hasOffer && !this.isHalted) this.worker?.emit('drained');
     return this.take(token);
   }
 
@@ -135,7 +177,7 @@ export class Intake {
     const fetches = this.isManual ? 1 : 0;
     this.manualFetches += fetches;
     this.resize();
-    if (this.offered.length === 0 && !this.isHalted) await this.wakeUp.wait(timeoutMs);
+    if (!this.hasOffer && !this.hasFreedSlot && !this.isHalted) await this.wakeUp.wait(timeoutMs);
     this.manualFetches -= fetches;
   }
 
@@ -187,14 +229,15 @@ export class Intake {
   private async handle(context: Context): Promise<unknown> {
     const job = await prepareJob(this.scope, context, this.options);
     this.unrecorded.set(context.fencingToken, job);
-    context.signal.addEventListener('abort', () => this.abort(job));
+    if (context.isPrefetched) this.spareSlots.enable();
     this.offered.push(job);
-    if (context.signal.aborted) this.abort(job);
+    context.whenAborted(() => this.abort(job));
     this.setCapacity(this.isHalted ? 0 : this.session.capacity);
     this.wakeUp.notify();
     const ending = await job.ending;
     this.taken.delete(job);
-    if (this.isManual) this.resize();
+    this.spareSlots.ended(job);
+    if (this.isManual || this.isHalted) this.resize();
     return ending(context);
   }
 
@@ -202,7 +245,7 @@ export class Intake {
   private abort(job: ActiveJob): void {
     if (job.hasEnded) return;
     if (this.taken.has(job)) {
-      this.worker?.cancelJob(job.json.id, (job.context.signal.reason as AbortReason).message);
+      this.worker?.cancelJob(job.json.id, job.context.abortReason?.message);
     } else {
       this.offered.splice(this.offered.indexOf(job), 1);
       void job.giveBack(NOT_STARTED);
@@ -210,8 +253,10 @@ export class Intake {
   }
 
   private take(token: string): Fetched {
-    const job = this.offered.shift();
+    const job = this.hasOffer && this.offered.shift();
     if (!job) return [];
+    this.owesDrained = false;
+    this.spareSlots.taken(job);
     job.token = token;
     job.lockedUntilMs = Date.now() + (this.options.lockDuration ?? Infinity);
     this.taken.add(job);
@@ -240,11 +285,9 @@ export class Intake {
   private resize(): void {
     if (this.isHalted) return this.setCapacity(0);
     if (this.isManual) return this.setCapacity(this.manualFetches && this.taken.size + this.manualFetches);
-    this.setCapacity(this.concurrency);
-    // The capacity alone then limits the processors. BullMQ's spare slots would make it emit `drained` too early.
-    if (this.connection.prefetch) {
-      this.setLoopConcurrency?.(this.concurrency + (this.worker?.listenerCount('drained') ? 0 : UNCONFIRMED_JOBS));
-    }
+    this.setLoopConcurrency?.(this.concurrency + this.spareSlots.count);
+    // A fetch for a spare slot doesn't end the hold on a lingering processor's slot.
+    if (!this.wasSpareFetch || this.spareSlots.lingering.size === 0) this.setCapacity(this.concurrency);
   }
 
   private setCapacity(slots: number): void {

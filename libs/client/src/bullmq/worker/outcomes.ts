@@ -74,7 +74,7 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     if (!job) return false;
     job.lockedUntilMs = Date.now() + durationMs;
     job.wasLockExpired = false;
-    return job.hasEnded || !job.context.signal.aborted;
+    return job.hasEnded || job.context.abortReason === undefined;
   }
 
   /** Updates the number of a job's log rows. The first call reads the rows of the earlier attempts. */

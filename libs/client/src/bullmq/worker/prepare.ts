@@ -21,7 +21,7 @@ export async function prepareJob(
   const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId) : undefined;
   const json = record
     ? jobJson(record, envelope)
-    : newJobJson(envelope, context.jobId, context.spec.priority, context.nominalMs);
+    : newJobJson(envelope, context.jobId, context.priority, context.nominalMs);
   if (!record) {
     json.attemptsMade = context.failures ?? 0;
     json.attemptsStarted = context.attempt;
@@ -62,13 +62,11 @@ async function findFatalChild(scope: Scope, context: Context, { children }: Enve
   return suspects.find(({ step }) => failed.has(step));
 }
 
-async function readRecord(
-  { client }: Scope,
-  { signal, log, snooze }: Context,
-  jobId: string,
-): Promise<Job | undefined> {
+async function readRecord({ client }: Scope, context: Context, jobId: string): Promise<Job | undefined> {
+  const stop = new AbortController();
+  context.whenAborted(() => stop.abort());
   try {
-    return await client.get(jobId, { signal, loadResult: false });
+    return await client.get(jobId, { signal: stop.signal, loadResult: false });
   } catch (error) {
     if (hasCode(error, 'permissionDenied', 'unauthenticated')) {
       warn(
@@ -78,7 +76,7 @@ async function readRecord(
       return undefined;
     }
     // The job is not at fault, so it must not lose an attempt.
-    log(NOT_STARTED);
-    return snooze(READ_AGAIN_MS);
+    context.log(NOT_STARTED);
+    return context.snooze(READ_AGAIN_MS);
   }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import type { WorkerOptions } from 'bullmq';
-import { SynodWorker } from '../../index.js';
+import { SynodWorker, type Handler } from '../../index.js';
 import type { ConnectionOptions } from '../connection.js';
 import { WORKER_NAME_SEPARATOR } from '../jobs/json.js';
 import { keepOf } from '../jobs/spec.js';
@@ -9,14 +9,14 @@ import { handlerOf, labelOf, safeName } from '../names.js';
 import { WORKER_NAME_LABEL } from '../queue-settings.js';
 import type { Context } from './active-job.js';
 
-/** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity. */
+/** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity, and prefetches none until that is allowed. */
 export function createSession(
   { addresses, security, token, identityTokenFile, workerToken, workerIdentityTokenFile, prefetch }: ConnectionOptions,
   queue: string,
   options: WorkerOptions,
   handler: (context: Context) => Promise<unknown>,
 ): SynodWorker {
-  const { name } = options;
+  const { name, maxStalledCount, maxStartedAttempts } = options;
   const own = {
     token: workerToken ?? (process.env['SYNOD_WORKER_TOKEN'] || undefined),
     identityTokenFile: workerIdentityTokenFile,
@@ -30,7 +30,9 @@ export function createSession(
       labels: { [WORKER_NAME_LABEL]: labelOf(name) },
     }),
     ...(hasOwnCredentials ? own : { token, identityTokenFile }),
-    prefetch,
+    // A prefetched job may run once more than is recorded, if its worker is lost.
+    prefetch: maxStalledCount === 0 || maxStartedAttempts ? false : prefetch,
+    isAdapter: true,
     keep: keepOf(options),
     log: false,
     // Processors run outside the handler, where these safeguards can't attribute anything to a job.
@@ -42,8 +44,9 @@ export function createSession(
       'interruptions',
       'leftovers',
     ],
-    handlers: { [handlerOf(queue)]: handler },
+    handlers: { [handlerOf(queue)]: handler as unknown as Handler },
   });
   session.setCapacity(0);
+  session.allowPrefetching(false);
   return session;
 }

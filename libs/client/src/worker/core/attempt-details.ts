@@ -100,6 +100,10 @@ export class AttemptDetails {
     return this.assignment.spec?.queue ?? '';
   }
 
+  get priority(): number {
+    return this.assignment.spec?.priority ?? 0;
+  }
+
   get labels(): Readonly<Record<string, string>> {
     return this.assignment.spec?.labels ?? {};
   }

@@ -9,6 +9,7 @@ import { AttemptLog } from './attempt-log.js';
 import { abortInAttempt } from './attempt-scope.js';
 import { WAITING, type AttemptStart, type AttemptState, type StopCause, type StopRequest } from './attempt-state.js';
 import type { GuardedAttempt, Safeguard } from './safeguard.js';
+import type { AdapterContext } from '../handlers/adapter-context.js';
 import type { AbortReason, HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
 import { JobCancelled } from '../durable/errors.js';
@@ -70,7 +71,7 @@ export function createAttempt(assignment: WireAssignment, modules: AttemptModule
   return new Attempt(assignment, modules);
 }
 
-class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
+class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, GuardedAttempt {
   state: AttemptState = WAITING;
   readonly safeguards: readonly Safeguard[];
   /** The job's timeout, plus the time that the handler has waited for the value store. Infinity during such a wait. */
@@ -92,6 +93,7 @@ class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
   private controller: AbortController | undefined;
+  private abortListener: (() => void) | undefined;
   /** Makes the worker go on as if the handler's promise had rejected. Does nothing once that promise has settled. */
   private stopWaiting: (() => void) | undefined;
   /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
@@ -115,6 +117,11 @@ class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
     if (this.abortReason !== undefined && !this.controller.signal.aborted)
       abortInAttempt(this, this.controller, this.abortReason);
     return this.controller.signal;
+  }
+
+  whenAborted(listener: () => void): void {
+    this.abortListener = listener;
+    if (this.abortReason !== undefined) listener();
   }
 
   private createController(): AbortController {
@@ -435,6 +442,7 @@ class Attempt extends AttemptDetails implements HandlerContext, GuardedAttempt {
     if (this.abortReason !== undefined) return;
     this.abortReason = { message, code };
     if (this.controller !== undefined) abortInAttempt(this, this.controller, this.abortReason);
+    this.abortListener?.();
     this.durableRun?.state.wake();
   }
 }

@@ -55,6 +55,8 @@ export interface RunnerModules {
   readonly journal?: JournalWriter;
   /** Without this, an attempt that needs the value store fails. */
   readonly values?: ValueTransfers;
+  /** Whether each handler takes an `AdapterContext`. */
+  readonly isAdapter?: boolean | undefined;
 }
 
 /** The causes of a stop that don't come from the attempt's own work. */
@@ -180,7 +182,7 @@ export class AttemptRunner {
     let result: HandlerResult;
     let thrown: { readonly error: unknown } | undefined;
     try {
-      result = callHandler(this.handlers.get(attempt.handlerName), attempt);
+      result = callHandler(this.handlers.get(attempt.handlerName), attempt, this.modules.isAdapter);
       // Even the test for a promise can throw, because `then` may be a getter.
       if (isPromiseLike(result)) result = await attempt.waitForHandler(result);
     } catch (error) {
@@ -510,12 +512,13 @@ export class AttemptRunner {
   }
 }
 
-function callHandler(handler: Handler | undefined, attempt: HeldAttempt): HandlerResult {
+function callHandler(handler: Handler | undefined, attempt: HeldAttempt, isAdapter = false): HandlerResult {
   if (handler === undefined) {
     throw Object.assign(new Error(`this worker has no handler named ${attempt.handlerName}`), {
       name: 'UnknownHandler',
     });
   }
+  if (isAdapter) return handler(attempt);
   const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
   return runInAttempt(attempt, () => handler(context));
 }

@@ -57,6 +57,7 @@ export interface SessionOptions {
   readonly handlers: ReadonlyMap<string, Handler>;
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   readonly logOutput: LogOutput | undefined;
+  readonly isAdapter?: boolean | undefined;
 }
 
 export interface SessionModules {
@@ -103,6 +104,7 @@ export class Session {
   private readonly stream: WorkerSession;
   private phase: 'idle' | 'running' | 'draining' | 'stopped' = 'idle';
   private extraSlots: ExtraSlots | undefined;
+  private prefetch: boolean | undefined;
   private helloSentAtMs = 0;
   private lastHello: WireHelloInput = {};
   private hasSaidGoodbye = false;
@@ -117,6 +119,7 @@ export class Session {
     private readonly modules: SessionModules,
   ) {
     const { workerId, incarnation, security } = options;
+    this.prefetch = options.prefetch;
     this.coordinators.set('options', options.addresses);
     const service = services.AgentService;
     this.logs = new LogPusher({
@@ -184,6 +187,7 @@ export class Session {
       events: modules.events,
       logOutput: options.logOutput,
       values: this.values,
+      isAdapter: options.isAdapter,
       journal: {
         submitMiddleware: options.submitMiddleware,
         isInSession: () => this.stream.isCaughtUp,
@@ -232,6 +236,13 @@ export class Session {
     this.queue.wake();
     // Several changes in a row become one message, because each message costs the cluster a log entry.
     setImmediate(() => this.availability.update());
+  }
+
+  allowPrefetching(isAllowed: boolean): void {
+    const prefetch = isAllowed && this.options.prefetch;
+    if (prefetch === this.prefetch) return;
+    this.prefetch = prefetch;
+    this.stream.renew();
   }
 
   /** Offers the cluster these slots beyond the worker's capacity, or none. */
@@ -330,8 +341,8 @@ export class Session {
         'values',
         'resultCopies',
         'storedMessages',
-        ...(this.options.prefetch === false ? [] : ['recalls']),
-        ...(this.options.prefetch ? ['prefetch'] : []),
+        ...(this.prefetch === false ? [] : ['recalls']),
+        ...(this.prefetch ? ['prefetch'] : []),
         ...(extraSlots ? ['moreHandlers'] : []),
       ],
       resources: this.options.resources && withoutUnset(this.options.resources),
