@@ -643,7 +643,7 @@ class StateMachine implements CheckedJobsStateMachine {
           applyRefill(state, entry, body.refill);
           advanceParentsAndCalls(state, entry);
         }
-        recallAfterCommand(state, entry, firstEvent);
+        recallAfterCommand(state, entry, body, firstEvent);
         admission.store(reply);
         return this.expand(reply);
       }

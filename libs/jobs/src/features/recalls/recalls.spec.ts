@@ -152,6 +152,20 @@ describe('a prefetched job', () => {
     expect([cluster.recalls(command), older.recalls(command)]).toEqual([true, false]);
   });
 
+  it.each<[string, (jobId: JobId) => Command]>([
+    ['pause', () => PAUSE],
+    ['limit', () => setting({ maxRunning: 5 })],
+    ['cordon', () => ({ ...cordon, scheduling: 'cordoned', reason: '' })],
+    ['cancellation', (jobId) => ({ type: 'cancelJob', jobId, reason: '' })],
+  ])('makes a repeated %s wait for the same recall as the first', (_, commandFor) => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    const command = commandFor(jobId);
+    expect([cluster.recalls(command), cluster.recalls(command)]).toEqual([true, true]);
+    cluster.giveBack(jobId);
+    expect(cluster.recalls(command)).toBe(false);
+  });
+
   it.each<[string, Command]>([
     ['a later job', submission({})],
     ['an urgent job for other workers', submission({ ...FOR_OTHER_WORKERS, priority: 1 })],

@@ -66,16 +66,19 @@ function dependsOnStart(state: JobsState, spec: JobSpec): boolean {
 }
 
 /** Recalls the jobs that may no longer be prefetched after a command. Its events begin at `firstEvent`. */
-export function recallAfterCommand(state: JobsState, entry: EntryContext, firstEvent: number): void {
+export function recallAfterCommand(state: JobsState, entry: EntryContext, command: Command, firstEvent: number): void {
   const { prefetched } = state.workers;
   if (prefetched.isEmpty) return;
   const { ready } = state.jobs;
   const mayHaveStopped = entry.events.some((event, index) => index >= firstEvent && mayStopJobs(state, event));
-  if (!mayHaveStopped && ready.grown.size === 0) return;
+  // Repeating one of these commands causes no event, but its answer must wait for the recall that the first has caused.
+  const mayRepeatStop = command.type === 'cancelJob' || command.type === 'setWorkerScheduling';
+  if (!mayHaveStopped && !mayRepeatStop && ready.grown.size === 0) return;
   for (const worker of prefetched.workers()) {
     if (!answersRecalls(state.featureLevel, worker.description)) continue;
     const jobs = prefetched.of(worker);
-    const isStopped = mayHaveStopped && jobs.some((job) => mustNotStart(state, job, worker));
+    const mayBeStopped = mayHaveStopped || (mayRepeatStop && isBeingRecalled(state, worker));
+    const isStopped = mayBeStopped && jobs.some((job) => mustNotStart(state, job, worker));
     // The worker's jobs have one priority and are in order, so whatever upsets one of them upsets the last.
     const classes = mayHaveStopped ? ready.classes() : ready.grown;
     if (isStopped || hasRival(state, jobs.at(-1) as JobEntry, worker, classes)) recall(state, entry, worker);
