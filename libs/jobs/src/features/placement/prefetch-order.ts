@@ -23,8 +23,15 @@ export function mayPrefetch(state: JobsState, job: JobEntry, worker: WorkerEntry
   }
   // A job that arrived after the recall would pass the jobs that are given back.
   if (isBeingRecalled(state, worker) || !suitsPrefetching(state, job, true)) return false;
+  if (runsMoreUrgentJob(worker, job)) return false;
   const { ready } = state.jobs;
   return ready.classCount <= MAX_CLASSES && !hasRival(state, job, worker, ready.classes(), isPlanned);
+}
+
+/** The end of such a job may make another urgent one ready, such as its workflow's next step, too late for a recall. */
+function runsMoreUrgentJob({ activeJobs }: WorkerEntry, { priority }: JobEntry): boolean {
+  for (const active of activeJobs) if (active.priority > priority) return true;
+  return false;
 }
 
 /** Whether the worker has yet to answer for an attempt that was recalled. */

@@ -98,6 +98,17 @@ describe('a worker that answers recalls', () => {
     expect(marked).toEqual(['attemptAssigned', 'jobReady', 'attemptAssigned', 'attemptStarted']);
   });
 
+  it('prefetches no job while it runs a more urgent one, whose end may make the next urgent job ready', () => {
+    const cluster = new FullWorker();
+    const urgent = cluster.prefetched({ priority: 5 });
+    cluster.report('w1', cluster.attemptOf(urgent), { startedAtMs: 1 });
+    const jobId = cluster.add();
+    expect(cluster.tryPrefetch(jobId)).toBe(false);
+
+    cluster.report('w1', cluster.attemptOf(urgent), { end: anEnd('succeeded') });
+    expect(cluster.tryPrefetch(jobId)).toBe(true);
+  });
+
   it('ignores the jobs of paused queues, and those that it could not run', () => {
     const cluster = new FullWorker();
     cluster.command({ ...PAUSE, queue: 'paused' });
