@@ -91,7 +91,8 @@ export class PrefetchObserver implements PrefetchView {
   private assigned(jobId: JobId, workerId: string): void {
     const { view } = this.modules;
     const worker = view.worker(workerId);
-    if (worker === undefined) return;
+    // A worker with free slots has no use for prefetching, so a lone job doesn't pay for being observed.
+    if (worker === undefined || worker.activeAttempts < worker.capacity) return;
     const withRecalls = answersRecalls(view.featureLevel, worker);
     const active = view.activeAttempt(jobId);
     if (active === undefined || !(withRecalls || supportsFeature(worker.labels, 'prefetch'))) return;
