@@ -183,13 +183,16 @@ describe('BullMQ on a cluster that requires tokens', () => {
       return false;
     }
 
-    /** Works through a backlog in one slot. The first processor with two prefetched jobs behind it calls `act`. */
+    /** Works through a backlog in one slot. The first prefetched job that has another behind it calls `act`. */
     async function whilePrefetched(act: (job: Job, worker: Worker) => Promise<unknown>, options = {}) {
       await addBacklog();
+      const prefetched = new Set<string | undefined>();
       let acting: Job | undefined;
       const worker = work(async (job) => {
         ran.push(job.id ?? '');
-        if (acting || !(await isAssigned(idAfter(job, 2)))) return job.data as unknown;
+        if (acting || !(await isAssigned(idAfter(job, 1)))) return job.data as unknown;
+        prefetched.add(idAfter(job, 1));
+        if (!prefetched.has(job.id)) return job.data as unknown;
         acting = job;
         return act(job, worker);
       }, options);
@@ -273,6 +276,18 @@ describe('BullMQ on a cluster that requires tokens', () => {
       });
       await untilPasses('the event', async () => expect(seen.slice(-2)).toEqual([ids.at(-1), 'drained']));
       expect(seen.indexOf('drained')).toBe(seen.length - 1);
+    });
+
+    test('a higher concurrency starts them beside the running job', async () => {
+      const { job } = await whilePrefetched(
+        async (active, worker) => {
+          worker.concurrency = 2;
+          await untilPasses('the next job', async () => expect(ran).toContain(idAfter(active, 1)));
+        },
+        { drainDelay: 3_600 },
+      );
+      await untilCounts({ completed: JOBS });
+      expect(await job.getState()).toBe('completed');
     });
 
     test('a processor that has moved its job keeps its slot until it ends', async () => {

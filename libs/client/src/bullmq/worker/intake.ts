@@ -93,6 +93,7 @@ export class Intake {
     this.setLoopConcurrency = setLoopConcurrency;
     // A busy BullMQ worker uses a higher concurrency only from its next fetch on.
     this.setCapacity(Math.min(concurrency, this.session.capacity));
+    if (this.hasFreedSlot) this.wakeUp.notify();
   }
 
   /** Called with the result of each call of the processor. */
@@ -117,6 +118,8 @@ export class Intake {
   start(): Promise<void> {
     this.started ??= this.applyLimiter().then(
       async () => {
+        // A later change costs a new session, so a worker with a processor is expected to run it.
+        this.session.allowPrefetching(this.worker?.['processFn'] !== undefined);
         await this.session.start().catch(ignoring('closed'));
         this.isAccepted = true;
         this.wakeUp.notify();
@@ -146,10 +149,10 @@ export class Intake {
   }
 
   async fetch(token: string): Promise<Fetched> {
-    this.session.allowPrefetching(!this.isManual);
     this.wasSpareFetch = !this.isManual && this.spareSlots.areInUse(this.concurrency);
     if (this.isManual) {
       await this.start();
+      this.session.allowPrefetching(false);
       this.manualFetches += 1;
       try {
         await this.awaitReadyJob();
@@ -159,6 +162,7 @@ export class Intake {
         this.resize();
       }
     }
+    this.session.allowPrefetching(true);
     this.resize();
     if (this.wasSpareFetch) return this.take(token);
     // BullMQ emits `drained` after an empty fetch. Only a program that listens pays for making sure of that.

@@ -9,7 +9,7 @@ import { handlerOf, labelOf, safeName } from '../names.js';
 import { WORKER_NAME_LABEL } from '../queue-settings.js';
 import type { Context } from './active-job.js';
 
-/** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity, and prefetches none until that is allowed. */
+/** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity. */
 export function createSession(
   { addresses, security, token, identityTokenFile, workerToken, workerIdentityTokenFile, prefetch }: ConnectionOptions,
   queue: string,
@@ -47,6 +47,5 @@ export function createSession(
     handlers: { [handlerOf(queue)]: handler as unknown as Handler },
   });
   session.setCapacity(0);
-  session.allowPrefetching(false);
   return session;
 }
