@@ -48,7 +48,7 @@ import { renewReservations, startExpiryOfKeys } from './reserved-keys.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/workers/placement.js';
-import { isRecallable, prefetchLimit } from '../features/placement/prefetch.js';
+import { isRecallable, isStartUnknown, prefetchLimit } from '../features/placement/prefetch.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobsState } from '../model/jobs-state.js';
@@ -442,9 +442,10 @@ export function loseAttempt(
     forgetAttempt(state, job);
     return finishJob(state, entry, job, 'cancelled');
   }
-  if (wasRecallable && !isGivenBack) end = { ...end, errorType: START_UNKNOWN };
+  const mayHaveRun = !isGivenBack && isStartUnknown(state, job);
+  if (mayHaveRun) end = { ...end, errorType: START_UNKNOWN };
   if (isDrained) job.drainedAttempts += 1;
-  else if (!isGivenBack && !wasRecallable) job.lostAttempts += 1;
+  else if (!isGivenBack && !mayHaveRun) job.lostAttempts += 1;
   // An HTTP task counts as started while it connects to its proxy, although its destination has received nothing yet.
   const isUnsent = state.featureLevel >= UNSENT_REQUESTS_LEVEL && end.errorType === 'notSent';
   const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted || isUnsent);

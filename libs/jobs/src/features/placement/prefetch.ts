@@ -44,6 +44,17 @@ export function isRecallable(state: JobsState, job: JobEntry): boolean {
 }
 
 /**
+ * Whether the loss of the job's attempt counts for nothing, because it was prefetched and has no recorded start. A worker
+ * may have stopped announcing `recalls` by then: a dead agent's guard announces no features, and a restart may change them.
+ */
+export function isStartUnknown(state: JobsState, job: JobEntry): boolean {
+  const attempt = job.activeAttempt;
+  if (state.featureLevel < RECALLS_LEVEL || !attempt?.prefetched || attempt.startedAtMs !== undefined) return false;
+  const { labels } = (state.workers.get(attempt.workerId) as WorkerEntry).description;
+  return supportsFeature(labels, 'recalls') || !supportsFeature(labels, 'prefetch');
+}
+
+/**
  * Whether it makes no difference to this job, or to any limit, if the job is assigned shortly before it can start. More
  * jobs qualify if their worker answers recalls.
  */

@@ -206,6 +206,26 @@ describe('a prefetched job', () => {
     ]);
   });
 
+  it.each<[string, (jobId: JobId) => Command]>([
+    ['pause', () => PAUSE],
+    ['cordon', () => ({ ...cordon, scheduling: 'cordoned', reason: '' })],
+    ['cancellation', (jobId) => ({ type: 'cancelJob', jobId, reason: '' })],
+  ])('is recalled again by a repeated %s, but not by a command for another queue or worker', (_, commandFor) => {
+    const cluster = new FullWorker();
+    cluster.open(aWorker('w2'));
+    const command = commandFor(cluster.prefetched());
+    expect([cluster.recalls(command), cluster.recalls(command)]).toEqual([true, true]);
+    expect(cluster.recalls({ ...PAUSE, queue: 'other' })).toBe(false);
+    expect(cluster.recalls({ ...cordon, workerId: 'w2', scheduling: 'cordoned', reason: '' })).toBe(false);
+  });
+
+  it('is recalled by an urgent job, and not again by the pause of another queue', () => {
+    const cluster = new FullWorker();
+    cluster.prefetched();
+    expect(cluster.recalls(submission({ priority: 1 }))).toBe(true);
+    expect(cluster.recalls({ ...PAUSE, queue: 'other' })).toBe(false);
+  });
+
   it('leaves no trace when it is given back, and then runs as attempt 1', () => {
     const cluster = new FullWorker();
     const jobId = cluster.add();
@@ -317,6 +337,14 @@ describe('a prefetched job', () => {
     cluster.command({ ...submission({ uniqueKey: 'k' }), skipsRecall: true } as Command);
     cluster.giveBack(jobId);
     expect(cluster.job(jobId)).toMatchObject({ state: 'ready', attempts: [{ state: 'lost' }], lostAttempts: 0 });
+  });
+
+  it('counts as no loss if its worker comes back without features, as the guard of a dead agent does', () => {
+    const cluster = new FullWorker();
+    const jobId = cluster.prefetched();
+    cluster.open(aWorker('w1', { incarnation: 2 }));
+    const attempts = [{ state: 'lost', end: { errorType: 'startUnknown' } }];
+    expect(cluster.job(jobId)).toMatchObject({ attempts, lostAttempts: 0 });
   });
 
   it('may have run if its worker dies, which counts as no loss, and is not prefetched again', () => {

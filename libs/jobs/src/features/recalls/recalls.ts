@@ -9,6 +9,7 @@ import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { replacesPending } from '../../model/tables/jobs/unique-keys.js';
+import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
 import { answersRecalls, hasPlainQueue, isRecallable } from '../placement/prefetch.js';
@@ -46,11 +47,8 @@ function jobsChangedBy(state: JobsState, command: Command): JobEntry[] {
   // A change with `part` concerns only a step that has no job yet.
   if (!isChange || command.part !== undefined) return [];
   const prefetched = [...state.workers.prefetched.workers()].flatMap((worker) => state.workers.prefetched.of(worker));
-  return prefetched.filter((child) => isBelow(state, child, job));
-}
-
-function isBelow(state: JobsState, { part }: JobEntry, ancestor: JobEntry): boolean {
-  return part !== undefined && (part.parent === ancestor.jobId || isBelow(state, state.parents.of(part), ancestor));
+  const jobIds = new Set([job.jobId]);
+  return prefetched.filter((child) => isWithin(state, child, jobIds));
 }
 
 function duplicatedJobs(state: JobsState, { specs, skipsRecall }: SubmitJobs): JobEntry[] {
@@ -65,34 +63,69 @@ function dependsOnStart(state: JobsState, spec: JobSpec): boolean {
   return spec.onDuplicate !== 'drop' && spec.uniqueForMs === undefined && reservedFor(state, spec) === undefined;
 }
 
-/** Recalls the jobs that may no longer be prefetched after a command. Its events begin at `firstEvent`. */
+/**
+ * Recalls the jobs that may no longer be prefetched because of a command, whose events begin at `firstEvent`. The
+ * command's answer waits for each recall, so a recall that only an earlier command has caused is not repeated.
+ */
 export function recallAfterCommand(state: JobsState, entry: EntryContext, command: Command, firstEvent: number): void {
   const { prefetched } = state.workers;
   if (prefetched.isEmpty) return;
   const { ready } = state.jobs;
-  const mayHaveStopped = entry.events.some((event, index) => index >= firstEvent && mayStopJobs(state, event));
-  // Repeating one of these commands causes no event, but its answer must wait for the recall that the first has caused.
-  const mayRepeatStop = command.type === 'cancelJob' || command.type === 'setWorkerScheduling';
-  if (!mayHaveStopped && !mayRepeatStop && ready.grown.size === 0) return;
+  const subjects = subjectsOf(command, entry.events.slice(firstEvent));
+  if (subjects === undefined && ready.grown.size === 0) return;
   for (const worker of prefetched.workers()) {
     if (!answersRecalls(state.featureLevel, worker.description)) continue;
     const jobs = prefetched.of(worker);
-    const mayBeStopped = mayHaveStopped || (mayRepeatStop && isBeingRecalled(state, worker));
-    const isStopped = mayBeStopped && jobs.some((job) => mustNotStart(state, job, worker));
     // The worker's jobs have one priority and are in order, so whatever upsets one of them upsets the last.
-    const classes = mayHaveStopped ? ready.classes() : ready.grown;
-    if (isStopped || hasRival(state, jobs.at(-1) as JobEntry, worker, classes)) recall(state, entry, worker);
+    const last = jobs.at(-1) as JobEntry;
+    const isAffected =
+      subjects !== undefined &&
+      (jobs.some((job) => isStopped(state, job, worker, subjects)) ||
+        hasRival(state, last, worker, reorderedClasses(state, last, subjects)));
+    if (isAffected || hasRival(state, last, worker, ready.grown)) recall(state, entry, worker);
   }
 }
 
-function mayStopJobs({ parents }: JobsState, event: JobEvent): boolean {
-  if (event.type === 'cancelRequested') return event.workerId !== undefined || parents.running.has(event.jobId);
-  return event.type === 'queueChanged' || event.type === 'workerSchedulingChanged';
+/** The queues and workers that a command has changed, and the jobs that it has cancelled. */
+interface Subjects {
+  readonly queues: ReadonlySet<string>;
+  readonly workerIds: ReadonlySet<string>;
+  readonly jobIds: ReadonlySet<JobId>;
 }
 
-function mustNotStart(state: JobsState, job: JobEntry, worker: WorkerEntry): boolean {
-  if (worker.scheduled.scheduling !== 'active' || job.cancelRequested || state.parents.willCancel(job)) return true;
-  return !hasPlainQueue(state, job) || state.queues.block(job.terms.queue, state.timeMs) === 'queuePaused';
+function subjectsOf(command: Command, events: readonly JobEvent[]): Subjects | undefined {
+  const queues: string[] = [];
+  // A repeated cordon or cancellation has no event, but its answer promises as much as the first one.
+  const workerIds = command.type === 'setWorkerScheduling' ? [command.workerId] : [];
+  const jobIds = command.type === 'cancelJob' ? [command.jobId] : [];
+  for (const event of events) {
+    if (event.type === 'queueChanged') queues.push(event.queue);
+    if (event.type === 'workerSchedulingChanged') workerIds.push(event.workerId);
+    if (event.type === 'cancelRequested') jobIds.push(event.jobId);
+  }
+  if (queues.length + workerIds.length + jobIds.length === 0) return undefined;
+  return { queues: new Set(queues), workerIds: new Set(workerIds), jobIds: new Set(jobIds) };
+}
+
+function isStopped(state: JobsState, job: JobEntry, worker: WorkerEntry, subjects: Subjects): boolean {
+  if (subjects.workerIds.has(worker.workerId) && worker.scheduled.scheduling !== 'active') return true;
+  if (isWithin(state, job, subjects.jobIds) && (job.cancelRequested || state.parents.willCancel(job))) return true;
+  const { queue } = job.terms;
+  if (!subjects.queues.has(queue)) return false;
+  return !hasPlainQueue(state, job) || state.queues.block(queue, state.timeMs) === 'queuePaused';
+}
+
+/** Whether the job, or a workflow or array above it, is among `jobIds`. */
+function isWithin(state: JobsState, { jobId, part }: JobEntry, jobIds: ReadonlySet<JobId>): boolean {
+  return jobIds.has(jobId) || (part !== undefined && isWithin(state, state.parents.of(part), jobIds));
+}
+
+/** Returns the classes of ready jobs that may come before `job` now that some queues have changed. */
+function reorderedClasses(state: JobsState, job: JobEntry, { queues }: Subjects): Iterable<ReadyClassEntry> {
+  if (queues.size === 0) return [];
+  const classes = state.jobs.ready.classes();
+  if (state.queues.isWeighted || queues.has(job.terms.queue)) return classes;
+  return [...classes].filter(({ queue }) => queues.has(queue));
 }
 
 function recall(state: JobsState, entry: EntryContext, worker: WorkerEntry, jobIds?: readonly JobId[]): void {
