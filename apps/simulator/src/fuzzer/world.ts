@@ -23,6 +23,8 @@ export const VALUES = [
   { sha256: 'e'.repeat(64), sizeBytes: 300_000 },
 ] as const;
 export const HANDLERS = ['mail', 'bill'] as const;
+/** The handler of the jobs that are meant to be prefetched. */
+export const SHORT_HANDLER = 'ping';
 export const WORKDAY_SETS = ['bank'] as const;
 export const NOTIFICATIONS = ['on-call', 'on-call.2'] as const;
 /** All kinds of journal entry share these names, so that writes are repeated and kinds change. */
@@ -49,13 +51,14 @@ export function capableWorker(workerId: string) {
     runsExec: true,
     runsHttp: true,
     runsParts: true,
-    handlers: [...HANDLERS],
+    handlers: [...HANDLERS, SHORT_HANDLER],
     resources: { cpu: 2, gpu: 2 },
     features: [
       'scripts',
       'params',
       'webhooks',
       'prefetch',
+      'recalls',
       'files',
       'fetch',
       'containers',

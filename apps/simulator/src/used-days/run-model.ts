@@ -69,7 +69,8 @@ export class RunModel {
     if (event.part !== undefined) return this.followChild(event, event.part, entry);
     const run = this.runs.get(event.jobId);
     if (run === undefined) return;
-    if (event.type === 'attemptAssigned') run.hasBegunWork = true;
+    // An attempt that was given back never finishes, and doesn't count.
+    if (event.type === 'attemptFinished') run.hasBegunWork = true;
     if (event.type === 'jobFinished') this.finished.add(run);
     if (event.type === 'jobReopened') this.finished.delete(run);
     // A finished run stays finished when its payload is corrected.

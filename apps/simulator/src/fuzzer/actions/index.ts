@@ -8,6 +8,7 @@ import { SSO_ACTIONS } from './sso.js';
 import { ORDER_ACTIONS } from './orders.js';
 import { PIPELINE_ACTIONS } from './pipelines.js';
 import { POD_ACTIONS } from './pods.js';
+import { RECALL_ACTIONS } from './recalls.js';
 import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
 import { WORKER_ACTIONS } from './workers.js';
@@ -19,6 +20,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...MESSAGE_ACTIONS,
   ...ORDER_ACTIONS,
   ...WORKER_ACTIONS,
+  ...RECALL_ACTIONS,
   ...SCHEDULE_ACTIONS,
   ...PIPELINE_ACTIONS,
   ...DEFINITION_ACTIONS,

@@ -30,7 +30,10 @@ export const WORKER_ACTIONS: ActionTypes = {
       const workerId =
         dice.pickIfAny(WORKERS.filter((id) => view.worker(id)?.state !== 'online')) ?? dice.pick(WORKERS);
       // Now and then, a worker lacks one of its abilities.
-      const abilities = Object.entries(capableWorker(workerId)).filter(() => dice.chance(0.97));
+      const capable = capableWorker(workerId);
+      const lacked = dice.pick(['prefetch', 'recalls', undefined]);
+      const features = capable.features.filter((feature) => feature !== lacked);
+      const abilities = Object.entries({ ...capable, features }).filter(() => dice.chance(0.97));
       const hello = {
         ...Object.fromEntries(abilities),
         workerId,

@@ -54,8 +54,17 @@ function checkHandlerJobs(entry: CheckedEntry): void {
 }
 
 function checkTwin({ machine, applied, twin, appliedByTwin }: CheckedEntry): void {
-  assertSame(applied, appliedByTwin, 'a restored replica gives the same replies, events and retired jobs');
+  assertSame(
+    withSortedRecalls(applied),
+    withSortedRecalls(appliedByTwin),
+    'a restored replica gives the same replies, events and retired jobs',
+  );
   assert(twin.stateHash() === machine.stateHash(), 'a restored replica has the same state hash');
+}
+
+/** The order of an entry's recalls may differ between replicas. */
+function withSortedRecalls(applied: AppliedEntry): object {
+  return { ...applied, recalls: applied.recalls?.map(canonicalJson).sort() };
 }
 
 /** Compares what the state hash doesn't cover: the indexes and counts that a replica rebuilds when it restarts. */
@@ -74,6 +83,7 @@ function queriesOf(view: JobsView): Record<string, unknown> {
     'ready jobs': Object.fromEntries(readyJobs),
     'next due time': view.nextDueMs,
     workers: [...view.workers(), ...podsByName(view)].map((worker) => [worker, view.activeAttempts(worker.workerId)]),
+    'recalled workers': view.workers().map(({ workerId }) => view.prefetching.isBeingRecalled(workerId)),
     queues: view.queues(),
     schedules: view.listSchedules('', 100).map((schedule) => [schedule, view.scheduleJobs(schedule.scheduleId)]),
     backlog: view.backlog(),

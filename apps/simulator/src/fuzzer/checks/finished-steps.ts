@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { parseJobId } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
+import { isPrefetched } from '../drawing/situation.js';
 import type { CheckedEntry } from './entry-checks.js';
 import type { JobChange } from './job-changes.js';
 
@@ -8,6 +9,7 @@ import type { JobChange } from './job-changes.js';
 export function checkFinishedSteps({ before, after, wasRetried }: JobChange, entry: CheckedEntry): void {
   const { jobId } = after;
   if (before === undefined || wasRetried || asksToRestart(jobId, entry)) return;
+  if (wasGivenBack(before, after)) return;
   const hasRestarted = before.journal?.restarts !== after.journal?.restarts;
   const isOlderJob = (parseJobId(jobId)?.slot ?? 0) <= entry.lastSlotWithoutFinalReturns;
   if (hasRestarted && isOlderJob) return;
@@ -17,6 +19,12 @@ export function checkFinishedSteps({ before, after, wasRetried }: JobChange, ent
     'a finished step runs again only after a restart or a retry that somebody asked for',
     () => jobId,
   );
+}
+
+/** A step that was recorded before its attempt's start is removed with that attempt. */
+function wasGivenBack(before: JobRecord, after: JobRecord): boolean {
+  const counterOf = ({ attempts }: JobRecord) => attempts[0]?.fencingToken.counter;
+  return isPrefetched(before) && counterOf(before) !== counterOf(after);
 }
 
 function finishedSteps({ journal }: JobRecord): readonly string[] {

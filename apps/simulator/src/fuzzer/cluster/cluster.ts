@@ -92,10 +92,14 @@ export class Cluster {
     return this.machine.job(jobId) ?? this.history.find(jobId);
   }
 
-  propose(command: Command): Promise<CommandReply> {
+  /** A submission that has recalled a job is repeated, as a coordinator does if the job's worker doesn't answer. */
+  async propose(command: Command): Promise<CommandReply> {
     const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command)));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
-    return this.enqueue(bytes, false);
+    const reply = await this.enqueue(bytes, false);
+    const hasRecalled = reply.type === 'refused' && reply.refusal.code === 'jobStateUnfit';
+    if (!hasRecalled || command.type !== 'submitJobs' || command.skipsRecall) return reply;
+    return this.propose({ ...command, skipsRecall: true });
   }
 
   /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */

@@ -42,3 +42,8 @@ export function hasRoom({ view, isCrowded }: Situation): boolean {
   const { waiting, ready, assigned, running } = view.counts();
   return waiting + ready + assigned + running < (isCrowded ? 60 : 12);
 }
+
+/** Whether the job's attempt was prefetched, and has no recorded start. */
+export function isPrefetched({ state, attempts }: JobRecord): boolean {
+  return state === 'assigned' && attempts.at(-1)?.prefetched === true;
+}

@@ -22,6 +22,7 @@ export const JOB_GENERATORS: Generators<
       idempotencyKey: dice.chance(0.3) ? `key "${dice.integer(0, 4)}" \ud800` : '',
       ...(dice.chance(0.1) && { idempotencyKeyLifetimeMs: 7_200_000 }),
       ...(uses(situation, 10, 0.05) && { isCopy: true }),
+      ...(uses(situation, 17, 0.1) && { skipsRecall: true }),
       ...someSource(situation),
     };
     const stagingId = dice.pick([...uploads.keys()]);

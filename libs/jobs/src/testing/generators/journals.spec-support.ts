@@ -96,7 +96,14 @@ function someEntry(situation: Situation): JournalWrite['entry'] {
   const name = dice.pick(ENTRY_NAMES);
   switch (dice.pick(['step', 'error', 'sleep', 'signal', 'call'])) {
     case 'step':
-      return { kind: 'step', name, durationMs: 5, value: dice.pick(['', '{"größe":1}']), isCaught: false };
+      return {
+        kind: 'step',
+        name,
+        durationMs: 5,
+        value: dice.pick(['', '{"größe":1}']),
+        isCaught: false,
+        ...(uses(situation, 17, 0.5) && { beforeStart: true }),
+      };
     case 'error':
       return { kind: 'step', name, durationMs: 5, value: '', error: ERROR, isCaught: dice.chance(0.5) };
     case 'sleep':

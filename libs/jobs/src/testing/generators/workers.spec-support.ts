@@ -43,7 +43,11 @@ export const WORKER_GENERATORS: Generators<
       runsExec: dice.chance(0.95),
       runsHttp: dice.chance(0.9),
       handlers: dice.chance(0.9) ? ['mail'] : [],
-      labels: { ...someLabels(situation), ...(dice.chance(0.95) && CURRENT_AGENT) },
+      labels: {
+        ...someLabels(situation),
+        ...(dice.chance(0.95) && CURRENT_AGENT),
+        ...(uses(situation, 17, 0.8) && featureLabels(['recalls'])),
+      },
       version: `1.${dice.integer(0, 2)}`,
     });
     return { type: 'openAgentSession', worker, held: dice.subset(view.activeAttempts(workerId)).map(refOf) };
@@ -156,7 +160,10 @@ function refOf({ jobId, attempt, fencingToken }: AttemptRef): AttemptRef {
 }
 
 function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
-  const { dice, nowMs } = situation;
+  const { dice, view, nowMs } = situation;
+  if (view.activeAttempt(ref.jobId)?.prefetched && uses(situation, 17, 0.6)) {
+    return { ...ref, startedAtMs: undefined, finishedAtMs: nowMs, end: anEnd('lost', { errorType: 'notStarted' }) };
+  }
   return {
     ...ref,
     startedAtMs: dice.chance(0.7) ? nowMs - 10 : undefined,

@@ -11,6 +11,8 @@ import { aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';
 // to calls, and of jobs that can make them.
 
 const SEEDS = Number(process.env['SYNOD_RANDOM_LOGS'] ?? 2);
+/** Any change to the generators gives a seed another log, which may miss a rare situation. */
+const SPARE_SEEDS = 10;
 const ENTRIES = 500;
 const FREQUENT_TYPES = ['assignJobs', 'writeJournal', 'reportAttempts'] as const;
 const TYPES: readonly CommandType[] = [
@@ -70,10 +72,18 @@ describe('random logs with calls', () => {
 
   it('callers that clean up keep the invariants and survive restarts', () => {
     const job = { ...HANDLER_JOB, cleanUpTimeoutMs: 60_000 };
-    const finished = Array.from({ length: SEEDS }, (_, index) => runRandomLog(index + 1, job)).flat();
+    const journals: JobRecord['journal'][] = [];
+    const reached = () => ({
+      cancelledCall: journals.some((journal) =>
+        journal?.entries.some(({ cancelled, children }) => cancelled && children?.[0]?.state !== undefined),
+      ),
+      failedCleanUp: journals.some((journal) => journal?.cleanUp?.failure !== undefined),
+    });
+    for (let seed = 1; seed <= SEEDS + SPARE_SEEDS; seed += 1) {
+      journals.push(...runRandomLog(seed, job).map(({ journal }) => journal));
+      if (seed >= SEEDS && Object.values(reached()).every(Boolean)) break;
+    }
 
-    const entries = finished.flatMap(({ journal }) => journal?.entries ?? []);
-    expect(entries.some(({ cancelled, children }) => cancelled && children?.[0]?.state !== undefined)).toBe(true);
-    expect(finished.some(({ journal }) => journal?.cleanUp?.failure !== undefined)).toBe(true);
+    expect(reached()).toEqual({ cancelledCall: true, failedCleanUp: true });
   });
 });
