@@ -1,4 +1,4 @@
-import { bytes, count } from './figures.mjs';
+import { bytes, count, duration } from './figures.mjs';
 
 const SOURCE = 'sdks/python/src/synod';
 const CORE = `${SOURCE}/worker/core`;
@@ -51,6 +51,10 @@ export const PYTHON = [
         count(`${SOURCE}/celery/_batches.py`, '_MAX_JOBS'),
         ', or ',
         bytes(`${SOURCE}/celery/_batches.py`, '_MAX_PAYLOAD_BYTES'),
+      ],
+      [
+        'Duration of a Celery task whose start is recorded in advance',
+        duration(`${CORE}/early_starts.py`, '_MAX_SHORT_TASK_MS'),
       ],
       [
         'Tries of a Celery task in one job. The next try is a new job.',

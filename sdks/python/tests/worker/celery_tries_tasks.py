@@ -28,12 +28,14 @@ def note_revocation(request: Any, **_: object) -> None:
     note(request.id, "revoked")
 
 
-def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = None) -> None:
+def _work(self: Any, gate: str = ".", retries: int = 0, revokes: str | None = None, crashes: bool = False) -> None:
     note(self.request.id, "redelivered" if self.request.delivery_info["redelivered"] else "ran")
     if revokes:
         app.control.revoke(revokes)
     while not Path(gate).exists():
         time.sleep(0.02)
+    if crashes:
+        os._exit(1)
     if self.request.retries < retries:
         raise self.retry(countdown=0)
 

@@ -26,6 +26,7 @@ import pytest
 import synod
 from synod.celery._control import run_command
 from synod.celery._messages import TaskMessage
+from synod.celery._revocations import purge
 from synod.celery._transport import publisher
 from synod.errors import FieldViolation
 from synod.models import Attempt, Job, Worker
@@ -156,26 +157,47 @@ def test_a_prefetch_multiplier_of_1_turns_prefetching_off(project: Project) -> N
     project.finished_jobs()
 
 
-def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: Project) -> None:
+@pytest.mark.parametrize("name", ["early", "late"])
+def test_a_revocation_stops_a_later_task_a_prefetched_one_and_a_retry(project: Project, name: str) -> None:
     later, ahead, prefetched, retried = (uuid.uuid4().hex for _ in range(4))
     app.control.revoke(later)
-    project.send("late", later)
-    project.send("late", retried, retries=1, revokes=retried)
-    project.send_backlog(["late"] * 40)
-    project.send("late", ahead, gate="release")
-    project.send("late", prefetched)
+    project.send(name, later)
+    project.send(name, retried, retries=1, revokes=retried)
+    project.send_backlog([name] * 40)
+    project.send(name, ahead, gate="release")
+    project.send(name, prefetched)
     project.start_worker()
     until(lambda: project.notes()[ahead])
     app.control.revoke(prefetched)
-    # The request for a running job's output follows the notification in the worker's session, so its answer shows
-    # that the notification has arrived.
-    (running,) = project.client.list(queue=project.queue, unique_key=ahead)
-    project.client.lines(running.job_id)
     (project.directory / "release").touch()
     until(lambda: project.notes()[prefetched])
     project.finished_jobs()
     notes = project.notes()
     assert [notes[later], notes[prefetched], notes[retried]] == [["revoked"], ["revoked"], ["ran", "revoked"]]
+    (job,) = project.client.list(queue=project.queue, unique_key=prefetched)
+    assert (job.state, job.attempts) == ("cancelled", [])
+
+
+@pytest.mark.parametrize("event", ["crash", "shutdown", "wait", "purge"])
+def test_a_task_whose_start_was_recorded_early_fails_only_if_its_worker_is_lost(project: Project, event: str) -> None:
+    project.send_backlog(["early"] * 40)
+    ahead = project.send("early", gate="release", crashes=event == "crash")
+    behind = project.send_backlog(["early"] * 8)
+    worker = project.start_worker()
+    until(lambda: ahead in project.notes())
+    if event == "purge":
+        assert purge(project.queue) == len(behind)
+    elif event == "shutdown":
+        worker.terminate()
+    if event in ("shutdown", "wait"):
+        project.start_worker()
+        until(lambda: behind[-1] in project.notes())
+    project.release()
+    jobs = project.finished_jobs()
+    notes = project.notes()
+    assert notes[ahead] == (["ran", "WorkerLostError"] if event == "crash" else ["ran"])
+    assert [notes[task_id] for task_id in behind] == [[] if event == "purge" else ["ran"]] * len(behind)
+    assert {len(job.attempts) for job in jobs if job.spec["unique_key"] in behind} == {0 if event == "purge" else 1}
 
 
 def test_cancellations_in_another_queue_cost_a_worker_no_requests(project: Project) -> None:
@@ -282,22 +304,40 @@ def test_version_0_5_shares_a_queue_and_its_tasks_finish_on_a_new_worker(project
     }
 
 
-def test_kills_of_workers_and_leaders_lose_no_task_and_repeat_only_those_with_acks_late(tmp_path: Path) -> None:
+def test_kills_and_silences_lose_no_task_and_repeat_only_those_with_acks_late(tmp_path: Path) -> None:
     count = int(os.environ.get("SYNOD_TEST_CELERY_TASKS", "200"))
     rounds, slots = 1 + count // 1_000, 2
     cluster = LocalCluster(coordinators=3, agents=0, args=["--restart"])
     with cluster, open_project(cluster, tmp_path) as project:
+        project.client.queues.set(project.queue, lost_after=timedelta(seconds=5))
         task_ids = project.send_backlog(["early", "late"] * count)
-        stride = len(task_ids) // (2 * rounds + 1)
+        stride = len(task_ids) // (5 * rounds + 1)
+
+        def await_progress() -> None:
+            project.await_notes(min(len(project.notes()) + stride, len(task_ids)))
+
+        def leader() -> int:
+            return cluster.pids[project.client.cluster_status().leader_id]
+
         # A worker that comes back under its id shows at once that its attempts are lost.
         arguments = ["--celery=celery_tries_tasks:app", f"--queues={project.queue}", f"--processes={slots}", "--id=w"]
-        for number in range(rounds):
+        for _ in range(rounds):
             worker = project.spawn(*arguments)
-            project.await_notes((2 * number + 1) * stride)
-            os.kill(cluster.pids[project.client.cluster_status().leader_id], signal.SIGKILL)
-            project.await_notes((2 * number + 2) * stride)
+            await_progress()
+            os.kill(leader(), signal.SIGKILL)
+            await_progress()
             worker.kill()
             exit_status(worker)
+
+            worker = project.spawn(*arguments)
+            await_progress()
+            with suspended(leader()):
+                await_progress()
+            with suspended(worker.pid):
+                until(lambda: not project.client.count(queue=project.queue, states=["assigned", "running"]).total)
+            await_progress()
+            worker.terminate()
+            assert exit_status(worker) == 0
         project.spawn(*arguments)
         project.await_notes(len(task_ids))
         jobs = project.finished_jobs()
@@ -305,10 +345,20 @@ def test_kills_of_workers_and_leaders_lose_no_task_and_repeat_only_those_with_ac
     notes = project.notes()
     failed = [job for job in jobs if job.state != "succeeded"]
     print(f"{len(failed)} tasks failed, and {sum('redelivered' in it for it in notes.values())} were redelivered")
-    assert all(lost <= slots for lost in Counter(job.attempts[-2].worker_incarnation for job in failed).values())
+    assert all(lost <= 2 * slots for lost in Counter(job.attempts[-2].worker_incarnation for job in failed).values())
     assert all("WorkerLostError" in notes[job.spec["unique_key"]] for job in failed)
     for early in task_ids[::2]:
-        assert notes[early] in (["ran"], ["ran", "WorkerLostError"], ["WorkerLostError"])
+        assert sorted(notes[early]) in (["ran"], ["WorkerLostError", "ran"], ["WorkerLostError"])
     for late in task_ids[1::2]:
-        assert notes[late][0] in ("ran", "redelivered")
-        assert set(notes[late][1:]) <= {"redelivered"}
+        assert set(notes[late]) in ({"ran"}, {"ran", "redelivered"}, {"redelivered"})
+        assert notes[late].count("ran") <= 1
+
+
+@contextmanager
+def suspended(pid: int) -> Iterator[None]:
+    """To its peers, a suspended process is like one behind a partition."""
+    os.kill(pid, signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(pid, signal.SIGCONT)

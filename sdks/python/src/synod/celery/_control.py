@@ -19,7 +19,7 @@ from synod.celery._revocations import revoke
 from synod.worker.core.node_names import NODE_NAME_LABEL
 
 if TYPE_CHECKING:
-    from synod.models import Job, Worker
+    from synod.models import Job, JobState, Worker
 
 
 def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
@@ -75,22 +75,28 @@ def _queues(worker: Worker) -> list[dict[str, str]]:
     return [{"name": queue} for label, queue in worker.labels.items() if label.startswith(QUEUE_LABEL_PREFIX)]
 
 
-def _held_jobs(worker: Worker) -> list[Job]:
+def _held_jobs(worker: Worker, states: list[JobState]) -> list[Job]:
     """Returns the jobs in the order in which the worker starts them, so those beyond its capacity are prefetched.
 
     Their states can't tell, because a worker reports the start of a short task only with its end.
     """
-    jobs = synod.default_client().list(worker=worker.worker_id, labels=TASK_LABELS, states=["assigned", "running"])
-    held = (job for job in jobs if job.attempts[-1].worker_id == worker.worker_id)
+    jobs = synod.default_client().list(worker=worker.worker_id, labels=TASK_LABELS, states=states)
+    held = (
+        job
+        for job in jobs
+        if job.attempts and job.attempts[-1].worker_id == worker.worker_id and not job.attempts[-1].finished_at
+    )
     return sorted(held, key=lambda job: job.attempts[-1].fencing_token)
 
 
 def _active_tasks(worker: Worker) -> list[dict[str, object]]:
-    return [_task_info(job, worker) for job in _held_jobs(worker)[: worker.capacity]]
+    return [_task_info(job, worker) for job in _held_jobs(worker, ["assigned", "running"])[: worker.capacity]]
 
 
 def _reserved_tasks(worker: Worker) -> list[dict[str, object]]:
-    return [_task_info(job, worker) | {"time_start": None} for job in _held_jobs(worker)[worker.capacity :]]
+    """From feature level 17, the cluster shows a job that waits for a slot as ready, with its assigned attempt."""
+    jobs = _held_jobs(worker, ["ready", "assigned", "running"])
+    return [_task_info(job, worker) | {"time_start": None} for job in jobs[worker.capacity :]]
 
 
 def _task_info(job: Job, worker: Worker) -> dict[str, object]:

@@ -86,16 +86,19 @@ def time_limits(request: Any) -> Iterator[None]:
             os._exit(1)
 
 
-def wait_for_rate_limit(task: Any, state: WorkerState) -> None:
+def has_rate_limit(task: Any) -> bool:
+    return bool(task.rate_limit) and not task.app.conf.worker_disable_rate_limits
+
+
+def wait_for_rate_limit(task: Any, state: WorkerState, *, may_snooze: bool = True) -> None:
     """Returns when this worker may start the task, or snoozes the job until a later turn."""
-    per_second = rate(task.rate_limit)
-    if not per_second or task.app.conf.worker_disable_rate_limits:
+    if not has_rate_limit(task) or not (per_second := rate(task.rate_limit)):
         return
     with state.locked() as values:
         now = time.monotonic()
         times = values.setdefault(f"rate of {task.name}", {"next_start": now, "next_turn": now})
         wait_seconds = max(times["next_start"] - now, 0)
-        may_start = wait_seconds <= _LONGEST_SLEEP_SECONDS
+        may_start = wait_seconds <= _LONGEST_SLEEP_SECONDS or not may_snooze
         if may_start:
             times["next_start"] = now + wait_seconds + 1 / per_second
         elif times["next_turn"] - now < _HORIZON_SECONDS:

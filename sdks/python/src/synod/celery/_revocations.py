@@ -41,7 +41,7 @@ def is_revoked(task_id: str) -> bool:
 
 
 def purge(queue: str) -> int:
-    """Cancels the queue's tasks that no worker has, and returns their number."""
+    """Cancels the queue's tasks that have not started, and returns their number."""
     purged, cursor = 0, None
     while True:
         result = synod.default_client().cancel_many(

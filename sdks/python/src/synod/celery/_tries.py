@@ -3,7 +3,7 @@
 The job's journal takes the place of the broker's acknowledgements. A try records its start before the task runs, and
 its end only if another try follows. So an attempt that finds a start without an end knows that the try was cut off,
 and lets Celery decide whether the task runs again. The first try of a task with `acks_late` may run twice anyway, so it
-records no start. ADR 0094 gives the reasons.
+records no start. The supervisor may record a first try's start in advance. ADR 0094 gives the reasons.
 """
 
 import uuid
@@ -18,7 +18,7 @@ from kombu.utils import json
 
 import synod
 from synod.celery._delivery import Delivery
-from synod.celery._limits import wait_for_rate_limit
+from synod.celery._limits import has_rate_limit, wait_for_rate_limit
 from synod.celery._messages import TaskMessage, handler_name
 from synod.celery._revocations import REVOCATIONS_QUEUE, is_revoked
 from synod.celery._transport import publisher
@@ -37,11 +37,15 @@ _MAX_CRASH_REPORTS = 5
 def needs_of(app: Any) -> Needs:
     """Returns what the supervisor has to do for the tries of the application's tasks."""
     tasks = app.tasks.values()
+    recording = [task for task in tasks if not task.acks_late]
     return Needs(
         may_prefetch=app.conf.worker_prefetch_multiplier != 1 and not app.conf.get("worker_disable_prefetch"),
         watched_queue=REVOCATIONS_QUEUE,
         journaled_handlers=frozenset(handler_name(task.name) for task in tasks),
-        start_recording_handlers=frozenset(handler_name(task.name) for task in tasks if not task.acks_late),
+        start_recording_handlers=frozenset(handler_name(task.name) for task in recording),
+        # A task with a rate limit may be put off, which its recorded start would turn into a failure.
+        early_start_handlers=frozenset(handler_name(task.name) for task in recording if not has_rate_limit(task)),
+        start_step="start of try 1",
     )
 
 
@@ -64,6 +68,7 @@ class Tries:
         assert isinstance(store, ClusterStore), "only a worker runs Celery's tasks"
         self._recorded = {entry.name for entry in store.entries}
         self._may_have_run = context.attempt > 1 and not store.was_only_deferred
+        self._is_start_recorded = store.is_start_recorded
         self._is_cleared = store.key_is_free
         """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
         self._message = self._first_message(payload)
@@ -125,6 +130,10 @@ class Tries:
             # A first try with acks_late gets its start only now, so that the journal is the same for every task.
             context.step(start, lambda: context.attempt)
             return False
+        if self._number == 1 and self._is_start_recorded:
+            # The application may have set a rate limit while it was running.
+            wait_for_rate_limit(self._task, self._state, may_snooze=False)
+            return True
         if self._number == 1 and self._task.acks_late and start not in self._recorded:
             if self._may_have_run:
                 self._message = replace(self._message, is_redelivered=True)
@@ -173,8 +182,11 @@ class Tries:
         job = synod.default_client().get(self._context.job_id)
         assert job.journal is not None, "the try's start is recorded"
         entries = {entry.name: entry for entry in job.journal.entries}
-        was_retried_by_hand = job.retried_at is not None and job.retried_at > entries[f"start of {name}"].started_at
-        if was_retried_by_hand or (crash is None and self._task.acks_late):
+        start = entries[f"start of {name}"]
+        was_retried_by_hand = job.retried_at is not None and job.retried_at > start.started_at
+        # The cluster keeps the record of an attempt that is given back after its start was reported.
+        was_given_back = any(it.attempt == start.attempt and it.error_type == "notStarted" for it in job.attempts)
+        if was_retried_by_hand or was_given_back or (crash is None and self._task.acks_late):
             self._publish(replace(self._message, is_redelivered=True))
             return None
         if crash is None:

@@ -50,6 +50,10 @@ class Needs(NamedTuple):
     """The handlers that do all their work in steps with `retry`, so that a crash elsewhere only loses the attempt."""
     start_recording_handlers: frozenset[str] = frozenset()
     """The handlers that begin with a journal write, which the reports of earlier attempts can join."""
+    early_start_handlers: frozenset[str] = frozenset()
+    """Those of them for which the supervisor may make that write in advance."""
+    start_step: str = ""
+    """The name of the step that the write records. Its result is the attempt's number."""
 
 
 class Ready(NamedTuple):
@@ -134,6 +138,8 @@ class Run(NamedTuple):
     """Whether a current session has shown that no job of the watched queue has this job's unique key."""
     was_only_deferred: bool = False
     """Whether the cluster has said that the job's earlier attempts were all given back or snoozed."""
+    is_start_recorded: bool = False
+    """Whether the supervisor has recorded `Needs.start_step` for this attempt. `journal` lacks that entry."""
 
 
 class Chunk(NamedTuple):

@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Generator, Sequence
 from synod._journal.entries import ValueProblem
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
+from synod.worker.core.early_starts import EarlyStarts
 from synod.worker.core.events import Events
 from synod.worker.core.messages import Needs
 from synod.worker.core.open_tries import fail_open_tries
@@ -57,6 +58,7 @@ class Runner:
         """The attempts that have left their children, and whose results are being uploaded."""
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
+        self._early_starts = EarlyStarts(self.write_journal, self.dispatch)
         self._recent_logs = RecentLogs()
         self._cluster_id = ""
         self._highest_token = 0
@@ -75,6 +77,8 @@ class Runner:
         else:
             end = outcome.lost("the process ended before the handler started")
 
+        if self.needs.early_start_handlers:
+            self._early_starts.attempt_ended(attempt)
         # The child may have read further ahead than its handler has come.
         self._transfers.cancel(attempt)
         for safeguard in self._safeguards:
@@ -149,8 +153,11 @@ class Runner:
             self.dispatch()
             return
         successor = self._waiting[0] if self._waiting and self._outbox.joins_reports else None
-        self.dispatch()
+        self._hand_out()
         self._resume(attempt, end)
+        if self.needs.early_start_handlers:
+            # The report has made room for another record.
+            self.dispatch()
         if successor and self._records_start(successor):
             # The report leaves with that journal write, or else with the next `sweep`.
             return
@@ -159,13 +166,20 @@ class Runner:
             self._outbox.flush()
 
     def _records_start(self, attempt: Attempt) -> bool:
-        handler = attempt.assignment.spec.handler.handler
-        return attempt.started_at_ms is not None and handler in self.needs.start_recording_handlers
+        if attempt.started_at_ms is None or attempt.early_start == "recorded":
+            return False
+        return attempt.assignment.spec.handler.handler in self.needs.start_recording_handlers
 
     def keys_taken(self, keys: Collection[str]) -> None:
         for attempt in self.attempts():
             if attempt.assignment.spec.unique_key in keys:
                 attempt.assignment.key_is_free = False
+        # The revocation then cancels the job, like any other that waits.
+        self._end_waiting(
+            lambda attempt: attempt.assignment.recallable and attempt.assignment.spec.unique_key in keys,
+            outcome.lost("its task was revoked"),
+        )
+        self._outbox.flush()
 
     def attempts(self) -> Collection[Attempt]:
         return self._lives.keys()
@@ -252,6 +266,12 @@ class Runner:
         return True
 
     def dispatch(self) -> None:
+        self._hand_out()
+        if self.needs.early_start_handlers:
+            unreported = len(self._lives) - len(self._waiting)
+            self._early_starts.record(self._waiting, self.needs, slots=self.capacity, unreported=unreported)
+
+    def _hand_out(self) -> None:
         """Hands waiting attempts to children, in the order of their assignment."""
         index = 0
         while index < len(self._waiting):
@@ -259,12 +279,19 @@ class Runner:
             if time.monotonic() >= attempt.lease_end(self._lease.renewed_at):
                 return
             if child := self._pool.least_loaded(attempt):
-                del self._waiting[index]
                 if attempt.assignment.key_is_free:
                     # After a long silence, the assignment may be outdated although its session seems open.
                     longest_gap = self._lease.longest_gap(time.monotonic())
                     attempt.assignment.key_is_free = longest_gap < attempt.nominal_lease_seconds
-                child.run(attempt)
+                if attempt.early_start in ("sent", "recorded") and not attempt.assignment.key_is_free:
+                    # The task would have to look its revocation up, and could not be put off if that failed.
+                    self._give_back_prefetched("its assignment may be outdated")
+                    index = 0
+                elif attempt.early_start == "sent" or self._early_starts.is_due(attempt, self.needs):
+                    return
+                else:
+                    del self._waiting[index]
+                    child.run(attempt)
             elif self._pool.has_room:
                 # The room is in processes whose event loops are blocked. A later attempt may need only a thread.
                 index += 1

@@ -55,6 +55,7 @@ class ClusterStore:
         self.cleans_up = run.cleans_up
         self.key_is_free = run.key_is_free
         self.was_only_deferred = run.was_only_deferred
+        self.is_start_recorded = run.is_start_recorded
         self.skipped_back_off_ms = 0.0
         self.entries: Sequence[Entry] = ()
         self._key = run.key

@@ -30,6 +30,10 @@ class JournalOutbox:
         """The lowest sequence number that awaits its answer."""
         return next(iter(self._in_flight), None)
 
+    def tokens_in_flight(self) -> set[int]:
+        """The fencing tokens of the attempts whose writes await their answers."""
+        return {write.attempt.fencing_token for write in self._in_flight.values()}
+
     def add(self, write: wire.JournalWrite, on_answer: OnAnswer) -> None:
         self._sequence += 1
         write.sequence = self._sequence

@@ -42,19 +42,23 @@ class Outbox:
     def next_batch(self) -> wire.Reports | None:
         if not self._waiting or len(self._in_flight) >= _MAX_BATCHES_IN_FLIGHT:
             return None
-        return self._take_batch()
+        return self._take_batch(list(self._waiting))
 
     def next_writes(self) -> wire.JournalWrites | None:
         """Joined reports ignore the limit on batches, because no start may overtake the end that has freed its slot."""
         writes = self.journal.next_batch()
         if writes and self.joins_reports and self._waiting and not self.journal.has_unsent:
-            writes.reports.CopyFrom(self._take_batch())
+            # The coordinator delays a whole batch if it ends an attempt whose write is not applied yet.
+            writing = self.journal.tokens_in_flight()
+            tokens = [token for token, it in self._waiting.items() if token not in writing or not it.HasField("end")]
+            if tokens:
+                writes.reports.CopyFrom(self._take_batch(tokens))
         return writes
 
-    def _take_batch(self) -> wire.Reports:
+    def _take_batch(self, tokens: list[int]) -> wire.Reports:
         reports = []
         size_bytes = 0
-        for token in list(self._waiting)[:_MAX_BATCH_REPORTS]:
+        for token in tokens[:_MAX_BATCH_REPORTS]:
             reports.append(self._waiting.pop(token))
             size_bytes += reports[-1].ByteSize()
             if size_bytes >= _MAX_BATCH_BYTES:
