@@ -18,6 +18,7 @@ import { OUTDATED_RUN_MUTANTS } from './catalogue/outdated-runs.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
 import { LONE_JOB_MUTANTS } from './catalogue/lone-jobs.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
+import { RECALL_MUTANTS } from './catalogue/recalls.mjs';
 import { BACKLOG_BUDGET_MUTANTS } from './catalogue/backlog-budget.mjs';
 import { QUEUE_CAP_MUTANTS } from './catalogue/queue-caps.mjs';
 import { READ_MUTANTS } from './catalogue/reads.mjs';
@@ -72,6 +73,7 @@ export const MUTANTS = Object.freeze([
     ...UNIQUE_JOB_MUTANTS,
     ...WORKER_HOLD_MUTANTS,
     ...PREFETCH_MUTANTS,
+    ...RECALL_MUTANTS,
     ...LONE_JOB_MUTANTS,
     ...PARAMETER_MUTANTS,
     ...DURABLE_STEP_MUTANTS,

@@ -13,6 +13,7 @@ export const PARAMETERS = Object.freeze({ kind: 'simulator', world: 'parameters'
 export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', share: 0.05 });
 export const DURABLE_STEPS = Object.freeze({ kind: 'simulator', world: 'durable-steps', share: 0.05 });
 export const STOPPED_HANDLERS = Object.freeze({ kind: 'simulator', world: 'stopped-handlers', share: 0.02 });
+export const PREFETCH = Object.freeze({ kind: 'simulator', world: 'prefetch', share: 0.02 });
 export const ALL_FEATURES = Object.freeze({ kind: 'simulator', world: 'all-features', share: 0.02 });
 export const FUZZER = Object.freeze({ kind: 'simulator', world: 'fuzzer', share: 0.2 });
 export const PIPELINE_FUZZER = Object.freeze({ kind: 'simulator', world: 'pipeline-fuzzer', share: 0.2 });

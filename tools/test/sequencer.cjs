@@ -8,7 +8,7 @@ const Sequencer = require('@jest/test-sequencer').default;
 const LONGEST = [
   'apps/simulator/src/scheduler/all-features/all-features.full.spec.ts',
   'apps/simulator/src/scheduler/durable/durable-steps.full.spec.ts',
-  'apps/simulator/src/scheduler/prefetch.full.spec.ts',
+  'apps/simulator/src/scheduler/prefetch/prefetch.full.spec.ts',
   'apps/simulator/src/scheduler/turns/turns.full.spec.ts',
   'apps/simulator/src/scheduler/workflows.full.spec.ts',
   'apps/simulator/src/scheduler/scheduler.full.spec.ts',

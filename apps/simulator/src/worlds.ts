@@ -4,7 +4,7 @@ import { mixedWorld } from './mixed-world.js';
 import { allFeaturesWorld } from './scheduler/all-features/all-features-world.js';
 import { durableStepsWorld } from './scheduler/durable/durable-steps-world.js';
 import { parametersWorld } from './scheduler/parameters-world.js';
-import { prefetchWorld } from './scheduler/prefetch-world.js';
+import { prefetchWorld } from './scheduler/prefetch/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
 import { fairShareWorld } from './scheduler/sharing/fair-share-world.js';
 import { keyLimitsWorld } from './scheduler/sharing/key-limits-world.js';

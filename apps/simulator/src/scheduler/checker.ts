@@ -468,6 +468,7 @@ export class SchedulerChecker {
         return;
       case 'jobReady':
       case 'jobRetried':
+        this.forgetAttempt(this.job(event.jobId));
         this.setState(this.job(event.jobId), 'ready');
         return;
       case 'jobReopened':
@@ -477,6 +478,7 @@ export class SchedulerChecker {
         if (event.workerId !== undefined) view.event('runningJobCancelled');
         return;
       case 'jobFinished':
+        this.forgetAttempt(this.job(event.jobId));
         return this.finished(this.job(event.jobId), event.state);
       case 'reportRefused':
         return view.event('staleReportRefused');
@@ -485,6 +487,14 @@ export class SchedulerChecker {
       default:
         return;
     }
+  }
+
+  /** If a job moves on without the end of its attempt, the cluster has forgotten that attempt as given back. */
+  private forgetAttempt(job: KnownJob): void {
+    if (job.active === undefined) return;
+    this.givenBack(job, job.active);
+    job.active = undefined;
+    job.activeWorker = undefined;
   }
 
   private givenBack({ jobId }: KnownJob, token: string): void {

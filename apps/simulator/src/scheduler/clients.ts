@@ -17,7 +17,6 @@ import type { SchedulerPlan } from './plan.js';
 import { MachineClock, SimulatedProcess } from './process.js';
 import { commandLine } from './process-table.js';
 import { ScheduleClients } from './schedule-clients.js';
-import { shortArray, shortThenLong } from './short-jobs.js';
 import type { Streams } from './streams.js';
 import { runSignalClients } from './signal-clients.js';
 import { runWorkflowClients } from './workflow-clients.js';
@@ -37,7 +36,6 @@ export interface ClientModules {
 }
 
 const DEADLINE_MS = 3_000;
-const BURST_INTERVAL_MS = 3_000;
 const POLL_MS = 100;
 const MACHINE = 'clients';
 const POLICIES = Object.keys(PLACEMENT_POLICIES) as PlacementPolicy[];
@@ -98,7 +96,6 @@ export class SchedulerClients {
     for (let index = 0; index < this.modules.plan.clients; index += 1) this.go(this.loop());
     this.go(this.schedules.run());
     const { plan, random, checker } = this.modules;
-    if (plan.shortTasks !== undefined) this.go(this.submitShortJobs(plan.shortTasks));
     if (plan.approvals !== undefined) this.go(this.giveSignals(plan.approvals));
     if (plan.hasParameters) this.go(this.startRunsWithParameters());
     if (plan.workflowSteps === undefined) return;
@@ -178,18 +175,6 @@ export class SchedulerClients {
         this.call(method, METHODS[method] as Callable, request, true, DEADLINE_MS, refusals),
       wait: (delayMs) => this.wait(delayMs),
     });
-  }
-
-  /** Submits bursts of short commands, which keep the workers full so that they prefetch. */
-  private async submitShortJobs(size: number): Promise<void> {
-    const { random } = this.modules;
-    for (let number = 0; !this.stopped; number += 1) {
-      const specs = number % 2 === 0 ? shortThenLong(random, size) : [shortArray(random, size)];
-      const request = { specs: specs.map((spec) => jobSpecToWire(spec)), idempotencyKey: `short-${number}` };
-      const answer = await this.call('submit', METHODS.submit, request, true);
-      for (const jobId of answer?.jobIds ?? []) this.acknowledged.add(jobId);
-      await this.wait(BURST_INTERVAL_MS);
-    }
   }
 
   private async submit(): Promise<readonly string[]> {

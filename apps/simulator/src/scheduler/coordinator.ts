@@ -62,6 +62,8 @@ export interface CoordinatorObserver {
   event(name: string): void;
   /** The coordinator has loaded its state from a checkpoint or a snapshot. */
   restored(node: SimulatedCoordinator, slot: number): void;
+  /** A coordinator process has created its kernel, and has not installed its features yet. */
+  created(kernel: CoordinatorKernel, process: SimulatedProcess): void;
   /** A coordinator process has started, with an empty state. */
   booted(node: SimulatedCoordinator): void;
   applied(node: SimulatedCoordinator, applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void;
@@ -251,6 +253,7 @@ export class SimulatedCoordinator {
     const { replication, catchUp, findJob } = kernel;
     this.observe(process, replication);
     this.observeSnapshots(catchUp);
+    modules.observer.created(kernel, process);
 
     if (this.plan.hasAllFeatures) {
       const api = new ApiServer(kernel, process, modules.holdTime);

@@ -1,5 +1,6 @@
 import type { BasePlan, Injection } from '../common/world.js';
 import type { ProcessMemory } from '@synod/coordinator';
+import type { WorkerFeature } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import type { LinkFaults } from '@synod/testkit';
 import { SCHEDULER_FAULTS } from './kinds.js';
@@ -15,6 +16,8 @@ export interface WorkerPlan {
   readonly capacity: number;
   readonly labels: Readonly<Record<string, string>>;
   readonly clock: MachineClockPlan;
+  /** The features that the agent announces, in place of the usual ones. */
+  readonly features?: readonly WorkerFeature[];
 }
 
 /** A rolling restart, in which every agent in turn is shut down gracefully and started again. */
@@ -65,8 +68,6 @@ export interface SchedulerPlan extends BasePlan {
   readonly workflowSteps?: number;
   /** Whether clients also start runs with parameters. Set only in the parameters simulation. */
   readonly hasParameters?: true;
-  /** The number of short commands in each burst. Set only in the prefetch simulation. */
-  readonly shortTasks?: number;
   /** Whether the coordinators run all of their features. Set only in the all-features simulation. */
   readonly hasAllFeatures?: true;
   /** Set if workers report some failures with advice on a retry, or as losses that their host caused. */

@@ -47,6 +47,8 @@ export class QueueChecker {
   private readonly running = new Map<string, number>();
   private readonly starts = new Map<string, Start[]>();
   private readonly tasks = new Map<string, KnownTask>();
+  /** The jobs that have an active attempt. */
+  private readonly active = new Set<string>();
   private readonly reopenedJobs = new Set<string>();
   private lastMs = 0;
 
@@ -102,7 +104,11 @@ export class QueueChecker {
         return this.finished(event.jobId, event.end.outcome);
       case 'jobWaits':
         return this.modules.event(event.reason === 'backOff' ? 'jobWaitedForItsNextTry' : 'jobWaitedForItsTime');
+      // An attempt that is given back has no event of its own.
+      case 'jobReady':
+        return this.releaseLimits(event.jobId);
       case 'jobFinished':
+        this.releaseLimits(event.jobId);
         if (event.state === 'expired') this.expired(event.jobId);
         return;
       default:
@@ -143,6 +149,7 @@ export class QueueChecker {
     expect(mayStart, 'no job starts before its time', () => `${jobId} at ${timeMs}, due ${dueMs}`);
     expect(!this.paused.has(queue), 'a paused queue starts nothing', () => `${jobId} of ${queue}`);
     const { maxRunning, maxRunningPerKey, rate } = this.settings.get(queue) ?? NO_QUEUE_SETTINGS;
+    this.active.add(jobId);
     const running = this.hold(queue);
     if (maxRunning > 0) {
       expect(running <= maxRunning, 'no limit of a queue is exceeded', () => `${queue}: ${running} of ${maxRunning}`);
@@ -187,9 +194,8 @@ export class QueueChecker {
   private finished(jobId: string, outcome: string): void {
     const task = this.tasks.get(jobId);
     if (task === undefined) return;
-    const { queue, limitKey, retry } = task.spec;
-    this.release(queue);
-    if (limitKey !== undefined) this.release(`${queue} ${limitKey}`);
+    const { retry } = task.spec;
+    this.releaseLimits(jobId);
     if (outcome !== 'failed' && outcome !== 'timedOut') return;
     task.failures += 1;
     const most = retry?.maxAttempts ?? 1;
@@ -198,6 +204,13 @@ export class QueueChecker {
       'no job fails more often than it may',
       () => `${jobId}: ${task.failures}`,
     );
+  }
+
+  private releaseLimits(jobId: string): void {
+    if (!this.active.delete(jobId)) return;
+    const { queue, limitKey } = (this.tasks.get(jobId) as KnownTask).spec;
+    this.release(queue);
+    if (limitKey !== undefined) this.release(`${queue} ${limitKey}`);
   }
 
   private release(limit: string): void {

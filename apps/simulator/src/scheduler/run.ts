@@ -361,6 +361,8 @@ export class SchedulerRun {
     const invariantsEachSlots = INVARIANTS_EACH_SLOTS * Math.ceil(plan.jobs / USUAL_JOBS);
     return {
       event: (name) => events.add(name),
+      created: (kernel, process) =>
+        this.workload?.coordinatorCreated?.({ kernel, process, checked: (check) => this.checked(check) }),
       booted: ({ nodeId }) => checker.started(nodeId, 0),
       restored: ({ nodeId, machine, started }, slot) => {
         if (!started) events.add('restoredFromImage');
@@ -389,7 +391,7 @@ export class SchedulerRun {
 
   private createWorker(index: number, ids: readonly string[], event: (name: string) => void): WorkerMachine {
     const { time, random, plan, checker } = this;
-    const { capacity = 1, labels = {}, clock = { rate: 1, wallOffsetMs: 0 } } = plan.workers[index] ?? {};
+    const { capacity = 1, labels = {}, features, clock = { rate: 1, wallOffsetMs: 0 } } = plan.workers[index] ?? {};
     return new WorkerMachine(
       { workerId: `w${index + 1}`, capacity, labels },
       new MachineClock(time, clock.rate, clock.wallOffsetMs),
@@ -401,6 +403,7 @@ export class SchedulerRun {
         coordinators: ids,
         event,
         orphanGraceMs: plan.orphanGraceMs,
+        features,
         variesFailures: plan.variesFailures === true,
         createGuard: this.modules.createGuard ?? ((options, modules) => new Guard(options, modules)),
         processes: {

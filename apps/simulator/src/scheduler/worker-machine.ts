@@ -9,6 +9,7 @@ import {
 import type { AgentMessage, GuardMessage, Orphan, ReportTarget } from '@synod/worker-agent';
 import type { Ballot } from '@synod/consensus';
 import { ballotFromWire } from '@synod/contracts';
+import type { WorkerFeature } from '@synod/jobs';
 import { CoordinatorAddresses, FollowedCluster, Heartbeats, WorkerSession } from '@synod/rpc';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireHeartbeatRequestInput, WireHeartbeatResponse } from '@synod/wire';
@@ -28,6 +29,8 @@ import { OLDER_WORKER } from './parameter-model.js';
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];
   readonly processes: ProcessListener;
+  /** The features that the agent announces, in place of the usual ones. */
+  readonly features: readonly WorkerFeature[] | undefined;
   /** Whether the agent's reports pass through {@link withVariedFailures}. */
   readonly variesFailures: boolean;
   /**
@@ -171,7 +174,7 @@ export class WorkerMachine {
           onWelcome: () => undefined,
           runsParts: () => true,
           runsHttp: () => true,
-          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : FEATURES),
+          features: () => this.modules.features ?? (this.workerId === OLDER_WORKER ? ['prefetch'] : FEATURES),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),

@@ -23,7 +23,7 @@ export class WorkflowChecker {
   /** For each job, the results of earlier steps that its process must receive. */
   private readonly owed = new Map<string, readonly (readonly [step: string, result: string])[]>();
   private readonly holders = new Map<string, Holder>();
-  /** The number of each step's last attempt, by `WORKFLOW.STEP`. */
+  /** The number of each step's last finished attempt, by `WORKFLOW.STEP`. */
   private readonly attempts = new Map<string, number>();
   private readonly pinned = new Set<string>();
 
@@ -38,7 +38,7 @@ export class WorkflowChecker {
       if (type === 'jobSubmitted' && part !== undefined) specs.set(jobId, this.childCreated(jobId, part));
       else if (type === 'jobSubmitted') this.submitted(jobId, specs.get(jobId));
       else if (type === 'attemptAssigned') this.assigned(jobId, event.workerId, event.attempt, part);
-      else if (type === 'attemptFinished') this.holders.delete(jobId);
+      else if (type === 'attemptFinished') this.attemptFinished(jobId, event.attempt, part);
       else if (type === 'jobFinished') this.finished(jobId, event.state, part);
       else if (type === 'cancelRequested' && parent !== undefined) parent.cancel();
       else if (type === 'jobReopened' && parent !== undefined) {
@@ -154,6 +154,11 @@ export class WorkflowChecker {
     if (ends.includes('skipped')) event('stepSkipped');
   }
 
+  private attemptFinished(jobId: string, attempt: number, part: ChildPlace | undefined): void {
+    this.holders.delete(jobId);
+    if (part?.step !== undefined) this.attempts.set(`${part.parent}.${part.step}`, attempt);
+  }
+
   private assigned(jobId: string, workerId: string, attempt: number, part: ChildPlace | undefined): void {
     const { expect, event } = this.modules;
     if (part?.step !== undefined) {
@@ -163,7 +168,6 @@ export class WorkflowChecker {
         'the attempts of a step continue through a retry',
         () => step,
       );
-      this.attempts.set(step, attempt);
     }
     const { resources, constraints } = this.specs.get(jobId) ?? {};
     // In this simulation, a job with constraints must run in zone `a`, which consists of the odd-numbered workers.

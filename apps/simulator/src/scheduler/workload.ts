@@ -1,9 +1,11 @@
+import type { CoordinatorKernel } from '@synod/coordinator';
 import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { MethodCodec } from './calls.js';
 import type { HandlerMachineModules } from './durable/handler-machine.js';
 import type { METHODS } from './methods.js';
+import type { SimulatedProcess } from './process.js';
 import type { JobProcess } from './process-table.js';
 
 /** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
@@ -14,10 +16,19 @@ export interface Workload {
   learn(entry: LearnedEntry): void;
   /** Checks a job's process when it starts. */
   processStarted?(process: JobProcess): void;
+  /** Called for each coordinator process, before its features are installed. */
+  coordinatorCreated?(coordinator: WatchedCoordinator): void;
   /** What the plan's `handlerWorkers` run, and what checks them. They run only if this is set. */
   readonly durable?: Pick<HandlerMachineModules, 'observer' | 'programs' | 'listsStoppedHandlers'>;
   /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
   readonly abandonedJobs?: number;
+}
+
+export interface WatchedCoordinator {
+  readonly kernel: CoordinatorKernel;
+  readonly process: SimulatedProcess;
+  /** Runs a check, and fails the run if it throws, without disturbing the coordinator. */
+  readonly checked: (check: () => void) => void;
 }
 
 /** Adds to one of the counters in the run's report. */

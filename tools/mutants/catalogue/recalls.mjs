@@ -1,0 +1,167 @@
+// Deliberate bugs in making a prefetched job behave as one that is still waiting (pitfall P27).
+import { edit, mutant } from '../mutant.mjs';
+import { PREFETCH, testsNamed } from '../places.mjs';
+
+const RECALLS = 'libs/jobs/src/features/recalls/recalls.ts';
+const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
+const TRANSITIONS = 'libs/jobs/src/life-cycle/transitions.ts';
+const WAITER = 'apps/coordinator/src/kernel/commands/recall-waiter.ts';
+
+const UNDISTURBED = 'no command affects a prefetched job';
+const NO_SILENCE = 'every worker answers at once';
+const NO_LOSS = 'no worker dies';
+
+function recallMutant(name, title, quietBecause, ...edits) {
+  return mutant({
+    id: `p27-${name}`,
+    title,
+    quietBecause,
+    edits,
+    dies: [PREFETCH],
+    quiet: [testsNamed('libs/jobs', 'is not disturbed by', 'recalls.spec')],
+  });
+}
+
+export const RECALL_MUTANTS = [
+  recallMutant(
+    'pause-recalls-nothing',
+    'a prefetched job starts after its queue was paused',
+    UNDISTURBED,
+    edit(RECALLS, " || state.queues.block(queue, state.timeMs) === 'queuePaused'", ''),
+  ),
+  recallMutant(
+    'limit-recalls-nothing',
+    'a prefetched job starts after its queue has got a limit',
+    UNDISTURBED,
+    edit(RECALLS, '!hasPlainQueue(state, job) || ', ''),
+  ),
+  recallMutant(
+    'cordon-recalls-nothing',
+    'a prefetched job starts on a worker that was cordoned',
+    UNDISTURBED,
+    edit(RECALLS, "worker.scheduled.scheduling !== 'active'", "worker.scheduled.scheduling === 'draining'"),
+  ),
+  recallMutant(
+    'cancellation-recalls-nothing',
+    'a prefetched job starts after its cancellation was answered',
+    UNDISTURBED,
+    edit(RECALLS, '(job.cancelRequested || state.parents.willCancel(job))', 'false'),
+  ),
+  recallMutant(
+    'urgent-job-recalls-nothing',
+    'prefetched jobs start before a more urgent one',
+    'all jobs have one priority',
+    edit(RECALLS, ' || hasRival(state, last, worker, ready.grown)', ''),
+  ),
+  recallMutant(
+    'delayed-job-recalls-nothing',
+    'prefetched jobs start before a more urgent one whose delay has ended',
+    'all jobs have one priority',
+    edit(RECALLS, 'ready.grown.size === 0) return;', "command.type !== 'submitJobs') return;"),
+  ),
+  recallMutant(
+    'change-recalls-nothing',
+    'a change of a prefetched job is refused, although the job has not started',
+    UNDISTURBED,
+    edit(
+      RECALLS,
+      "command.type === 'changeJob' && !command.releaseKey",
+      "command.type === 'changeJob' && command.releaseKey",
+    ),
+  ),
+  recallMutant(
+    'replacement-recalls-nothing',
+    'a duplicate runs after the prefetched job that it should have replaced',
+    UNDISTURBED,
+    edit(RECALLS, 'if (replacesPending(spec)) return true;', 'if (replacesPending(spec)) return false;'),
+  ),
+  recallMutant(
+    'repeated-command-answered-early',
+    'a command that repeats a recall is answered before the worker',
+    NO_SILENCE,
+    edit(RECALLS, '  entry.recalls ??= [];', '  if (isRepeated) return;\n  entry.recalls ??= [];'),
+  ),
+  recallMutant(
+    'answer-before-worker',
+    'a command is answered without waiting for the recalled worker',
+    NO_SILENCE,
+    edit(
+      WAITER,
+      'if (recalls === undefined) return reply;',
+      'if (!recalls?.some(({ jobIds }) => jobIds)) return reply;',
+    ),
+  ),
+  recallMutant(
+    'submission-waits-too-long',
+    'a submission waits for a silent worker as long as a pause does',
+    NO_SILENCE,
+    edit(WAITER, 'return SUBMISSION_RECALL_WAIT_MS;', 'return RECALL_WAIT_MS;'),
+  ),
+  recallMutant(
+    'other-queue-waits',
+    'the pause of another queue waits for a recalled worker',
+    NO_SILENCE,
+    edit(RECALLS, '  if (!subjects.queues.has(queue)) return false;\n', ''),
+  ),
+  recallMutant(
+    'silence-gives-back',
+    'a job whose worker has not answered is taken back, so that it can be changed',
+    NO_SILENCE,
+    edit(
+      RECALLS,
+      'import { reservedFor }',
+      "import { forgetAttempt, returnToQueue } from '../../life-cycle/forget-attempt.js';\nimport { reservedFor }",
+    ),
+    edit(
+      RECALLS,
+      '  if (jobs[0] === undefined) return undefined;',
+      "  if (command.type === 'changeJob') for (const job of jobs.splice(0)) { forgetAttempt(state, job); returnToQueue(state, entry, job); }\n  if (jobs[0] === undefined) return undefined;",
+    ),
+  ),
+  recallMutant(
+    'given-back-attempt-stays',
+    'a job that was given back shows a lost attempt, and first runs as attempt 2',
+    UNDISTURBED,
+    edit(TRANSITIONS, 'wasRecallable && isGivenBack && mayBePending', 'false'),
+  ),
+  recallMutant(
+    'unknown-start-is-forgotten',
+    'a lost attempt without a recorded start is forgotten, although it may have run',
+    NO_LOSS,
+    edit(TRANSITIONS, 'wasRecallable && isGivenBack && mayBePending', 'wasRecallable && mayBePending'),
+  ),
+  recallMutant(
+    'unknown-start-is-a-loss',
+    'a lost attempt without a recorded start counts towards maxLostAttempts',
+    NO_LOSS,
+    edit(TRANSITIONS, '!isGivenBack && !mayHaveRun', '!isGivenBack'),
+  ),
+  recallMutant(
+    'prefetched-after-loss',
+    'a job that may have run is prefetched again',
+    NO_LOSS,
+    edit(RULES, '  if (job.lastAttemptNumber > 0) return false;\n', ''),
+  ),
+  recallMutant(
+    'single-loss-prefetched',
+    'a job with maxLostAttempts 1 is prefetched',
+    NO_LOSS,
+    edit(RULES, ' && spec.maxLostAttempts > 1', ''),
+  ),
+  recallMutant(
+    'five-for-each-slot',
+    'a worker prefetches five jobs for each slot',
+    'no job is short enough',
+    edit(RULES, 'const PREFETCHED_PER_CAPACITY = 4;', 'const PREFETCHED_PER_CAPACITY = 5;'),
+  ),
+  recallMutant(
+    'planner-ignores-recall',
+    'the planner keeps proposing jobs that the state machine refuses to prefetch',
+    UNDISTURBED,
+    edit(
+      'libs/scheduling/src/prefetch-round.ts',
+      '      if (jobId !== undefined && !this.view.allows(jobId, workerId)) continue;\n',
+      '',
+    ),
+  ),
+];
