@@ -27,9 +27,7 @@ export function administer(method: string, end: CallEnd, modules: EndedJobModule
   };
   switch (method) {
     case 'cancel':
-      unary(end, METHODS.cancel, async (request) => ({
-        alreadyFinal: await cancelJob(modules, cancelJobFromWire(request)),
-      }));
+      unary(end, METHODS.cancel, (request) => cancelJob(modules, cancelJobFromWire(request)));
       return true;
     case 'retryJob':
       unary(end, METHODS.retryJob, async (request) => ({
