@@ -114,8 +114,8 @@ export const RECALL_MUTANTS = [
     ),
     edit(
       RECALLS,
-      '  if (jobs[0] === undefined) return undefined;',
-      "  if (command.type === 'changeJob') for (const job of jobs.splice(0)) { forgetAttempt(state, job); returnToQueue(state, entry, job); }\n  if (jobs[0] === undefined) return undefined;",
+      'isRecallable(state, job));',
+      "isRecallable(state, job));\n  if (command.type === 'changeJob') for (const job of jobs.splice(0)) { forgetAttempt(state, job); returnToQueue(state, entry, job); }",
     ),
   ),
   recallMutant(
