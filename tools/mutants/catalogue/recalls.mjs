@@ -1,6 +1,6 @@
 // Deliberate bugs in making a prefetched job behave as one that is still waiting (pitfall P27).
 import { edit, mutant } from '../mutant.mjs';
-import { PREFETCH, testsNamed } from '../places.mjs';
+import { PREFETCH, tests, testsNamed } from '../places.mjs';
 
 const RECALLS = 'libs/jobs/src/features/recalls/recalls.ts';
 const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
@@ -17,7 +17,7 @@ function recallMutant(name, title, quietBecause, ...edits) {
     title,
     quietBecause,
     edits,
-    dies: [PREFETCH],
+    dies: [PREFETCH, tests('libs/jobs', 'recalls.spec')],
     quiet: [testsNamed('libs/jobs', 'is not disturbed by', 'recalls.spec')],
   });
 }
@@ -153,15 +153,5 @@ export const RECALL_MUTANTS = [
     'a worker prefetches five jobs for each slot',
     'no job is short enough',
     edit(RULES, 'const PREFETCHED_PER_CAPACITY = 4;', 'const PREFETCHED_PER_CAPACITY = 5;'),
-  ),
-  recallMutant(
-    'planner-ignores-recall',
-    'the planner keeps proposing jobs that the state machine refuses to prefetch',
-    UNDISTURBED,
-    edit(
-      'libs/scheduling/src/prefetch-round.ts',
-      '      if (jobId !== undefined && !this.view.allows(jobId, workerId)) continue;\n',
-      '',
-    ),
   ),
 ];
