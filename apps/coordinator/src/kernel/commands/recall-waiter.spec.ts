@@ -105,6 +105,16 @@ describe('a command that recalls a prefetched job', () => {
     expect(await removal()).toMatchObject({ refusal: { code: 'revisionMismatch' } });
   });
 
+  it('waits longer than other submissions if it replaces the job', async () => {
+    const scene = new Scene({ uniqueKey: 'k', uniqueForMs: 1_000 });
+    const replacement = await scene.propose(submission({ uniqueKey: 'k', onDuplicate: 'replace', priority: 1 }));
+    scene.clock.advance(RECALL_WAIT_MS - 1);
+    expect(await replacement()).toBeUndefined();
+    scene.answer('givenBack');
+    expect(await replacement()).toMatchObject({ jobIds: [scene.jobId] });
+    expect(scene.state.machine.job(scene.jobId)?.spec.priority).toBe(1);
+  });
+
   it('treats the job of a silent worker as started', async () => {
     const scene = new Scene({ uniqueKey: 'k', onDuplicate: 'drop' });
     const removal = await scene.propose(scene.removal());

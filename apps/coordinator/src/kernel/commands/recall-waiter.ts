@@ -58,7 +58,7 @@ export class RecallWaiter {
     this.openByWorker.delete(workerId);
   }
 
-  /** Returns the reply at once if its command has recalled nothing. Otherwise all waits together take at most `waitMs`. */
+  /** Returns the reply at once if its command has recalled nothing. Otherwise all waits together have one bound. */
   private settle(
     command: Command,
     options: ProposeOptions | undefined,
@@ -69,12 +69,17 @@ export class RecallWaiter {
     const recalls = this.recallsByReply.get(reply);
     if (recalls === undefined) return reply;
     const { clock, propose } = this.modules;
-    const lastMs = endMs ?? clock.monotonicMs() + waitMs;
-    return Promise.all(recalls.map(({ workerId }) => this.answerOf(workerId, waitMs, lastMs))).then(async (answers) => {
-      if (recalls.every(({ jobIds }) => jobIds === undefined)) return reply;
-      const repeated = answers.every(Boolean) ? command : afterSilence(command);
-      return repeated ? this.settle(repeated, options, await propose(repeated, options), waitMs, lastMs) : reply;
-    });
+    const isChange = recalls.some(({ jobIds }) => jobIds !== undefined);
+    // A submission that replaces a prefetched job waits as long as any change, because its payload may be dropped otherwise.
+    const boundMs = isChange ? RECALL_WAIT_MS : waitMs;
+    const lastMs = endMs ?? clock.monotonicMs() + boundMs;
+    return Promise.all(recalls.map(({ workerId }) => this.answerOf(workerId, boundMs, lastMs))).then(
+      async (answers) => {
+        if (!isChange) return reply;
+        const repeated = answers.every(Boolean) ? command : afterSilence(command);
+        return repeated ? this.settle(repeated, options, await propose(repeated, options), boundMs, lastMs) : reply;
+      },
+    );
   }
 
   /** Resolves with whether the worker has answered in time. A silent worker delays only the commands of its first `waitMs`. */

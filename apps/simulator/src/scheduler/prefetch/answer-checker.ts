@@ -16,6 +16,8 @@ const BOUNDS_MS: Partial<Record<Command['type'], number>> = {
   cancelJob: 1_000,
   changeJob: 1_000,
 };
+/** The bound of a submission that has met a prefetched job that it would replace. */
+const REPLACEMENT_BOUND_MS = 1_000;
 /** Covers the rounding of the coordinator's clock. */
 const SLACK_MS = 0.01;
 
@@ -31,7 +33,7 @@ interface Effect {
 /** A caller's command, which the coordinator may propose several times before it answers. */
 interface Call {
   readonly command: Command;
-  readonly boundMs: number;
+  boundMs: number;
   readonly calledAtMs: number;
   readonly effects: Effect[];
   /** When the answer is due, unless the command is in the log again by then. */
@@ -103,12 +105,13 @@ export class AnswerChecker {
   }
 
   private replied(call: Call, reply: CommandReply): void {
-    const { command, boundMs } = call;
+    const { command } = call;
     const effect = this.effects.get(reply);
     if (effect !== undefined) call.effects.push(effect);
     const isUnrelated = 'queue' in command && command.queue === IDLE_QUEUE;
     const mayWait = effect?.hasRecalled === true && !isUnrelated;
-    call.dueMs ??= this.nowMs + boundMs;
+    if (command.type === 'submitJobs' && mayWait && reply.type === 'refused') call.boundMs = REPLACEMENT_BOUND_MS;
+    call.dueMs ??= this.nowMs + call.boundMs;
     call.state = 'held';
     const proposals = call.effects.length;
     // Unlike a comparison of times, a timer of the process allows for the process being paused.
