@@ -14,7 +14,7 @@ export interface UseSynodOptions extends SynodClientOptions {
   readonly workerIdentityTokenFile?: string | undefined;
   /**
    * By default, the cluster assigns short jobs in advance, as for a `SynodWorker`. A job may then start before the
-   * previous job's `completed` event. `false` turns this off, and `true` assigns more jobs in advance.
+   * previous job's `completed` event. `false` turns this off, and `true` allows 64 such jobs whatever the concurrency.
    */
   readonly prefetch?: boolean | undefined;
   /** The copy of the module `bullmq` to redirect, if the program has several. Defaults to the one that this package finds. */

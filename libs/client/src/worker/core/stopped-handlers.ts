@@ -1,5 +1,6 @@
 import { STOPPED_HANDLERS_MAX, STOPPED_STEPS_MAX } from '@synod/wire';
 import type { WireStoppedHandler } from '@synod/wire';
+import { warnOnce } from '../../warnings.js';
 import type { HeldAttempt } from './attempt.js';
 import { occupiesSlot } from './attempt-state.js';
 
@@ -23,10 +24,12 @@ export class StoppedHandlers {
   /** Lists the attempt until its handler and the functions of its steps have ended. Call this before its report. */
   add(attempt: HeldAttempt, nowMs: number): void {
     if (this.attempts.has(attempt) || !isRunning(attempt)) return;
+    const hasRoom = this.hasRoomFor(attempt, nowMs);
     this.attempts.set(attempt, nowMs);
     // Steps that were abandoned take no slots, so the worker's capacity doesn't bound their number.
     const [oldest = attempt] = this.attempts.keys();
     if (this.attempts.size > STOPPED_HANDLERS_MAX) this.attempts.delete(oldest);
+    if (!hasRoom) warnOfUnlisted(oldest);
     this.onAdded?.();
   }
 
@@ -39,6 +42,14 @@ export class StoppedHandlers {
       steps: workingSteps(it).slice(0, STOPPED_STEPS_MAX),
     }));
   }
+}
+
+function warnOfUnlisted({ jobId, attempt, fencingToken }: HeldAttempt): void {
+  warnOnce(
+    'SYNOD_HANDLER_OVERDUE',
+    `unlisted ${jobId} ${fencingToken}`,
+    `More than ${STOPPED_HANDLERS_MAX} stopped handlers or their steps are still running on this worker, so the jobs that follow job ${jobId} no longer wait for its attempt ${attempt}. Make handlers and steps stop when their signal aborts.`,
+  );
 }
 
 function isRunning(attempt: HeldAttempt): boolean {
