@@ -249,13 +249,15 @@ describe('BullMQ on a cluster that requires tokens', () => {
         await queue.remove(idAfter(active, 1));
         await (await queue.getJob(idAfter(active, 3)))?.changePriority({ priority: 1 });
       });
-      const [removed, changed, last] = [1, 2, 3].map((steps) => idAfter(job, steps));
+      const removed = idAfter(job, 1);
+      const changed = idAfter(job, 2);
+      const last = idAfter(job, 3);
       const eventsOf = (id: string) => (id === removed ? ['waiting', 'removed'] : ['waiting', 'active', 'completed']);
       await untilPasses('the events', async () =>
         expect(seen).toEqual(Object.fromEntries(ids.map((id) => [id, eventsOf(id)]))),
       );
       expect(ran).toEqual([...ids.filter((id) => id !== removed && id !== last), last]);
-      expect(await queue.getJob(changed ?? '')).toMatchObject({ returnvalue: 'new', attemptsStarted: 1 });
+      expect(await queue.getJob(changed)).toMatchObject({ returnvalue: 'new', attemptsStarted: 1 });
     });
 
     test('keepLastIfActive keeps the duplicate of a running job, and drops that of a prefetched one', async () => {

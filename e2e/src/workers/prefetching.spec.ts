@@ -171,7 +171,7 @@ describe.each(KINDS)('$name that has prefetched jobs', ({ workerId, job, start }
       const starts = await backlog.untilLaterStarts(5);
       expect(starts.map((it) => it.jobId)).not.toContain(jobId);
 
-      // The next process with the worker's id shows the cluster that the attempts are lost.
+      // When the worker restarts without its attempts, the cluster declares them lost at once.
       await workers[0]?.kill();
       workers.push(await start(workerId, cluster.addresses));
       expect(await client.wait(jobId)).toMatchObject({

@@ -10,7 +10,10 @@ import { MAX_STOPPED_HANDLER_WAIT_MS } from './clean-up-clock.js';
 import { callersOf, originOf } from './describe-handler.js';
 import { letJobsLeave } from './stopped-handlers.js';
 
-/** Call this just before a job finishes. Records its started and unfinished called jobs, if it can have a successor. */
+/**
+ * Records the jobs that a caller has called, and that have started but not finished. Does nothing for a caller that can
+ * have no successor. Call this just before the caller finishes.
+ */
 export function listOrphanedJobs(state: JobsState, { timeMs }: EntryContext, caller: JobEntry): void {
   const calls = caller.journal?.entries.filter(isOpenCall) ?? [];
   if (calls.length === 0 || state.featureLevel < SUCCESSORS_WAIT_LEVEL) return;

@@ -40,7 +40,10 @@ export interface Recall {
   readonly workerId: string;
   /** True if the worker has yet to answer an earlier recall, which covers the same attempts. */
   readonly isRepeated: boolean;
-  /** Set if the command was refused because jobs are prefetched: those jobs and their parents. It can be repeated after the worker's answer. */
+  /**
+   * The prefetched jobs that the command would have changed, and their parents. If this is set, the command was refused,
+   * and the coordinator repeats it after the worker's answer.
+   */
   readonly jobIds: readonly string[] | undefined;
 }
 

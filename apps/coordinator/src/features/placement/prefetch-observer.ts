@@ -23,8 +23,8 @@ export interface PrefetchObserverModules {
 interface ObservedAttempt {
   readonly kind: string;
   readonly tokenCounter: number;
-  /** The longest duration that counts as short on the attempt's worker. */
-  readonly shortMs: number;
+  /** Whether the attempt's worker answers recalls. */
+  readonly withRecalls: boolean;
 }
 
 /**
@@ -35,7 +35,7 @@ export class PrefetchObserver implements PrefetchView {
   private readonly shortJobs = new ShortJobs();
   /** The active attempts on workers that can prefetch. A job may leave the state before its end is observed. */
   private readonly active = new Map<JobId, ObservedAttempt>();
-  /** The jobs that were recalled for a change and their parents, and until when they are left to it, oldest first. */
+  /** When each job that was recalled for a change, or a parent of one, may be prefetched again. Oldest first. */
   private readonly changing = new Map<JobId, number>();
 
   constructor(private readonly modules: PrefetchObserverModules) {}
@@ -96,8 +96,7 @@ export class PrefetchObserver implements PrefetchView {
     const withRecalls = answersRecalls(view.featureLevel, worker);
     const active = view.activeAttempt(jobId);
     if (active === undefined || !(withRecalls || supportsFeature(worker.labels, 'prefetch'))) return;
-    const shortMs = withRecalls ? SHORT_ATTEMPT_MS : SHORT_WITHOUT_RECALLS_MS;
-    this.active.set(jobId, { kind: kindOf(active), tokenCounter: active.fencingToken.counter, shortMs });
+    this.active.set(jobId, { kind: kindOf(active), tokenCounter: active.fencingToken.counter, withRecalls });
   }
 
   private recalled({ workerId, jobIds = [] }: Recall): void {
@@ -119,9 +118,10 @@ export class PrefetchObserver implements PrefetchView {
     if (report.end === undefined || active?.tokenCounter !== report.fencingToken.counter) return;
     this.active.delete(report.jobId);
     // An attempt that was given back says nothing about how long its job takes.
-    if (report.end.errorType === 'notStarted' && active.shortMs === SHORT_ATTEMPT_MS) return;
+    if (report.end.errorType === 'notStarted' && active.withRecalls) return;
+    const shortMs = active.withRecalls ? SHORT_ATTEMPT_MS : SHORT_WITHOUT_RECALLS_MS;
     const nowMs = this.modules.clock.monotonicMs();
-    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), nowMs, active.shortMs);
+    this.shortJobs.observe(active.kind, workerId, successDurationMs(report), nowMs, shortMs);
   }
 }
 

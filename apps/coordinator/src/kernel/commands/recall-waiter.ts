@@ -82,7 +82,7 @@ export class RecallWaiter {
     );
   }
 
-  /** Resolves with whether the worker has answered in time. A silent worker delays only the commands of its first `waitMs`. */
+  /** Resolves with whether the worker has answered in time. `waitMs` counts from the recall, not from this call. */
   private answerOf(workerId: string, waitMs: number, endMs: number): Promise<boolean> {
     const { clock, timers } = this.modules;
     const open = this.openByWorker.get(workerId);

@@ -117,7 +117,7 @@ export class PrefetchUsers {
     }
   }
 
-  /** Doesn't wait for one action before the next, so that several meet a worker that is silent. */
+  /** Sends pauses, changes and other requests without awaiting each, so that several wait for one silent worker. */
   private async disturb(scene: Scene): Promise<void> {
     const { random, wait, isStopped } = scene;
     const actions: Promise<unknown>[] = [];

@@ -24,7 +24,7 @@ export function recallableAttempts(view: JobsView): Recallable[] {
   );
 }
 
-/** Leaves out the attempts that the entry has assigned, because they may have come after any of its commands. */
+/** Returns the recallable attempts that were assigned before this log entry, and so before each of its commands. */
 export function recallableBefore({ events }: Pick<AppliedEntry, 'events'>, view: JobsView): Recallable[] {
   const assigned = new Set(events.flatMap((event) => (event.type === 'attemptAssigned' ? event.jobId : [])));
   return recallableAttempts(view).filter(({ job }) => !assigned.has(job.jobId));

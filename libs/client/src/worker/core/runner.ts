@@ -55,7 +55,7 @@ export interface RunnerModules {
   readonly journal?: JournalWriter;
   /** Without this, an attempt that needs the value store fails. */
   readonly values?: ValueTransfers;
-  /** Whether each handler takes an `AdapterContext`. */
+  /** True if the handlers only pass their jobs on to another library, such as BullMQ. They get an `AdapterContext`. */
   readonly isAdapter?: boolean | undefined;
 }
 

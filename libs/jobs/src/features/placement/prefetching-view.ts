@@ -24,7 +24,7 @@ export interface PrefetchingView {
   isBeingRecalled(workerId: string): boolean;
   /** Undefined unless the job is prefetched and waits for a slot. */
   slotWait(jobId: JobId): SlotWait | undefined;
-  /** It is computed at most once for each log entry. */
+  /** Counts all prefetched jobs that wait for a slot. The result is computed at most once for each log entry. */
   slotWaits(): SlotWaits;
 }
 
