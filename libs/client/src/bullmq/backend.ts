@@ -8,6 +8,7 @@ import { dependencyMethods } from './flows/dependencies.js';
 import { addMethods } from './jobs/add.js';
 import { changeMethods } from './jobs/change.js';
 import { listMethods } from './jobs/list.js';
+import { outputMethods } from './jobs/output.js';
 import { readMethods } from './jobs/read.js';
 import { removeMethods } from './jobs/remove.js';
 import { DEFAULT_PREFIX, queueNameOf } from './names.js';
@@ -95,6 +96,7 @@ export class SynodBackend extends EventEmitter {
       ...idleMethods,
       ...refusedMethods,
       ...outcomeMethods(scope, this.intake),
+      ...outputMethods(scope),
       ...this.#tracked({
         addFlow: (entries: Parameters<IQueueBackend['addFlow']>[0]) => addFlows(scope, entries),
         ...addMethods(scope),

@@ -1,11 +1,11 @@
-// What a processor reports about its job: progress, log rows and the outcome.
+// How a processor ends its job's attempt, and keeps its lock until then.
 import type { IQueueBackend } from 'bullmq';
 import { UnrecoverableError } from '../../index.js';
 import { missingJob, missingLock, refuse } from '../errors.js';
 import { requireJob } from '../jobs/find.js';
-import { backOffNote, clearedNote, lineOfRow, readRows } from '../jobs/log-lines.js';
+import { backOffNote } from '../jobs/log-lines.js';
 import type { Scope } from '../scope.js';
-import type { ActiveJob, Ending, Recorded } from './active-job.js';
+import type { Ending, Recorded } from './active-job.js';
 import type { Intake } from './intake.js';
 
 interface Failure {
@@ -29,11 +29,6 @@ function retrying(delayMs: number, failure: Failure | undefined): Ending {
 
 export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
   const { activeJobs, queue } = scope;
-
-  async function refuseElsewhere(id: string, command: string, what: string): Promise<never> {
-    await requireJob(scope, id, command);
-    return refuse(`${what} from elsewhere than the job's processor`, 'do it in the processor, before it returns');
-  }
 
   /** Ends a job's attempt, and throws unless the cluster records the expected outcome. */
   async function end(
@@ -77,17 +72,6 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     return job.hasEnded || job.context.abortReason === undefined;
   }
 
-  /** Updates the number of a job's log rows. The first call reads the rows of the earlier attempts. */
-  function countRows(job: ActiveJob, change: (rows: number) => number): Promise<number> {
-    job.logRows ??= readRows(scope.client, { jobId: job.context.jobId, attempts: job.earlierAttempts }).then(
-      (earlier) => earlier.length,
-      // A log that is gone has no rows to count, and must not fail this attempt.
-      () => 0,
-    );
-    job.logRows = job.logRows.then(change);
-    return job.logRows;
-  }
-
   return {
     async moveToCompleted({ id = '' }, value, _removal, token, fetchNext) {
       const result = JSON.stringify(value) ?? 'null';
@@ -123,25 +107,5 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     extendLock: async (id, token, durationMs) => Number(extendLock(id, token, durationMs)),
     extendLocks: async (ids, tokens, durationMs) =>
       ids.filter((id, index) => !extendLock(id, tokens[index], durationMs)),
-
-    async updateProgress(id, progress) {
-      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'updateProgress', 'Reporting progress'));
-      // BullMQ changes values as JSON does, without a warning.
-      const value = JSON.parse(JSON.stringify(progress) ?? 'null') as typeof progress;
-      job.context.progress(typeof value === 'number' ? Math.min(1, value / 100) : 0, '', value);
-      job.json.progress = value;
-    },
-
-    async addLog(id, row, keepLogs) {
-      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'addLog', 'Adding a log row'));
-      job.context.log(lineOfRow(row));
-      return Math.min(await countRows(job, (rows) => rows + 1), keepLogs || Infinity);
-    },
-
-    async clearLogs(id, keepLogs = 0) {
-      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'clearLogs', 'Clearing the log'));
-      job.context.log(clearedNote(Math.floor(keepLogs)));
-      await countRows(job, (rows) => Math.min(rows, keepLogs));
-    },
   } satisfies Partial<IQueueBackend>;
 }
