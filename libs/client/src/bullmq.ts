@@ -4,6 +4,7 @@ import * as installedBullmq from 'bullmq';
 import { createBackend } from './bullmq/backend.js';
 import { Connection } from './bullmq/connection.js';
 import { installHooks } from './bullmq/hooks.js';
+import { markRedirected } from './bullmq/redis/copies.js';
 import type { SynodClientOptions } from './index.js';
 
 /** How a BullMQ program reaches the cluster. `token` needs the role `submitter`, or `operator` to configure queues. */
@@ -32,5 +33,6 @@ export function useSynod({ bullmq = installedBullmq, ...options }: UseSynodOptio
   }
   const connection = new Connection(options);
   installHooks(library);
+  markRedirected(library);
   library.setDefaultBackendFactory((name, settings, role) => createBackend(connection, name, settings, role));
 }

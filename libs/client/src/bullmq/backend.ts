@@ -13,6 +13,8 @@ import { readMethods } from './jobs/read.js';
 import { removeMethods } from './jobs/remove.js';
 import { DEFAULT_PREFIX, queueNameOf } from './names.js';
 import { settingsMethods } from './queue-settings.js';
+import { REDIS_KEYS } from './redis/keys.js';
+import { checkLocation, locationOf, type RedisLocation } from './redis/servers.js';
 import { checkSettings, refusedMethods } from './refusals.js';
 import { schedulerMethods } from './schedulers.js';
 import { readQueue, type Scope } from './scope.js';
@@ -58,7 +60,7 @@ function wrapped<Methods extends Record<string, Request>>(
 
 /** The life cycle of a backend. It must have no property `client`, which bull-board would take for Redis. */
 export class SynodBackend extends EventEmitter {
-  readonly keys = {};
+  readonly keys = REDIS_KEYS;
   readonly minimumBlockTimeout = 0.001;
   readonly intake: Intake | undefined;
   readonly feed: EventFeed | undefined;
@@ -67,6 +69,7 @@ export class SynodBackend extends EventEmitter {
   readonly #connection: Connection;
   readonly #scope: Scope;
   readonly #prefix: string | undefined;
+  readonly #location: RedisLocation;
   readonly #requests = new Set<Promise<unknown>>();
   #reached: Promise<unknown> | undefined;
 
@@ -74,6 +77,7 @@ export class SynodBackend extends EventEmitter {
     super();
     this.#connection = connection;
     this.#prefix = options.prefix;
+    this.#location = locationOf(options.connection);
     this.#scope = {
       client: connection.acquire(),
       queue: queueNameOf(name, options.prefix),
@@ -87,6 +91,8 @@ export class SynodBackend extends EventEmitter {
 
   /** Returns the part of BullMQ's interface that refers to a queue. */
   methodsFor(name: string, prefix = DEFAULT_PREFIX) {
+    // A `FlowProducer` has no queue of its own.
+    if (name) checkLocation(this.#location, name, prefix);
     const scope = { ...this.#scope, queue: queueNameOf(name, prefix) };
     const qualifiedName = `${prefix}:${name}`;
     return {

@@ -1,20 +1,35 @@
 // BullMQ's backend interface doesn't tell a backend how many jobs a worker wants, when a processor ends, or which events
 // have listeners. It doesn't let a backend delay `drained` or choose the ids in a flow. These hooks wrap the members that
-// do (ADR 0100). They change nothing for an object with another backend.
+// do (ADR 0100). They change nothing for an object with another backend, except that one on Redis causes a warning.
 import type { EventEmitter } from 'node:events';
 import type * as Bullmq from 'bullmq';
 import { SynodBackend } from './backend.js';
-import { refuse } from './errors.js';
+import { refuse, warn } from './errors.js';
 import { withIds } from './flows/ids.js';
 
 const hooked = new WeakSet<object>();
 
-export function installHooks({ Worker, Queue, QueueEvents, FlowProducer }: typeof Bullmq): void {
+export function installHooks(library: typeof Bullmq): void {
+  const { Worker, Queue, QueueEvents, FlowProducer } = library;
   if (hooked.has(Worker)) return;
   hooked.add(Worker);
   hookWorker(Worker.prototype as Bullmq.Worker);
   hookEvents(QueueEvents.prototype as Bullmq.QueueEvents, Queue.prototype as Bullmq.Queue);
   hookFlows(FlowProducer.prototype as Bullmq.FlowProducer);
+  hookRedis(library);
+}
+
+/** Warns when an object that was created before `useSynod` adds or fetches a job. */
+function hookRedis({ RedisQueueBackend: { prototype } }: typeof Bullmq): void {
+  for (const name of ['addJob', 'addJobs', 'addFlow', 'addJobScheduler', 'moveToActive'] as const) {
+    const method = Reflect.get(prototype, name) as (...args: unknown[]) => never;
+    prototype[name] = function (...args: unknown[]) {
+      warn(
+        'A Queue, Worker or FlowProducer of this process is still on Redis. Call useSynod() before it is created, in a module that you import first.',
+      );
+      return method.apply(this, args);
+    };
+  }
 }
 
 function backendOf(owner: { getBackend(): unknown }): SynodBackend | undefined {
