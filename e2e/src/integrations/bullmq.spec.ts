@@ -631,13 +631,67 @@ describe('BullMQ on a cluster that requires tokens', () => {
     useRole('operator');
     const managed = open(new Queue(queue.name, { connection }));
     await managed.setGlobalConcurrency(3);
-    await work(null, { limiter }).waitUntilReady();
-    expect((await settings()).defaultRate).toEqual({ tokens: 5, perMs: 1_000, burst: 5, fixedWindow: true });
-    await work(null).waitUntilReady();
-    expect((await settings()).defaultRate).toBeUndefined();
     await managed.setGlobalRateLimit(100, 1_000);
+    const limited = work(null, { limiter });
+    await limited.waitUntilReady();
+    await limited.close();
     await work(null).waitUntilReady();
+    expect((await settings()).defaultRate).toEqual({ tokens: 5, perMs: 1_000, burst: 5, fixedWindow: true });
+    await work(null).getNextJob('token');
+    expect((await settings()).defaultRate).toBeUndefined();
     expect(await queue.getMeta()).toMatchObject({ concurrency: 3, max: 100, duration: 1_000 });
+  });
+
+  test('the strictest limiter of the live workers applies, and ends with the last worker that declares it', async () => {
+    useRole('operator');
+    const limit = async () => (await cluster.client.queues.get(queue.name)).settings.defaultRate?.tokens;
+    const strict = work(null, { limiter: { max: 2, duration: HOUR_MS } });
+    await strict.waitUntilReady();
+    const loose = work(null, { limiter: { max: 5, duration: HOUR_MS } });
+    await loose.waitUntilReady();
+    await work(null).getNextJob('token');
+    expect(await limit()).toBe(2);
+    await strict.close();
+    await untilPasses('the other limiter', async () => expect(await limit()).toBe(5));
+    await loose.close();
+    await untilPasses('no limiter', async () => expect(await limit()).toBeUndefined());
+  });
+
+  test('resuming a queue that is not paused leaves its rateLimit alone', async () => {
+    useRole('operator');
+    const managed = open(new Queue(queue.name, { connection }));
+    await managed.rateLimit(HOUR_MS);
+    await managed.resume();
+    expect(await managed.getRateLimitTtl()).toBeGreaterThan(HOUR_MS / 2);
+  });
+
+  test.each(['a single job', "a flow's child"])(
+    'one retry runs %s once more, and its counters outlast the attempts that a record keeps',
+    async (kind) => {
+      const template = { name: 'job', queueName: queue.name, opts: { attempts: 20 } };
+      const flow = kind === 'a single job' ? template : { name: 'root', queueName: queue.name, children: [template] };
+      const added = await open(new FlowProducer({ connection })).add(flow);
+      const { job } = added.children?.[0] ?? added;
+      let runs = 0;
+      work(async (active, token) => {
+        runs += 1;
+        if (runs > 3) throw new Error('broken');
+        await active.moveToWait(token);
+        throw new WaitingError();
+      });
+      await untilCounts({ failed: 1 });
+      await untilPasses('the retry', () => job.retry());
+      await untilCounts({ failed: 1, waiting: 0, active: 0 });
+      expect(runs).toBe(24);
+      expect(await read(job)).toMatchObject({ attemptsMade: 21, attemptsStarted: 24 });
+    },
+  );
+
+  test("a back-off beyond the cluster's longest delay waits for that long", async () => {
+    work(() => Promise.reject(new Error('not yet')));
+    const job = await queue.add('job', {}, { attempts: 2, backoff: 400 * 24 * HOUR_MS });
+    await untilCounts({ delayed: 1 });
+    expect(await read(job)).toMatchObject({ delay: 366 * 24 * HOUR_MS, attemptsMade: 1 });
   });
 
   test("the reference gives the status of each of BullMQ's options and methods, and refusals are as it says", async () => {

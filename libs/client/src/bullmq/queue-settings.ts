@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { IQueueBackend, RateLimiterOptions } from 'bullmq';
 import type { Queue, QueueSettings, RateLimit } from '../index.js';
-import { refuse, retryOnConflict } from './errors.js';
+import { refuse, retryOnConflict, warn } from './errors.js';
 import { handlerOf } from './names.js';
 import { checkRateLimit } from './refusals.js';
 import { readQueue, type Scope } from './scope.js';
@@ -11,28 +11,21 @@ export const WORKER_NAME_LABEL = 'bullmq.name';
 /** What Redis answers for the time to live of a key that doesn't exist. */
 const NO_TTL = -2;
 
-function rateOf({ max, duration }: RateLimiterOptions): RateLimit {
+const PERIOD_STAYS =
+  "On Synod, rateLimit and removeRateLimitKey don't shorten the wait for a limiter's next period. Use a shorter duration.";
+
+export function rateOf({ max, duration }: RateLimiterOptions): RateLimit {
   return { tokens: Number(max), perMs: Number(duration), burst: Number(max), fixedWindow: true };
 }
 
 /** Writes only if something changes, because a write needs the role `operator`. */
-function configure(scope: Scope, change: (settings: QueueSettings) => QueueSettings): Promise<void> {
+export function configure(scope: Scope, change: (settings: QueueSettings) => QueueSettings): Promise<void> {
   return retryOnConflict(async () => {
     const { settings = {}, revision = 0 } = (await readQueue(scope)) ?? {};
     const changed = change(settings);
     if (!isDeepStrictEqual(changed, settings))
       await scope.client.queues.set(scope.queue, changed, { ifRevision: revision });
   });
-}
-
-/**
- * Sets or removes the workers' limiter. The worker that has started last decides. The limiter is the queue's default
- * rate, so the global rate limit takes precedence, as it does in BullMQ.
- */
-export function applyLimiter(scope: Scope, limiter: RateLimiterOptions | undefined): Promise<void> {
-  return configure(scope, ({ defaultRate: _, ...others }) =>
-    limiter ? { ...others, defaultRate: rateOf(limiter) } : others,
-  );
 }
 
 /** Resumes the queue and removes its settings, except for the limiter, which belongs to the workers. */
@@ -78,8 +71,23 @@ export function settingsMethods(scope: Scope) {
     getQueueMetaField: async (field) => (await getQueueMeta())[field] ?? null,
     hasQueueMetaField: async (field) => field in (await getQueueMeta()),
     isMaxed: async () => isMaxed(await readQueue(scope)),
-    pause: (paused) => (paused ? client.queues.pause(queue) : client.queues.resume(queue)),
-    setRateLimit: (forMs) => client.queues.pause(queue, { forMs: Math.max(1, Math.ceil(forMs)) }),
+
+    async pause(pauses) {
+      if (pauses) return client.queues.pause(queue);
+      // Resuming also ends the timed pause of `rateLimit`, and programs resume their queues at each start.
+      const { paused, pausedUntilMs } = (await readQueue(scope)) ?? {};
+      if (!paused) return;
+      if (pausedUntilMs) warn('On Synod, resuming a paused queue also ends its rateLimit. Call rateLimit again.');
+      await client.queues.resume(queue);
+    },
+
+    async setRateLimit(forMs) {
+      await client.queues.pause(queue, { forMs: Math.max(1, Math.ceil(forMs)) });
+      const { settings = {}, nextTokenMs = 0 } = (await readQueue(scope)) ?? {};
+      if (!settings.rate && !settings.defaultRate)
+        warn('On Synod, rateLimit also holds back workers that have no limiter, which Redis does not.');
+      if (nextTokenMs > Date.now() + forMs) warn(PERIOD_STAYS);
+    },
 
     async getQueueMetaFields(fields) {
       const meta = await getQueueMeta();
@@ -124,7 +132,9 @@ export function settingsMethods(scope: Scope) {
     },
 
     async removeRateLimitKey() {
-      if (!(await readQueue(scope))?.pausedUntilMs) return 0;
+      const { pausedUntilMs, nextTokenMs } = (await readQueue(scope)) ?? {};
+      if (nextTokenMs) warn(PERIOD_STAYS);
+      if (!pausedUntilMs) return 0;
       await client.queues.pause(queue, { forMs: 0 });
       return 1;
     },

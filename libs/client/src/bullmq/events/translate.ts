@@ -1,6 +1,7 @@
 import type { Job, JobEvent } from '../../index.js';
+import { START_UNKNOWN, hasStalled } from '../jobs/counters.js';
 import { readEnvelope } from '../jobs/find.js';
-import { START_UNKNOWN, hasStalled, jobJson } from '../jobs/json.js';
+import { jobJson } from '../jobs/json.js';
 import { readResult } from '../jobs/read.js';
 import type { Scope } from '../scope.js';
 

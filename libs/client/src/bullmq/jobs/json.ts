@@ -1,14 +1,10 @@
 // Translates Synod's record of a job into BullMQ's.
 import type { JobJson, JobProgress, JobState } from 'bullmq';
-import type { Attempt, Job } from '../../index.js';
+import type { Job } from '../../index.js';
+import { countersOf, wasStarted } from './counters.js';
 import { textOf, type Envelope } from './envelope.js';
-import { LOCK_EXPIRED, NOT_STARTED, hasNote, requestedDelayMs } from './log-lines.js';
+import { requestedDelayMs } from './log-lines.js';
 import { negated } from './spec.js';
-
-/** The error type of a prefetched attempt that was lost without a recorded start. */
-export const START_UNKNOWN = 'startUnknown';
-/** The error types of lost attempts that count as never having reached a handler. */
-const UNSTARTED_ERRORS = new Set(['notStarted', 'undelivered', START_UNKNOWN]);
 
 export function idOf({ opts }: Envelope, jobId: string): string {
   return opts.jobId || jobId;
@@ -80,9 +76,7 @@ export function jobJson(record: Job, envelope: Envelope): JobJson {
   return Object.assign(newJobJson(envelope, job.jobId, job.spec.priority, job.nominalMs), {
     delay: delayOf(job, envelope),
     progress: JSON.parse(progress ?? '0') as JobProgress,
-    attemptsMade: attemptsMade(job, envelope),
-    attemptsStarted: attemptsStarted(job, envelope),
-    stalledCounter: stalledCounter(job),
+    ...countersOf(job, envelope),
     processedOn: last?.startedAtMs ?? last?.assignedAtMs,
     processedBy: last && workerNameOf(last.workerId),
     finishedOn: job.finishedAtMs,
@@ -98,36 +92,6 @@ export const WORKER_NAME_SEPARATOR = '.w.';
 function workerNameOf(workerId: string): string | undefined {
   const start = workerId.indexOf(WORKER_NAME_SEPARATOR);
   return start < 0 ? undefined : workerId.slice(start + WORKER_NAME_SEPARATOR.length);
-}
-
-export function hasStalled(attempt: Attempt): boolean {
-  if (attempt.state !== 'lost') return hasNote(attempt, LOCK_EXPIRED);
-  return attempt.message !== 'drained' && !UNSTARTED_ERRORS.has(attempt.errorType);
-}
-
-/** False for an attempt that its worker gave back before BullMQ saw it. */
-function wasStarted(attempt: Attempt): boolean {
-  if (hasNote(attempt, NOT_STARTED)) return false;
-  return attempt.startedAtMs !== undefined || attempt.finishedAtMs === undefined || hasStalled(attempt);
-}
-
-/** BullMQ counts on after a manual retry. The cluster's counter doesn't, but includes attempts that are no longer kept. */
-function attemptsMade(job: Job, { madeResetAt = 0 }: Envelope): number {
-  const made = job.attempts.filter(
-    ({ attempt, state }) => attempt > madeResetAt && (state === 'failed' || state === 'succeeded'),
-  );
-  return Math.max(made.length, job.failedAttempts + (job.state === 'succeeded' ? 1 : 0));
-}
-
-/** The cluster's counter includes attempts that are no longer kept, but may also include some that never started. */
-function stalledCounter({ attempts, lostAttempts }: Job): number {
-  const notKept = Math.max(0, lostAttempts - attempts.filter(({ state }) => state === 'lost').length);
-  return notKept + attempts.filter(hasStalled).length;
-}
-
-function attemptsStarted({ attempts }: Job, { startedResetAt = 0 }: Envelope): number {
-  const givenBack = attempts.filter((attempt) => attempt.attempt > startedResetAt && !wasStarted(attempt));
-  return (attempts.at(-1)?.attempt ?? startedResetAt) - startedResetAt - givenBack.length;
 }
 
 /** Returns the delay that was last asked for. The cluster records only when a wait ends. */

@@ -8,6 +8,9 @@ import { encode, type Envelope } from './envelope.js';
 /** The cluster's limits on a job's tries and on durations. */
 const MAX_ATTEMPTS = 1_000;
 export const MAX_DURATION_MS = 366 * 86_400_000;
+/** How long and how many finished jobs the cluster keeps by default. */
+const KEPT_SECONDS = 30 * 86_400;
+const KEPT_JOBS = 500_000;
 
 type Keep = NonNullable<JobOptions['keep']>;
 type Removal = Pick<JobsOptions, 'removeOnComplete' | 'removeOnFail'>;
@@ -64,6 +67,8 @@ function ruleOf(removal: Removal['removeOnFail']): NonNullable<Keep['failed']> {
   const count = limits.count ?? Infinity;
   const age = limits.age ?? Infinity;
   if (count === 0 || age === 0) return { forMs: 0 };
+  if ((limits.age ?? 0) > KEPT_SECONDS || (limits.count ?? 0) > KEPT_JOBS)
+    warn(`Synod keeps finished jobs for at most their queue's retention or 30 days, and at most ${KEPT_JOBS} of them.`);
   return {
     ...(count > 0 && count < 2 ** 32 && { maxJobs: Math.ceil(count) }),
     ...(age * 1_000 <= MAX_DURATION_MS && { maxAgeMs: Math.ceil(age * 1_000) }),

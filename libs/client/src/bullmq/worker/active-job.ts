@@ -23,6 +23,8 @@ export class ActiveJob {
   /** True while the processor runs, which it may do after it has moved its job. */
   isProcessing = false;
   logRows: Promise<number> | undefined;
+  /** A line for the end of the attempt's log, which is the part that its record keeps. */
+  closingNote: string | undefined;
   onRecorded!: (recorded: Recorded) => void;
   private resolveEnding!: (ending: Ending) => void;
   private lastWrite: Promise<unknown> | undefined;
@@ -45,6 +47,7 @@ export class ActiveJob {
 
   /** Ends the attempt, and resolves with what the cluster has recorded. Only the first ending counts. */
   async end(ending: Ending): Promise<Recorded> {
+    if (this.closingNote && !this.hasEnded) this.context.log(this.closingNote);
     this.hasEnded = true;
     if (this.lastWrite) await this.lastWrite;
     this.resolveEnding(ending);

@@ -3,13 +3,14 @@
 import type { JobJson, Worker, WorkerOptions } from 'bullmq';
 import type { SynodWorker } from '../../index.js';
 import type { ConnectionOptions } from '../connection.js';
-import { hasCode, ignoring, warn } from '../errors.js';
-import { hasStalled } from '../jobs/json.js';
+import { ignoring, warn } from '../errors.js';
+import { hasStalled } from '../jobs/counters.js';
 import { LOCK_EXPIRED, NOT_STARTED } from '../jobs/log-lines.js';
-import { applyLimiter, hasJobToStart } from '../queue-settings.js';
+import { hasJobToStart } from '../queue-settings.js';
 import { readQueue, type Scope } from '../scope.js';
 import { WakeUp } from '../wake-up.js';
 import type { ActiveJob, Context } from './active-job.js';
+import { Limiter } from './limiter.js';
 import { prepareJob } from './prepare.js';
 import { createSession } from './session.js';
 import { SpareSlots } from './spare-slots.js';
@@ -31,6 +32,7 @@ export class Intake {
   private worker: Worker | undefined;
   private setLoopConcurrency: ((slots: number) => void) | undefined;
   private readonly session: SynodWorker;
+  private readonly limiter: Limiter;
   private readonly offered: ActiveJob[] = [];
   private readonly taken = new Set<ActiveJob>();
   /** The attempts whose outcome the cluster has not recorded yet, by fencing token. */
@@ -53,6 +55,7 @@ export class Intake {
     private readonly onError: (error: unknown) => void,
   ) {
     this.session = createSession(connection, scope.queue, options, (context) => this.handle(context));
+    this.limiter = new Limiter(scope, options.limiter);
     this.session.stopped.catch(onError);
     this.session.on('recorded', (recorded) => {
       const job = this.unrecorded.get(recorded.fencingToken);
@@ -88,6 +91,7 @@ export class Intake {
   /** Called whenever the worker's concurrency is set, first by its constructor. */
   follow(worker: Worker, concurrency: number, setLoopConcurrency: (slots: number) => void): void {
     if (!this.worker) worker.on('paused', () => this.interrupt());
+    if (concurrency > MAX_CAPACITY) warn(`On Synod, one worker runs at most ${MAX_CAPACITY} jobs at once.`);
     this.worker = worker;
     this.concurrency = concurrency;
     this.setLoopConcurrency = setLoopConcurrency;
@@ -116,7 +120,8 @@ export class Intake {
 
   /** Resolves when the cluster has accepted the worker. If the limiter couldn't be set, the next call tries again. */
   start(): Promise<void> {
-    this.started ??= this.applyLimiter().then(
+    // A worker without a limiter lifts an abandoned one only when it asks for a job.
+    this.started ??= Promise.resolve(this.options.limiter && this.limiter.start()).then(
       async () => {
         // A later change costs a new session, so a worker with a processor is expected to run it.
         this.session.allowPrefetching(this.worker?.['processFn'] !== undefined);
@@ -133,25 +138,11 @@ export class Intake {
     return this.started;
   }
 
-  private async applyLimiter(): Promise<void> {
-    const { limiter } = this.options;
-    try {
-      await applyLimiter(this.scope, limiter);
-    } catch (error) {
-      if (!hasCode(error, 'permissionDenied', 'unauthenticated')) throw error;
-      const advice = `give useSynod() a token with the role operator, or set the --default-rate of the queue ${this.scope.queue} with "synod queue set"`;
-      if (limiter)
-        throw new Error(`The worker takes no jobs, because it may not set its limiter: ${advice}`, { cause: error });
-      // If the token may read the queue, it was the removal of a limiter that failed.
-      if (await readQueue(this.scope).catch(() => undefined))
-        warn(`An earlier worker's limiter still applies: ${advice}`);
-    }
-  }
-
   async fetch(token: string): Promise<Fetched> {
     this.wasSpareFetch = !this.isManual && this.spareSlots.areInUse(this.concurrency);
     if (this.isManual) {
       await this.start();
+      await this.limiter.start();
       this.session.allowPrefetching(false);
       this.manualFetches += 1;
       try {
@@ -162,6 +153,7 @@ export class Intake {
         this.resize();
       }
     }
+    if (!this.options.limiter) void this.limiter.start();
     this.session.allowPrefetching(true);
     this.resize();
     if (this.wasSpareFetch) return this.take(token);
@@ -220,6 +212,7 @@ export class Intake {
   /** Jobs that are still active count as stalled, as they do on Redis. */
   async close(): Promise<void> {
     this.isClosed = true;
+    this.limiter.close();
     this.interrupt();
     for (const job of this.taken) this.drop(job);
     await this.session.stop({ graceMs: CLOSE_GRACE_MS });

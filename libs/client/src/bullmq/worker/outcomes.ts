@@ -1,9 +1,10 @@
 // How a processor ends its job's attempt, and keeps its lock until then.
 import type { IQueueBackend } from 'bullmq';
 import { UnrecoverableError } from '../../index.js';
-import { missingJob, missingLock, refuse } from '../errors.js';
+import { missingJob, missingLock, refuse, warn } from '../errors.js';
 import { requireJob } from '../jobs/find.js';
 import { backOffNote } from '../jobs/log-lines.js';
+import { MAX_DURATION_MS } from '../jobs/spec.js';
 import type { Scope } from '../scope.js';
 import type { Ending, Recorded } from './active-job.js';
 import type { Intake } from './intake.js';
@@ -20,8 +21,15 @@ function withStack(error: Error, { stacktrace = '[]' }: Failure = {}): Error {
   return Object.assign(error, { stack, name: /^[\w$.]+(?=:|\n| \[)/.exec(stack)?.[0] ?? 'Error' });
 }
 
+/** An exponential back-off soon exceeds the cluster's longest delay. */
+function cappedDelayMs(delayMs: number): number {
+  if (delayMs > MAX_DURATION_MS) warn('On Synod, a back-off or moveToDelayed waits for at most 366 days.');
+  return Math.min(delayMs, MAX_DURATION_MS);
+}
+
 function retrying(delayMs: number, failure: Failure | undefined): Ending {
-  return ({ log, retry }) => {
+  return ({ log, retry, isLastTry }) => {
+    if (isLastTry) warn('On Synod, a job fails when it has had the attempts that it was added with, or 1000.');
     if (delayMs > 0) log(backOffNote(delayMs));
     retry(delayMs, withStack(new Error(failure?.failedReason), failure));
   };
@@ -53,6 +61,12 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
     if (!isResultRefused || intake?.isManual !== false) activeJobs.delete(queue, job);
     if (outcome === expected) return finishedAtMs ?? Date.now();
     if (outcome === 'cancelled') throw missingJob(id, command);
+    if (outcome === 'lost') {
+      warn(
+        'On Synod, the jobs of a worker that is cut off for 10 seconds run again, whatever lockDuration says. ' +
+          'Allow more time with "synod queue set QUEUE --lost-after".',
+      );
+    }
     const record = await scope.client.get(job.context.jobId).catch(() => undefined);
     const cause = record?.attempts.find(({ attempt }) => attempt === job.context.attempt)?.message;
     throw new Error(`Synod has recorded the attempt of job ${id} as ${outcome}${cause ? `: ${cause}` : ''}`);
@@ -86,7 +100,8 @@ export function outcomeMethods(scope: Scope, intake: Intake | undefined) {
       return { finishedOn, result: await next(token, fetchNext) };
     },
 
-    async moveToDelayed(id, _nowMs, delayMs, token, { skipAttempt, fieldsToUpdate, fetchNext } = {}) {
+    async moveToDelayed(id, _nowMs, askedMs, token, { skipAttempt, fieldsToUpdate, fetchNext } = {}) {
+      const delayMs = cappedDelayMs(askedMs);
       if (skipAttempt && delayMs === 0) intake?.holdSlot();
       if (skipAttempt) await end(id, token, 'moveToDelayed', 'snoozed', ({ snooze }) => snooze(delayMs));
       else await end(id, token, 'moveToDelayed', 'failed', retrying(delayMs, fieldsToUpdate));

@@ -1,21 +1,22 @@
 import type { WorkerOptions } from 'bullmq';
-import type { Job } from '../../index.js';
+import type { Attempt, Job } from '../../index.js';
 import { hasCode, warn } from '../errors.js';
+import { START_UNKNOWN, countersNote, hasStalled } from '../jobs/counters.js';
 import { decode, type Child, type Envelope } from '../jobs/envelope.js';
-import { hasStalled, jobJson, newJobJson } from '../jobs/json.js';
+import { jobJson, newJobJson } from '../jobs/json.js';
 import { NOT_STARTED } from '../jobs/log-lines.js';
 import type { Scope } from '../scope.js';
 import { ActiveJob, type Context } from './active-job.js';
 
 const READ_AGAIN_MS = 5_000;
-/** A record keeps only 16 attempts, so progress that is in none of these last ones is reported again. */
+/** A record keeps only 16 attempts, so what is in none of these last ones is recorded again. */
 const RECENT_ATTEMPTS = 12;
 
 /** Describes an assigned job to BullMQ. A first attempt needs no request for that. */
 export async function prepareJob(
   scope: Scope,
   context: Context,
-  { name, maxStalledCount = 1 }: WorkerOptions,
+  { name, maxStalledCount = 1, skipStalledCheck }: WorkerOptions,
 ): Promise<ActiveJob> {
   const envelope = decode(context.payload);
   const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId) : undefined;
@@ -35,8 +36,9 @@ export async function prepareJob(
     context.progress(0, '', json.progress);
   }
 
-  // BullMQ fails a job that has a deferred failure without calling its processor.
   const earlier = record?.attempts.filter(({ attempt }) => attempt < context.attempt) ?? [];
+  warnOfRepeat(earlier.at(-1), skipStalledCheck);
+  // BullMQ fails a job that has a deferred failure without calling its processor.
   const stallsSinceRetry = earlier.some(
     (attempt) => hasStalled(attempt) && attempt.assignedAtMs >= (record?.retriedAtMs ?? 0),
   );
@@ -45,7 +47,17 @@ export async function prepareJob(
   }
   const failed = await findFatalChild(scope, context, envelope);
   if (failed) json.deferredFailure = `child ${failed.key} failed`;
-  return new ActiveJob(context, envelope, json, earlier);
+  const job = new ActiveJob(context, envelope, json, earlier);
+  if (record && context.attempt > RECENT_ATTEMPTS) job.closingNote = countersNote(json);
+  return job;
+}
+
+/** Warns if a job runs again where Redis would not have let it. */
+function warnOfRepeat(previous: Attempt | undefined, skipStalledCheck = false): void {
+  if (previous?.errorType === START_UNKNOWN)
+    warn('A lost worker had prefetched a job, and may have run it already. useSynod({ prefetch: false }) avoids that.');
+  if (previous?.state === 'lost' && skipStalledCheck)
+    warn("On Synod, a lost worker's jobs run again despite skipStalledCheck. Use maxStalledCount: 0 to fail them.");
 }
 
 /** Returns a failed child with `failParentOnFailure`. A child without a result may also be unfinished. */
@@ -70,7 +82,7 @@ async function readRecord({ client }: Scope, context: Context, jobId: string): P
   } catch (error) {
     if (hasCode(error, 'permissionDenied', 'unauthenticated')) {
       warn(
-        "This process can't read jobs, so maxStalledCount has no effect, and a processor doesn't see the progress and errors of earlier attempts. " +
+        "This process can't read jobs, so maxStalledCount has no effect, a retried job gets all its attempts again, and a processor doesn't see the progress and errors of earlier attempts. " +
           'Give useSynod() a token with the role submitter besides its workerToken.',
       );
       return undefined;

@@ -8,6 +8,7 @@ import { keepOf } from '../jobs/spec.js';
 import { handlerOf, labelOf, safeName } from '../names.js';
 import { WORKER_NAME_LABEL } from '../queue-settings.js';
 import type { Context } from './active-job.js';
+import { limiterLabelOf } from './limiter.js';
 
 /** Creates the native worker behind one BullMQ worker. It takes no jobs until it is given a capacity. */
 export function createSession(
@@ -16,7 +17,7 @@ export function createSession(
   options: WorkerOptions,
   handler: (context: Context) => Promise<unknown>,
 ): SynodWorker {
-  const { name, maxStalledCount, maxStartedAttempts } = options;
+  const { name, limiter, maxStalledCount, maxStartedAttempts } = options;
   const own = {
     token: workerToken ?? (process.env['SYNOD_WORKER_TOKEN'] || undefined),
     identityTokenFile: workerIdentityTokenFile,
@@ -27,8 +28,8 @@ export function createSession(
     ...(security && { security }),
     ...(name && {
       workerId: `${hostname().slice(0, 40)}-${randomUUID().slice(0, 8)}${WORKER_NAME_SEPARATOR}${safeName(name)}`,
-      labels: { [WORKER_NAME_LABEL]: labelOf(name) },
     }),
+    labels: { ...limiterLabelOf(limiter), ...(name && { [WORKER_NAME_LABEL]: labelOf(name) }) },
     ...(hasOwnCredentials ? own : { token, identityTokenFile }),
     // A prefetched job may run once more than is recorded, if its worker is lost.
     prefetch: maxStalledCount === 0 || maxStartedAttempts ? false : prefetch,
