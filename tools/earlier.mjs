@@ -2,7 +2,7 @@
 // earlier commit for the upgrade tests, or its packages with `--deb`, and prints their folder. If the commit is missing,
 // as in a shallow clone, it prints the reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { cached } from './lib/cache.mjs';
@@ -10,7 +10,6 @@ import { PROGRAMS } from './lib/packing.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent', 'cli'];
-const LIBRARY = 'client.cjs';
 
 const [commit, option] = process.argv.slice(2);
 const wantsDeb = option === '--deb';
@@ -33,15 +32,23 @@ function build({ tree, work }) {
 
 function buildApps(sources) {
   for (const app of APPS) runTool(sources, 'bundle.mjs', app);
+  bundleLibrary(sources, 'client.cjs', "export * from './index.ts';");
+  // The backend gets a copy of BullMQ of its own, so that a test can use it beside the current backend.
+  if (existsSync(join(sources, 'libs/client/src/bullmq.ts'))) {
+    bundleLibrary(sources, 'bullmq.cjs', "export * from './bullmq.ts'; export * from 'bullmq';");
+  }
+  return join(sources, 'dist/apps');
+}
+
+function bundleLibrary(sources, file, contents) {
   buildSync({
-    entryPoints: [join(sources, 'libs/client/src/index.ts')],
-    outfile: join(sources, 'dist/apps', LIBRARY),
+    stdin: { contents, resolveDir: join(sources, 'libs/client/src') },
+    outfile: join(sources, 'dist/apps', file),
     bundle: true,
     platform: 'node',
     keepNames: true,
     logLevel: 'error',
   });
-  return join(sources, 'dist/apps');
 }
 
 function buildDeb(sources) {

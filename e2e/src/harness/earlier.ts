@@ -2,6 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type * as Client from '@synod/client';
+import type * as Backend from '@synod/client/bullmq';
+import type * as Bullmq from 'bullmq';
 import type { LocalCluster } from './cluster.js';
 import { ROOT } from './processes.js';
 import { until } from './until.js';
@@ -27,6 +29,11 @@ export function earlierApps(commit: string): string | undefined {
 /** Loads the client library from the folder that `earlierApps` has returned. It lacks what was added since. */
 export function earlierLibrary(apps: string): typeof Client {
   return createRequire(__filename)(join(apps, 'client.cjs')) as typeof Client;
+}
+
+/** Loads the BullMQ backend from the folder that `earlierApps` has returned, with a copy of BullMQ that only it uses. */
+export function earlierBullmq(apps: string): typeof Backend & typeof Bullmq {
+  return createRequire(__filename)(join(apps, 'bullmq.cjs')) as typeof Backend & typeof Bullmq;
 }
 
 /**

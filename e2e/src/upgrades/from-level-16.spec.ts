@@ -1,4 +1,5 @@
 import { earlierApps } from '../harness/earlier.js';
+import { storeBullmqJobs, testBullmqAfterUpgrade } from './bullmq.spec-support.js';
 import { testUpgradeFrom } from './recent-release.spec-support.js';
 
 const released = earlierApps('6751f4b72648377ad17ae7598079bf222d56e42e');
@@ -11,5 +12,7 @@ const released = earlierApps('6751f4b72648377ad17ae7598079bf222d56e42e');
       id: { booked: [1], states: ['succeeded'] },
       key: { booked: [1, 2, 3], states: ['succeeded', 'succeeded', 'succeeded'] },
     },
+    beforeUpgrade: (cluster) => storeBullmqJobs(cluster, released ?? ''),
   });
+  testBullmqAfterUpgrade(released ?? '');
 });

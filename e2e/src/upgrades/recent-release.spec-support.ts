@@ -19,10 +19,12 @@ interface Release {
   readonly level: number;
   /** What `WaitingConsumers.finish` returns for a job of the release, by how its messages were sent. */
   readonly consumed: Readonly<Record<'id' | 'key', object>>;
+  /** Stores more on the released cluster, for tests that the caller declares. */
+  readonly beforeUpgrade?: (cluster: LocalCluster) => Promise<void>;
 }
 
 /** Declares the tests of an upgrade under load from a release that has stored values and messages. */
-export function testUpgradeFrom({ released, level, consumed }: Release): void {
+export function testUpgradeFrom({ released, level, consumed, beforeUpgrade }: Release): void {
   let cluster: LocalCluster;
   let orders: DurableOrders;
   let consumers: WaitingConsumers;
@@ -50,6 +52,7 @@ export function testUpgradeFrom({ released, level, consumed }: Release): void {
     consumers = new WaitingConsumers(cluster, earlierLibrary(released));
     await consumers.leaveWaiting('by-id', 'id');
     await consumers.leaveWaiting('by-key', 'key');
+    await beforeUpgrade?.(cluster);
 
     await until('the value store', async () => (await cluster.status()).valueStore?.available || undefined);
     await largeJobs.start();
