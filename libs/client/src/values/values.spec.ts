@@ -40,7 +40,8 @@ describe('a payload that JSON changes', () => {
   it('is refused at once if JSON cannot hold it', () => {
     const cycle: Record<string, unknown> = {};
     cycle['parent'] = cycle;
-    expect(() => defineHandler('a').job(cycle)).toThrow(/^payload can't be written as JSON: [^]*'parent'/);
+    // Node names the field, and Bun doesn't.
+    expect(() => defineHandler('a').job(cycle)).toThrow(/^payload can't be written as JSON: [^]*('parent'|cyclic)/);
     expect(() => defineHandler('a').job({ ids: [1, 2n] })).toThrow('payload.ids[1] is a bigint: send it as a string');
   });
 });

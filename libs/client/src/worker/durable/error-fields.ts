@@ -31,6 +31,8 @@ export interface ErrorReplay {
 /** Loggers read these fields of every error, so they are stored even if only a part of them can be. */
 const INNER_FIELDS = new Set(['cause', 'errors']);
 const SKIPPED_FIELDS = new Set(['constructor', 'stack', 'toJSON', 'toString', '__proto__']);
+/** Bun gives each error these hidden fields. Like the stack, they only say where the error was created. */
+const POSITION_FIELDS = new Set(['line', 'column', 'originalLine', 'originalColumn', 'sourceURL']);
 /** Matches the names of fields that often hold credentials. */
 const SECRET_NAME = /auth|cookie|credential|password|secret|token|api[-_]?key|headers|config|options|request$/i;
 const MAX_INNER_DEPTH = 4;
@@ -48,7 +50,7 @@ export function describe(value: unknown, maxCharacters: number, depth = 0): Desc
   const inner: Record<string, Description> = {};
   const missing: string[] = [];
   for (const name of fieldNamesOf(value)) {
-    if (isError && (name === 'name' || name === 'message')) continue;
+    if (isError && (name === 'name' || name === 'message' || isPosition(value, name))) continue;
     const field = unlessThrown(() => value[name]);
     if (field === undefined) continue;
     if (isStorable(name, field) && JSON.stringify(field).length <= maxCharacters) fields[name] = field;
@@ -114,6 +116,11 @@ function setField(target: object, name: string, value: unknown): void {
 function fieldNamesOf(value: object): Set<string> {
   const owners = value instanceof DOMException ? [value] : [value, ...prototypesOf(value)];
   return new Set(owners.flatMap((it) => Object.getOwnPropertyNames(it)).filter((name) => !SKIPPED_FIELDS.has(name)));
+}
+
+function isPosition(error: object, name: string): boolean {
+  if (process.versions['bun'] === undefined || !POSITION_FIELDS.has(name)) return false;
+  return Object.getOwnPropertyDescriptor(error, name)?.enumerable === false;
 }
 
 function hasRoom(field: unknown, depth: number): boolean {

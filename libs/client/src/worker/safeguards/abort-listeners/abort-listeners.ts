@@ -41,5 +41,19 @@ export const abortListeners: Safeguard = {
       EventTarget.prototype.addEventListener.call(signal, type, wrapperOf(listener), options);
     signal.removeEventListener = (type: string, listener: Listener, options?: object | boolean) =>
       EventTarget.prototype.removeEventListener.call(signal, type, wrappers.get(listener) ?? listener, options);
+    if (process.versions['bun'] !== undefined) routeOnAbort(signal);
   },
 };
+
+/** Makes the property `onabort` go through the signal's `addEventListener`, as it does on Node. */
+function routeOnAbort(signal: AbortSignal): void {
+  let current: AbortSignal['onabort'] = null;
+  const callCurrent = (event: Event): unknown => current?.call(signal, event);
+  Object.defineProperty(signal, 'onabort', {
+    get: () => current,
+    set(listener: AbortSignal['onabort']) {
+      current = listener;
+      signal.addEventListener('abort', callCurrent);
+    },
+  });
+}

@@ -7,7 +7,7 @@ export interface ThreadData {
   readonly workerId: string;
   readonly incarnation: number;
   readonly maxBlockedMs: number;
-  /** How far `process.uptime` is ahead of the main thread's monotonic clock, on which all times are exchanged. */
+  /** How far `sharedClockMs` is ahead of the main thread's monotonic clock, on which all times are exchanged. */
   readonly clockOffsetMs: number;
   readonly sharedBuffer: SharedArrayBuffer;
   readonly port: MessagePort;

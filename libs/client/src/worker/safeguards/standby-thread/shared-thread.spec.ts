@@ -3,6 +3,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Briefing, ThreadEvent } from './messages.js';
+import { sharedClockMs } from './shared-clock.js';
 import { SharedState } from './shared-state.js';
 import { joinSharedThread } from './shared-thread.js';
 
@@ -23,7 +24,7 @@ function join() {
     workerId: 'w1',
     incarnation: 1,
     maxBlockedMs: Infinity,
-    clockOffsetMs: 0,
+    clockOffsetMs: sharedClockMs() - performance.now(),
     sharedBuffer: shared.buffer,
     port: port2,
   });
@@ -67,6 +68,18 @@ it('one thread speaks for two workers, each with its own cluster and credentials
   expect(second.thread).toBe(first.thread);
   const calls = [firstCall(first, { authorization: 'one' }), firstCall(second, { authorization: 'two' })];
   expect(await Promise.all(calls)).toMatchObject([{ authorization: 'one' }, { authorization: 'two' }]);
+});
+
+it("the thread dates its heartbeats by the main thread's clock", async () => {
+  const worker = join();
+  const joinedAtMs = performance.now();
+  const acknowledged = new Promise<number>((resolve) => {
+    worker.port.on('message', (event: ThreadEvent) => event.type === 'acknowledged' && resolve(event.sentAtMs));
+  });
+  // The answer has the sequence number 1 and a leader.
+  const answer = Buffer.from([0, 0, 0, 0, 6, 0x08, 1, 0x12, 2, 0x08, 1]);
+  await firstCall(worker, {}, answer);
+  expect(await acknowledged).toBeGreaterThan(joinedAtMs);
 });
 
 it('the thread outlives its first worker and ends with its last, and a later worker gets a new thread', async () => {

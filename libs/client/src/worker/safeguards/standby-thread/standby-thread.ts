@@ -6,6 +6,7 @@ import type { AttemptStart } from '../../core/attempt-state.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import type { OpenedSession, Session } from '../../core/session.js';
 import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadEvent } from './messages.js';
+import { sharedClockMs } from './shared-clock.js';
 import { SharedState } from './shared-state.js';
 import { joinSharedThread, warnOfFailure } from './shared-thread.js';
 
@@ -165,5 +166,5 @@ export class StandbyThread implements Safeguard {
 /** Reads the clocks in the order in which a delay between the readings can only shorten the worker's lease. */
 function clockOffsetMs(): number {
   const monotonicMs = systemTime.monotonicMs();
-  return process.uptime() * 1_000 - monotonicMs;
+  return sharedClockMs() - monotonicMs;
 }

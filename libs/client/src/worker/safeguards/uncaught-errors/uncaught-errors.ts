@@ -2,6 +2,7 @@ import { attemptAbortedWith, currentAttempt, currentStep, runOutsideAttempts } f
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import { describeThrown } from '../../handlers/thrown.js';
 import { warnAs } from '../warning.js';
+import { raiseUnhandledRejectionsOnBun } from './bun-rejections.js';
 
 let isMonitoring = false;
 
@@ -12,7 +13,9 @@ let isMonitoring = false;
 export const uncaughtErrors: Safeguard = {
   attemptStarting() {
     // The monitor stays after the worker has stopped, because the work that handlers have started may go on.
-    if (!isMonitoring) process.on('uncaughtExceptionMonitor', monitor);
+    if (isMonitoring) return undefined;
+    process.on('uncaughtExceptionMonitor', monitor);
+    raiseUnhandledRejectionsOnBun();
     isMonitoring = true;
     return undefined;
   },

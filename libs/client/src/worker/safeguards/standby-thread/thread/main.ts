@@ -5,8 +5,9 @@ import { parentPort, type MessagePort } from 'node:worker_threads';
 import { standardError } from '@synod/observability/standard-streams';
 import { systemTime } from '../../../../system-time.js';
 import type { Briefing, ThreadData, ThreadEvent } from '../messages.js';
+import { sharedClockMs } from '../shared-clock.js';
 import { SharedState } from '../shared-state.js';
-import { openGrpcStream } from './grpc-stream.js';
+import { openGrpcStream, type GrpcCall } from './grpc-stream.js';
 import { Standby } from './standby.js';
 
 /** The port of the worker for which the current code runs. */
@@ -22,18 +23,36 @@ process.on('uncaughtException', (error) => {
   const port = currentPort.getStore();
   if (port === undefined) throw error;
   reportedError = error;
-  port.postMessage({ type: 'failed', error: String(error) } satisfies ThreadEvent);
-  port.close();
+  stopWatching(port, error);
 });
 
+function stopWatching(port: MessagePort, error: unknown): void {
+  port.postMessage({ type: 'failed', error: String(error) } satisfies ThreadEvent);
+  port.close();
+}
+
+/** On Bun, `currentPort` is empty for an uncaught error in a stream's listener, so such an error is caught here. */
+function catchingErrors(call: GrpcCall, port: MessagePort): GrpcCall {
+  function onMessage(message: Buffer): void {
+    try {
+      call.onMessage(message);
+    } catch (error) {
+      stopWatching(port, error);
+    }
+  }
+  return { ...call, onMessage };
+}
+
 function watch({ workerId, incarnation, maxBlockedMs, clockOffsetMs, sharedBuffer, port }: ThreadData): void {
+  const mainThreadMs = sharedClockMs() - clockOffsetMs;
+  const uptimeOffsetMs = process.uptime() * 1_000 - mainThreadMs;
   const standby = new Standby(
     { workerId, incarnation, maxBlockedMs },
     {
-      clock: { monotonicMs: () => process.uptime() * 1_000 - clockOffsetMs, wallMs: () => Date.now() },
+      clock: { monotonicMs: () => process.uptime() * 1_000 - uptimeOffsetMs, wallMs: () => Date.now() },
       timers: systemTime,
       shared: new SharedState(sharedBuffer),
-      open: openGrpcStream,
+      open: (call) => openGrpcStream(catchingErrors(call, port)),
       post: (event) => port.postMessage(event),
       warn,
     },
