@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { fail } from './lib/ensure.mjs';
 import { readJson, ROOT } from './lib/workspace.mjs';
 import { ENVIRONMENTS } from './matrix/environments.mjs';
-import { prepareNode } from './matrix/node.mjs';
+import { prepareBun, prepareNode } from './matrix/node.mjs';
 import { preparePython } from './matrix/python.mjs';
 import { Results } from './test/results.mjs';
 
@@ -40,7 +40,7 @@ async function testEnvironment(environment) {
   mkdirSync(folder, { recursive: true });
   let prepared;
   try {
-    prepared = 'node' in environment ? prepareNode(environment, folder) : preparePython(environment, folder);
+    prepared = prepare(environment, folder);
   } catch (error) {
     return [resultWithoutTests('failed', 'installing the packages', String(error.stderr || error.message))];
   }
@@ -53,6 +53,12 @@ async function testEnvironment(environment) {
   const files = [];
   for (const command of commands) files.push(...(await runTests(command)));
   return files;
+}
+
+function prepare(environment, folder) {
+  if ('node' in environment) return prepareNode(environment, folder);
+  if ('bun' in environment) return prepareBun(environment, folder);
+  return preparePython(environment, folder);
 }
 
 /** Runs jest or pytest. Its output is passed on in whole lines, because nx starts a line per write. */

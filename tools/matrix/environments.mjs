@@ -19,15 +19,17 @@ const NODE_TESTS = {
   e2e: ['src/smoke', 'access/other-authority', 'workers/blocked-worker'],
 };
 
+const BUN_TESTS = { ...NODE_TESTS, e2e: [...NODE_TESTS.e2e, 'values/large-values.spec', 'integrations/bullmq'] };
 const MONITORING_TESTS = { e2e: ['manual/node-app'] };
 const BULLMQ_TESTS = { e2e: ['integrations/bullmq'] };
 
 /**
- * An environment has one of two forms:
+ * An environment has one of three forms:
  *
  * - `node`, and in `jest` the patterns of each project's spec files, where none means all. With `packages`,
  *   examples/node-app uses these packages, which the file of the environment's name in `monitoring` sets up. If they
  *   include `bullmq`, the end-to-end specs import that version instead.
+ * - `bun`, and `jest` as above. Jest and the programs under test run on Bun, and the cluster runs on Node.
  * - `python`, which end of each range its `libraries` are, the packages that it goes `without`, and the arguments
  *   for `pytest`.
  */
@@ -36,6 +38,7 @@ export const ENVIRONMENTS = {
   'node-22': { node: '22', jest: NODE_TESTS },
   'node-24': { node: '24', jest: NODE_TESTS },
   'node-26': { node: '26', jest: NODE_TESTS },
+  bun: { bun: '1.5.0', jest: BUN_TESTS },
 
   // Sentry 8 needs a later OpenTelemetry than the oldest, so each has an environment of its own.
   'opentelemetry-oldest': {

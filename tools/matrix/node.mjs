@@ -1,7 +1,8 @@
-// Prepares a Node environment of the matrix.
+// Prepares a Node or Bun environment of the matrix.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
+import { installBun } from '../bun.mjs';
 import { ROOT } from '../lib/workspace.mjs';
 import { findNode } from './interpreters.mjs';
 
@@ -28,13 +29,22 @@ export function prepareNode({ name, node, packages, jest }, folder) {
     env.SYNOD_E2E_MONITORING = folder;
   }
 
-  const commands = Object.entries(jest).map(([project, patterns]) => {
+  const versions = Object.entries(packages ?? {}).map((entry) => entry.join('@'));
+  return { versions: [`Node ${version}`, ...versions], commands: jestCommands(path, jest, env, folder) };
+}
+
+/** Installs the environment's Bun, and returns its `versions` and the `commands` that test it. Throws if that fails. */
+export function prepareBun({ bun, jest }, folder) {
+  const env = { SYNOD_E2E_NODE: process.execPath };
+  return { versions: [`Bun ${bun}`], commands: jestCommands(installBun(bun), jest, env, folder) };
+}
+
+function jestCommands(program, jest, env, folder) {
+  return Object.entries(jest).map(([project, patterns]) => {
     const report = join(folder, `${basename(project)}.results.json`);
     const args = [JEST, '--json', `--outputFile=${report}`, ...patterns];
-    return { program: path, args, cwd: join(ROOT, project), env, report };
+    return { program, args, cwd: join(ROOT, project), env, report };
   });
-  const versions = Object.entries(packages ?? {}).map((entry) => entry.join('@'));
-  return { versions: [`Node ${version}`, ...versions], commands };
 }
 
 function install(dependencies, folder) {

@@ -9,6 +9,7 @@ interface Range {
 
 interface Environment {
   readonly node?: string;
+  readonly bun?: string;
   readonly python?: string;
   readonly packages?: Readonly<Record<string, string>>;
 }
@@ -45,6 +46,7 @@ describe("the manual's table of supported versions", () => {
 
     expect(ranges).toEqual({
       Node: rangeOf(environments.map(({ node }) => node)),
+      Bun: rangeOf(environments.map(({ bun }) => bun)),
       '@opentelemetry/api': rangeOfPackage('@opentelemetry/api'),
       '@sentry/node': rangeOfPackage('@sentry/node'),
       bullmq: rangeOfPackage('bullmq'),

@@ -6,7 +6,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { onProcessExit } from './leftovers.js';
 import { LoopbackNetwork } from './network.js';
 import type { ClusterNetwork } from './network.js';
-import { AppProcess, appMain, runToEnd } from './processes.js';
+import { AppProcess, appMain, NODE, runToEnd } from './processes.js';
 import type { Finished } from './processes.js';
 import { until, untilWithin } from './until.js';
 import { createWorkDirectory, releaseWorkDirectory } from './work-directory.js';
@@ -319,7 +319,7 @@ export class LocalCluster {
   /** Runs the `synod` CLI against this cluster. */
   cli(args: readonly string[], { apps, ...options }: CliOptions = {}): Promise<Finished> {
     const main = apps === undefined ? appMain('cli') : join(apps, 'cli', 'main.cjs');
-    return runToEnd(process.execPath, [main, ...args], {
+    return runToEnd(NODE, [main, ...args], {
       ...options,
       env: { SYNOD_ADDRESS: this.addresses.join(','), SYNOD_TOKEN: this.token, ...options.env },
     });

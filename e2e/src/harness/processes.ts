@@ -16,6 +16,9 @@ function rootAbove(folder: string): string {
   return rootAbove(dirname(folder));
 }
 
+/** The Node that runs Synod's own programs. The tests themselves may run on Bun, and tools/matrix then names a Node. */
+export const NODE = process.env['SYNOD_E2E_NODE'] ?? process.execPath;
+
 export type AppName = 'coordinator' | 'worker-agent' | 'registry' | 'cli';
 
 /** The path of a built app's entry point. */
@@ -48,7 +51,7 @@ export class AppProcess {
     apps?: string,
   ) {
     const main = apps === undefined ? appMain(app) : join(apps, app, 'main.cjs');
-    const [command = '', ...rest] = [...wrapper, process.execPath, main, ...args];
+    const [command = '', ...rest] = [...wrapper, NODE, main, ...args];
     this.child = spawn(command, rest, {
       env: ownEnv(),
       ...(apps === undefined ? {} : { cwd: join(apps, app) }),
@@ -161,7 +164,7 @@ export function runToEnd(
 ): Promise<Finished> {
   const child = spawn(command, args, {
     cwd: options.cwd ?? ROOT,
-    env: { ...(command === process.execPath ? ownEnv() : process.env), ...options.env },
+    env: { ...([NODE, process.execPath].includes(command) ? ownEnv() : process.env), ...options.env },
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   killOnExit(child);

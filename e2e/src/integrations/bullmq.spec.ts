@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { useSynod } from '@synod/client/bullmq';
 import { DelayedError, FlowProducer, Queue, QueueEvents, WaitingError, Worker } from 'bullmq';
 import type { Job, JobsOptions, Processor, WorkerOptions } from 'bullmq';
+import { installBun } from '../harness/bun.js';
 import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
@@ -616,6 +617,17 @@ describe('BullMQ on a cluster that requires tokens', () => {
     ]);
   });
 
+  // Bun has an HTTP/2 of its own, which once failed here.
+  if (process.versions['bun'] !== undefined) {
+    test('concurrent jobs whose data exceeds the default memory of an HTTP/2 session arrive whole', async () => {
+      const texts = Array.from({ length: 64 }, (_, index) => String(index).padEnd(200_000, 'a'));
+      await Promise.all(texts.map((text, index) => queue.add(String(index), text, { removeOnComplete: true })));
+      const isWhole: boolean[] = [];
+      work(async ({ name, data }) => isWhole.push(data === texts[Number(name)]), { concurrency: texts.length });
+      await untilPasses('the jobs', async () => expect(isWhole).toEqual(texts.map(() => true)));
+    });
+  }
+
   test('a sandboxed processor reports its progress and its result', async () => {
     const file = join(cluster.directory, 'processor.cjs');
     writeFileSync(file, 'module.exports = async (job) => { await job.updateProgress(50); return process.ppid; };');
@@ -734,7 +746,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(membersOf(['IQueueBackend']).filter((name) => !(name in backend) && !optional.includes(name))).toEqual([]);
   });
 
-  test("the guide's program runs on the package, redirected from an ES module or from CommonJS", async () => {
+  test("the guide's program runs on the package, on Node and Bun, redirected from an ES module or from CommonJS", async () => {
     const cwd = join(cluster.directory, 'guide');
     mkdirSync(cwd);
     writeFileSync(join(cwd, 'package.json'), '{}');
@@ -749,8 +761,9 @@ describe('BullMQ on a cluster that requires tokens', () => {
       SYNOD_TOKEN: tokens.submitter,
       SYNOD_WORKER_TOKEN: tokens.worker,
     };
-    const run = () => runToEnd(process.execPath, ['mail.mjs'], { cwd, env });
+    const run = (runtime = process.execPath) => runToEnd(runtime, ['mail.mjs'], { cwd, env });
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
+    expect(await run(installBun())).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
     writeFileSync(join(cwd, 'synod.cjs'), "require('@synod/client/bullmq').useSynod();");
     writeFileSync(join(cwd, 'synod.mjs'), "import './synod.cjs';");
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });

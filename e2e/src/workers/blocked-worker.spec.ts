@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { SynodWorker, type JobOptions, type JobSpec, type SynodWorkerOptions } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { Authority } from '../harness/authority.js';
+import { installBun } from '../harness/bun.js';
 import { LocalCluster, ROOT, until } from '../index.js';
 import { WorkerProcess } from '../worker-conformance/worker-process.js';
 
@@ -22,7 +23,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   let free: SynodWorker | undefined;
   let logFile: string;
   let command: string;
-  let commandWith: (options: object) => string;
+  let commandWith: (options: object, runtime?: string) => string;
 
   beforeAll(async () => {
     authority = await Authority.create();
@@ -37,7 +38,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     const source = join(__dirname, 'programs/blocking-worker.ts');
     execFileSync(join(ROOT, 'node_modules/.bin/esbuild'), [source, `--outfile=${bundle}`, ...flags]);
     logFile = join(cluster.directory, 'logs', 'blocking.log');
-    commandWith = (options) => `'${process.execPath}' '${bundle}' '${JSON.stringify(options)}'`;
+    commandWith = (options, runtime = process.execPath) => `'${runtime}' '${bundle}' '${JSON.stringify(options)}'`;
     command = commandWith(credentials);
     blocking = new WorkerProcess({ command, workerId: 'blocking', addresses: cluster.addresses, logFile });
     await blocking.untilRegistered(cluster.client);
@@ -66,7 +67,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   it.each([
     ['a timer', 'uncaught in a timer'],
     ['a promise', 'uncaught in a promise'],
-    ['an event', 'spawn no-such-program ENOENT'],
+    ['an event', expect.stringMatching(/^(spawn no-such-program ENOENT|Executable not found)/) as string],
   ])('an uncaught error in %s fails only its attempt, even if the handler never returns', async (where, message) => {
     const { attempts } = await run(job('uncaught', where, { killGraceMs: 100 }));
     expect(attempts).toMatchObject([{ state: 'failed', message }]);
@@ -129,6 +130,18 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   it('the standby thread does not keep a stopped worker alive', async () => {
     blocking.signal('SIGTERM');
     expect(await blocking.untilExited()).toBe(0);
+  });
+
+  it("on Bun, a handler's uncaught error fails only its attempt, and the program's own ends the process", async () => {
+    const onBun = commandWith(credentials, installBun());
+    blocking = new WorkerProcess({ command: onBun, workerId: 'bun', addresses: cluster.addresses, logFile });
+    await blocking.untilRegistered(cluster.client);
+    for (const where of ['a timer', 'a promise']) {
+      const { attempts } = await run(job('uncaught', where, { killGraceMs: 100 }));
+      expect(attempts).toMatchObject([{ workerId: 'bun', state: 'failed', message: `uncaught in ${where}` }]);
+    }
+    blocking.signal('SIGUSR2');
+    expect(await blocking.untilExited()).toBe(1);
   });
 
   it("an uncaught error of the program itself still ends its process, also after one of a handler's", async () => {

@@ -47,4 +47,5 @@ process.once('SIGTERM', () => void worker.stop());
 process.once('SIGHUP', () => {
   throw new Error('an error of the program itself');
 });
+process.once('SIGUSR2', () => void Promise.reject(new Error('a rejection of the program itself')));
 void worker.start();
