@@ -144,6 +144,11 @@ export default tseslint.config(
     rules: boundaries({ forTests: true }),
   },
   {
+    // This test compares the cluster's cron times with BullMQ's.
+    files: ['libs/client/src/bullmq/schedulers/pattern.spec.ts'],
+    rules: boundaries({ forTests: true, allow: ['@synod/cron'] }),
+  },
+  {
     // The simulator is the only project that imports other apps, to run them inside its own process. nx normally
     // forbids importing an app, so each one must be allowed by name.
     files: ['apps/simulator/**/*.ts'],

@@ -441,9 +441,8 @@ describe('BullMQ on a cluster that requires tokens', () => {
       pattern: '0 9 1 1 *',
       tz: 'Asia/Tokyo',
       startDate: '2090-06-01',
-      limit: 2,
     });
-    expect(await cluster.client.schedules.preview(`${queue.name}/yearly`)).toEqual([
+    expect(await cluster.client.schedules.preview(`${queue.name}/yearly`, { count: 2 })).toEqual([
       Date.UTC(2091, 0),
       Date.UTC(2092, 0),
     ]);
@@ -461,11 +460,59 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await queue.removeJobScheduler('tick');
   });
 
-  test('removing a scheduler removes the job that waits behind its unfinished one', async () => {
-    await queue.upsertJobScheduler('tick', { every: 1_000 });
-    await untilCounts({ waiting: 1, delayed: 1 });
+  const untilSkipped = (id: string) =>
+    untilPasses('a skipped time', async () =>
+      expect((await cluster.client.schedules.get(`${queue.name}/${id}`)).counts.skipped).toBeGreaterThan(0),
+    );
+
+  test("a scheduler's limit counts runs, which a job that waits for its retry doesn't hold up", async () => {
+    const opts = { attempts: 2, backoff: HOUR_MS };
+    await queue.upsertJobScheduler('tick', { every: 1_000, limit: 2 }, { name: 'old', opts });
+    await untilSkipped('tick');
+    await queue.upsertJobScheduler('tick', { every: 1_000, limit: 2 }, { name: 'new', opts });
+    work(() => Promise.reject(new Error('a passing fault')));
+    await untilCounts({ delayed: 2 });
+    expect(await queue.getJobs()).toMatchObject([{ name: 'new' }, { name: 'new' }]);
+    expect((await cluster.client.schedules.get(`${queue.name}/tick`)).nextNominalMs).toBeUndefined();
+  });
+
+  test("a scheduler's due job gets the template of each upsert, and goes with its timing", async () => {
+    const upsertAtOnce = (name: string, data: number) =>
+      Promise.all([1, 2, 3, 4].map(() => queue.upsertJobScheduler('report', { every: HOUR_MS }, { name, data })));
+    for (const [name, data] of [
+      ['a', 1],
+      ['a', 2],
+      ['b', 3],
+    ] as const) {
+      await upsertAtOnce(name, data);
+      expect(await queue.getJobs()).toMatchObject([{ name, data }]);
+    }
+    await queue.upsertJobScheduler('report', { pattern: '0 0 29 2 *' });
+    expect(await queue.getJobs()).toEqual([]);
+  });
+
+  test("only its scheduler removes a scheduler's due job", async () => {
+    await queue.upsertJobScheduler('tick', { pattern: '* * * * * *' });
+    await untilSkipped('tick');
+    const [due] = await queue.getWaiting();
+    await queue.drain(true);
+    expect(await queue.clean(0, 0, 'wait')).toEqual([]);
+    await expect(due?.remove()).rejects.toThrow('belongs to a job scheduler');
     await queue.removeJobScheduler('tick');
+    expect(await queue.getJobs()).toEqual([]);
+  });
+
+  test('an upsert converts a scheduler of version 0.6, and leaves one of its two waiting jobs', async () => {
+    const upsert = () => queue.upsertJobScheduler('tick', { every: HOUR_MS });
+    const { schedules } = cluster.client;
+    const scheduleId = `${queue.name}/tick`;
+    await upsert();
+    await schedules.set(scheduleId, { ...(await schedules.get(scheduleId)).spec, overlap: 'bufferOne' });
+    await schedules.trigger(scheduleId);
+    await untilCounts({ waiting: 1, delayed: 1 });
+    await upsert();
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 1, delayed: 0 });
+    expect((await schedules.get(scheduleId)).spec.overlap).toBe('skipIfPending');
   });
 
   test("the jobId of a flow's removed root is free for a single job", async () => {

@@ -308,7 +308,7 @@ export type {
   Subject,
   Alert,
 } from './model/records/cluster/notification.js';
-export { successOwedAfterMs } from './model/records/schedules/schedule.js';
+export { hasReachedMaxRuns, letsRunsOverlap, successOwedAfterMs } from './model/records/schedules/schedule.js';
 export { LONG_LIST_ITEMS } from './record-declarations/records.js';
 export { isPaused, rateOf } from './model/records/queues/queue.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';

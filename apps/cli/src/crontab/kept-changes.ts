@@ -12,6 +12,7 @@ const RULES = [
   'jitterMs',
   'startAtMs',
   'endAtMs',
+  'maxRuns',
   'lateMs',
   'workdays',
   'onDayOff',

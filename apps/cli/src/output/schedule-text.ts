@@ -64,6 +64,7 @@ export function scheduleText(schedule: Schedule, outdatedLines: readonly [string
     ['jitter', spec.jitterMs === undefined ? '-' : `up to ${exactly(spec.jitterMs)}`],
     ['keeps', counted(spec.keepRuns ?? KEEP_RUNS_DEFAULT, 'run', 'runs')],
     ['fired', `${counts.fired}, caught up ${counts.caughtUp}, skipped ${counts.skipped}, missed ${counts.missed}`],
+    ...(spec.maxRuns ? [['stops', `after ${counted(spec.maxRuns, 'run', 'runs')}`] as [string, string]] : []),
     ['running', schedule.activeJobIds.join(', ') || '-'],
     ['waiting', schedule.waitingJobIds.join(', ') || '-'],
     ['changed', `${localTime(schedule.changedAtMs)}, revision ${schedule.revision}`],

@@ -11,6 +11,7 @@ const every = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS
 const late = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
 const jitter = option.durationMs({ summary: '', minMs: 0, maxMs: JITTER_MAX_MS });
 const keepRuns = option.integer({ summary: '', min: 0, max: KEEP_RUNS_MAX, unit: 'runs' });
+const maxRuns = option.integer({ summary: '', min: 1, max: 2 ** 32 - 1, unit: 'runs' });
 
 export interface TimingFlags {
   readonly cron?: string;
@@ -36,6 +37,7 @@ export interface RulesFlags {
   readonly jitter?: number;
   readonly from?: GivenTime;
   readonly until?: GivenTime;
+  readonly maxRuns?: number;
   readonly keepRuns?: number;
 }
 
@@ -112,6 +114,7 @@ export function addRulesFlags(command: Command): void {
   addWorkdaysFlags(command);
   add(command, '--from <time>', 'do not fire before this time, such as 2026-12-01T00:00Z', boundFlag('--from'));
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
+  add(command, '--max-runs <number>', 'stop firing after this many runs in all', checked('--max-runs', maxRuns));
   add(
     command,
     '--keep-runs <number>',
@@ -185,6 +188,7 @@ export function rulesOf(flags: RulesFlags) {
     ...(jitterMs === undefined ? {} : { jitterMs }),
     ...(from === undefined ? {} : { startAtMs: from.timeMs }),
     ...(until === undefined ? {} : { endAtMs: until.timeMs }),
+    ...(flags.maxRuns === undefined ? {} : { maxRuns: flags.maxRuns }),
     ...(flags.keepRuns === undefined ? {} : { keepRuns: flags.keepRuns }),
   };
 }

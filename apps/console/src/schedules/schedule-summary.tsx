@@ -29,6 +29,7 @@ function Definition({ spec, ...it }: Schedule) {
           When: <code>{timingOf(spec)}</code>,
           From: spec?.startAtMs && timeOf(spec.startAtMs),
           Until: spec?.endAtMs && timeOf(spec.endAtMs),
+          'Stops after': spec?.maxRuns && counted(spec.maxRuns, 'run'),
           'Working days': spec?.workdays,
           'On a day off': spec?.workdays && DAY_OFF_POLICIES[spec.onDayOff ?? 'skip'],
           'Waits for': upstreams.length > 0 && (

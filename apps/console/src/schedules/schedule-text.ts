@@ -10,6 +10,7 @@ export const OVERLAPS = {
   cancelOther: 'Cancel the old one',
   terminateOther: 'Kill the old one',
   allowAll: 'Run both',
+  skipIfPending: 'Run both, unless the old one has not started',
 };
 export const CATCH_UPS = {
   latest: 'Run the latest time',

@@ -16,7 +16,7 @@ import { settingsMethods } from './queue-settings.js';
 import { REDIS_KEYS } from './redis/keys.js';
 import { checkLocation, locationOf, type RedisLocation } from './redis/servers.js';
 import { checkSettings, refusedMethods } from './refusals.js';
-import { schedulerMethods } from './schedulers.js';
+import { schedulerMethods } from './schedulers/methods.js';
 import { readQueue, type Scope } from './scope.js';
 import { Intake } from './worker/intake.js';
 import { outcomeMethods } from './worker/outcomes.js';

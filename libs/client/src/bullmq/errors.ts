@@ -63,6 +63,11 @@ export function wrongState(id: string, state: string, command: string): Error {
   return Object.assign(new Error(`Job ${id} is not in the ${state} state. ${command}`), { code: -3 });
 }
 
+export function ownedByScheduler(id: string): Error {
+  const message = `Job ${id} belongs to a job scheduler and cannot be removed directly. removeJob`;
+  return Object.assign(new Error(message), { code: -8 });
+}
+
 export function connectionClosed(): Error {
   return new Error('Connection is closed.');
 }

@@ -184,8 +184,17 @@ export type MemberRole = 'follower' | 'candidate' | 'leader' | 'unreachable';
  * - `terminateOther`: The schedule's unfinished jobs are killed without a grace period. The new job starts once
  * they have stopped.
  * - `allowAll`: The new job starts even if earlier jobs of the schedule are still running.
+ * - `skipIfPending`: If the schedule's latest unfinished job has never started, no new job is submitted.
+ * Otherwise the new job starts beside the others. Needs feature level 17.
  */
-export type OverlapPolicy = 'skip' | 'bufferOne' | 'bufferAll' | 'cancelOther' | 'terminateOther' | 'allowAll';
+export type OverlapPolicy =
+  | 'skip'
+  | 'bufferOne'
+  | 'bufferAll'
+  | 'cancelOther'
+  | 'terminateOther'
+  | 'allowAll'
+  | 'skipIfPending';
 
 /**
  * The values that a parameter accepts. Every value travels as text, exactly as it was given.

@@ -62,6 +62,11 @@ export interface ScheduleSpec {
   readonly startAtMs?: number;
   readonly endAtMs?: number;
   /**
+   * The schedule stops firing once it has submitted this many jobs since it was created. Skipped times don't count.
+   * Triggers and backfills count, but are never held back.
+   */
+  readonly maxRuns?: number;
+  /**
    * How soon after a scheduled time one of the schedule's jobs must succeed. If none does, the schedule is marked as
    * late. By default, a schedule is never late.
    */

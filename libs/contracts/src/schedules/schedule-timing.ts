@@ -66,6 +66,7 @@ export function refuseTimedSettings(wire: WireScheduleSpec, violations: Violatio
     jitter_ms: Number(wire.jitterMs) > 0,
     start_at_ms: wire.startAtMs !== undefined,
     end_at_ms: wire.endAtMs !== undefined,
+    max_runs: wire.maxRuns !== undefined,
     late_ms: wire.lateMs !== undefined,
     workdays: wire.workdays !== undefined,
   };

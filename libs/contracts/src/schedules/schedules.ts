@@ -147,6 +147,7 @@ function readSpec(
     ...(params.length === 0 ? {} : { params }),
     ...readWebhook(wire.webhook, violations),
     ...readKeepRuns(wire, violations),
+    ...readMaxRuns(wire, violations),
     ...(when === undefined ? readOnRequestZone(wire, violations) : {}),
   };
   return { when, rest };
@@ -174,6 +175,11 @@ function readLate({ lateMs }: WireScheduleSpec, violations: Violations): { reado
 function readKeepRuns({ keepRuns }: WireScheduleSpec, violations: Violations): { readonly keepRuns?: number } {
   if (keepRuns === undefined || keepRuns === DEFAULT_KEEP_RUNS) return {};
   return { keepRuns: violations.integer('spec', 'keep_runs', keepRuns, { min: 0, max: KEEP_RUNS_MAX }) };
+}
+
+function readMaxRuns({ maxRuns }: WireScheduleSpec, violations: Violations): { readonly maxRuns?: number } {
+  if (maxRuns === 0) violations.add('spec', 'max_runs', 'must be at least 1: pause a schedule that should not run');
+  return maxRuns ? { maxRuns } : {};
 }
 
 function readBounds(

@@ -201,6 +201,7 @@ const RULES = {
   catchUpWindowMs: 3_600_000,
   lateMs: 7_200_000,
   keepRuns: 0,
+  maxRuns: 3,
   workdays: 'de',
   onDayOff: 'next' as const,
   params: [{ name: 'id', type: 'integer' as const, default: '007', enum: ['007'], pattern: '0.*', description: 'Id' }],

@@ -1,9 +1,13 @@
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
+import { PENDING_RUNS_LEVEL } from '../model/records/feature-levels.js';
 import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { AttemptEnd } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { closeActiveAttempt, endWait, finishAttempt, waitUntil } from './transitions.js';
+
+/** The error type of a snooze by which a worker returns a job before any of the program's code has seen it. */
+export const GIVEN_BACK = 'givenBack';
 
 type SnoozeRequest = AttemptEnd & { readonly snoozeMs: number };
 
@@ -23,7 +27,7 @@ export function snoozeAttempt(
   finishedAtMs: number | undefined,
 ): void {
   // The reported error is meant for clusters that don't support snoozing.
-  const { errorType: _, ...end } = request;
+  const { errorType, ...end } = request;
   if (job.isAttemptCancelled) {
     const message = 'it asked to snooze while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
@@ -36,7 +40,8 @@ export function snoozeAttempt(
 
   // Older clients show the state `snoozed` as `unknown`, so the message says what happened.
   const message = end.snoozeMs === 0 ? 'snoozed without a wait' : `snoozed for ${timeoutText(end.snoozeMs)}`;
-  beginSnooze(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
+  const isGivenBack = errorType === GIVEN_BACK && state.featureLevel >= PENDING_RUNS_LEVEL;
+  beginSnooze(state, entry, job, { ...end, message, ...(isGivenBack && { errorType }) }, finishedAtMs ?? entry.timeMs);
 }
 
 /** Ends the job's active attempt as `snoozed`, and makes the job wait for `end.snoozeMs`. */

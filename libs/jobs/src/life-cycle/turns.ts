@@ -7,6 +7,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import { RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
 import { laneOf, maxRunningOf } from '../model/records/schedules/run-lanes.js';
 import type { RunLane } from '../model/records/schedules/run-lanes.js';
+import { letsRunsOverlap } from '../model/records/schedules/schedule.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { isOlder } from '../model/storage/ordered-jobs.js';
 
@@ -70,7 +71,7 @@ function hasRoomToMakeUp(state: JobsState, scheduleId: string, maxRunning: numbe
 
 /** The policy of a deleted schedule is unknown, so its runs take turns. */
 function allowsOverlap({ schedules }: JobsState, scheduleId: string): boolean {
-  return schedules.get(scheduleId)?.rules.overlap === 'allowAll';
+  return letsRunsOverlap(schedules.get(scheduleId)?.rules.overlap);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { laneOf, maxRunningOf, RUN_TURNS_LEVEL } from '@synod/jobs';
+import { laneOf, letsRunsOverlap, maxRunningOf, RUN_TURNS_LEVEL } from '@synod/jobs';
 import type { JobRecord, JobsView } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
@@ -29,7 +29,7 @@ function remedyOf(view: JobsView, job: JobRecord, scheduleId: string, [firstId]:
 
 function ruleOf(view: JobsView, job: JobRecord, scheduleId: string): string {
   const maxRunning = maxRunningOf(job);
-  const allowsOverlap = view.schedule(scheduleId)?.spec.overlap === 'allowAll';
+  const allowsOverlap = letsRunsOverlap(view.schedule(scheduleId)?.spec.overlap);
   if (maxRunning > 1) return `its backfill of ${scheduleId} runs up to ${maxRunning} jobs at a time`;
   if (allowsOverlap && laneOf(job) === 'makeUp') return `its backfill of ${scheduleId} runs one job at a time`;
   return `its schedule ${scheduleId} runs one job at a time`;

@@ -2012,6 +2012,7 @@ export interface ReadScheduleSpec {
   readonly webhook?: ReadWebhookSpec;
   readonly keepRuns?: number;
   readonly onDayOff?: Word<'DayOffPolicy'>;
+  readonly maxRuns?: number;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -2033,6 +2034,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.keepRuns !== undefined) read.keepRuns = wire.keepRuns;
   const onDayOff = DAY_OFF_POLICY[wire.onDayOff];
   if (onDayOff !== undefined) read.onDayOff = onDayOff;
+  if (wire.maxRuns !== undefined) read.maxRuns = wire.maxRuns;
   return read;
 }
 
@@ -3903,6 +3905,7 @@ export interface GivenScheduleSpec {
   readonly webhook?: GivenWebhookSpec | null | undefined;
   readonly keepRuns?: number | undefined;
   readonly onDayOff?: Word<'DayOffPolicy'> | undefined;
+  readonly maxRuns?: number | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -3926,6 +3929,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     webhook: given.webhook && writeWebhookSpec(given.webhook),
     keepRuns: given.keepRuns,
     onDayOff: given.onDayOff && ENUM_NAMES.DayOffPolicy[given.onDayOff],
+    maxRuns: given.maxRuns,
   };
 }
 

@@ -3814,7 +3814,8 @@ const schema: unknown = {
                 "OVERLAP_POLICY_BUFFER_ALL": 3,
                 "OVERLAP_POLICY_CANCEL_OTHER": 4,
                 "OVERLAP_POLICY_TERMINATE_OTHER": 5,
-                "OVERLAP_POLICY_ALLOW_ALL": 6
+                "OVERLAP_POLICY_ALLOW_ALL": 6,
+                "OVERLAP_POLICY_SKIP_IF_PENDING": 7
               }
             },
             "CatchUpPolicy": {
@@ -4040,6 +4041,11 @@ const schema: unknown = {
                   "oneof": [
                     "keepRuns"
                   ]
+                },
+                "_maxRuns": {
+                  "oneof": [
+                    "maxRuns"
+                  ]
                 }
               },
               "fields": {
@@ -4146,6 +4152,13 @@ const schema: unknown = {
                 "onDayOff": {
                   "type": "DayOffPolicy",
                   "id": 140
+                },
+                "maxRuns": {
+                  "type": "uint32",
+                  "id": 200,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -158,6 +158,7 @@ export const ENUM_NAMES = {
     cancelOther: 'OVERLAP_POLICY_CANCEL_OTHER',
     terminateOther: 'OVERLAP_POLICY_TERMINATE_OTHER',
     allowAll: 'OVERLAP_POLICY_ALLOW_ALL',
+    skipIfPending: 'OVERLAP_POLICY_SKIP_IF_PENDING',
   },
   CatchUpPolicy: {
     none: 'CATCH_UP_POLICY_NONE',

@@ -138,7 +138,7 @@ jumps. If the change repeats the time, the schedule fires at the first occurrenc
 change repeats the time, the schedule fires at both occurrences."""
 
 
-OverlapPolicy: TypeAlias = Literal["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll"]
+OverlapPolicy: TypeAlias = Literal["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll", "skipIfPending"]
 """What happens when a schedule fires while one of its earlier jobs is unfinished.
 - `skip`: If an earlier job of the schedule is unfinished, no new job is submitted.
 - `bufferOne`: The new job waits until the schedule's earlier jobs have finished. At most one job
@@ -149,7 +149,9 @@ can wait, and they run one after another.
 stopped.
 - `terminateOther`: The schedule's unfinished jobs are killed without a grace period. The new job
 starts once they have stopped.
-- `allowAll`: The new job starts even if earlier jobs of the schedule are still running."""
+- `allowAll`: The new job starts even if earlier jobs of the schedule are still running.
+- `skipIfPending`: If the schedule's latest unfinished job has never started, no new job is
+submitted. Otherwise the new job starts beside the others. Needs feature level 17."""
 
 
 CatchUpPolicy: TypeAlias = Literal["none", "latest", "all", "window"]
@@ -1432,6 +1434,10 @@ class ScheduleSpec(TypedDict, total=False):
     """With `workdays`, whether a time on a day off is skipped, or moves to the next or the previous working
     day. A moved run has the date on which it runs, and times that land together fire once. Defaults to
     skipping, which responses leave out. Needs feature level 13."""
+    max_runs: int
+    """No further runs are scheduled once the schedule has submitted this many jobs since it was created.
+    Skipped times don't count. Triggers and backfills count, but are never held back. At least 1. Needs
+    feature level 17."""
 
 
 class Timing(TypedDict, total=False):

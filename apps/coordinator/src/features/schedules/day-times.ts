@@ -4,7 +4,7 @@ import { hasMoreTimesADay, readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
 import { DAY_TIMES_LEVEL, MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from '@synod/jobs';
 import type { DueSchedule, Frequency, JobsView, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
-import { hasMovedRuns } from './schedule-times.js';
+import { endOf, hasMovedRuns } from './schedule-times.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
@@ -30,8 +30,9 @@ export function frequencyOf({ timing: text }: Pick<ScheduleSpec, 'timing'>): Fre
  * if there are more than {@link MAX_TIMES_A_DAY}, unless only a clock change or moved runs make them that many.
  */
 export function timesOnDate(times: ScheduleTimes, record: ScheduleRecord, date: string): readonly number[] | undefined {
-  const { timing, workdays, startAtMs, endAtMs } = record.spec;
-  const isPlain = workdays === undefined && startAtMs === undefined && endAtMs === undefined && !hasMovedRuns(record);
+  const { timing, workdays, startAtMs } = record.spec;
+  const isPlain =
+    workdays === undefined && startAtMs === undefined && endOf(record) === Infinity && !hasMovedRuns(record);
   const compute = () => computeTimes(times, record, date);
   return isPlain ? cached(plainTimes, `${timing} ${date}`, compute) : compute();
 }

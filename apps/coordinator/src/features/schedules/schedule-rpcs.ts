@@ -34,7 +34,7 @@ import type { DownstreamSources } from './downstream-modules.js';
 import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
 import { nextTimes } from './next-times.js';
-import { refuseDroppedFields } from './older-edits.js';
+import { refuseDroppedFields, withSchedulerSettings } from './older-edits.js';
 import { runArchive } from './run-archive.js';
 import type { RunArchiveSources } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
@@ -100,10 +100,13 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
       },
       handler: unary(async (request, call) => {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
-        await refuseDroppedFields({ view, readPoint }, request, call);
-        const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, request);
+        const upsert = await withSchedulerSettings({ view, readPoint }, request, call);
+        await refuseDroppedFields({ view, readPoint }, upsert ?? request, call, upsert && ['ScheduleSpec.maxRuns']);
+        const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, upsert ?? request);
         await readPoint();
         const warnings = await strandingWarnings(view, command, call, wallMs());
+        if (upsert)
+          warnings.push("the schedule keeps its overlap policy skipIfPending, which this client doesn't know");
         const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
         // A job file gets these warnings as notices, which name their lines and can be turned off.

@@ -1,7 +1,7 @@
 import type { NominalTimes } from '@synod/base';
 import { CronError, KeptTimes, MovedTimes, parseTiming, WorkingDays } from '@synod/cron';
 import type { ZonedTimes } from '@synod/cron';
-import { firingTimeMs, ON_REQUEST_TIMING, successOwedAfterMs } from '@synod/jobs';
+import { firingTimeMs, hasReachedMaxRuns, ON_REQUEST_TIMING, successOwedAfterMs } from '@synod/jobs';
 import type { DueSchedule, JobsView, ScheduleRecord, ScheduleSpec, WorkdaySet } from '@synod/jobs';
 import { zoneOf } from './schedule-timing.js';
 
@@ -132,9 +132,15 @@ export function hasMovedRuns({ spec, progress }: ScheduleRecord): boolean {
   return spec.onDayOff !== undefined || progress !== undefined;
 }
 
-function withinBounds(times: NominalTimes | undefined, { spec }: ScheduleRecord): NominalTimes {
+/** Returns the time after which the schedule has no runs, because of its `endAtMs` or because it has had all of them. */
+export function endOf({ spec, counts, decidedThroughMs }: ScheduleRecord): number {
+  return Math.min(spec.endAtMs ?? Infinity, hasReachedMaxRuns(spec, counts) ? decidedThroughMs : Infinity);
+}
+
+function withinBounds(times: NominalTimes | undefined, record: ScheduleRecord): NominalTimes {
   if (times === undefined) return NO_TIMES;
-  const { startAtMs = 0, endAtMs = Infinity } = spec;
+  const { startAtMs = 0 } = record.spec;
+  const endAtMs = endOf(record);
   return {
     next(afterMs) {
       const next = times.next(Math.max(afterMs, startAtMs - 1));

@@ -213,6 +213,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'ScheduleSpec.onDayOff': { chance: 0.5 },
   'ScheduleSpec.workdays': { chance: 0.3, values: WORKDAY_SETS },
   'ScheduleSpec.params': {},
+  'ScheduleSpec.maxRuns': { values: [1, 3, 50] },
   'ScheduleSpec.keepRuns': { values: [0, 1, 2] },
   'Timing.onRequest': { weight: () => 0.5 },
   'IntervalTiming.offsetMs': { values: [100] },

@@ -1,13 +1,14 @@
 import type { IQueueBackend } from 'bullmq';
 import { isFinal, type Job, type JobSetFilter } from '../../index.js';
-import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
+import { ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
 import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
 import { collect, mapInParallel } from '../lists.js';
 import { handlerOf } from '../names.js';
 import { resetSettings } from '../queue-settings.js';
-import { schedulesOf } from '../schedulers.js';
+import { schedulesOf } from '../schedulers/methods.js';
+import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
 import { isThrottling } from './deduplication.js';
 import { findJob, readId } from './find.js';
@@ -33,11 +34,11 @@ async function removeJobs(scope: Scope, jobs: readonly Job[]): Promise<(boolean 
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
     if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
   }
-  return mapInParallel(jobs, async (job) =>
-    isPendingStep(job)
-      ? removedFlows.has(job.parent)
-      : removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition')),
-  );
+  return mapInParallel(jobs, async (job) => {
+    if (isPendingStep(job)) return removedFlows.has(job.parent);
+    if (await belongsToScheduler(scope, job)) return false;
+    return removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition'));
+  });
 }
 
 async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void> {
@@ -55,6 +56,7 @@ export function removeMethods(scope: Scope) {
         const job = await findJob(scope, id);
         if (!job) return 1;
         if (stateOf(job) === 'active') return 0;
+        if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
         if (isThrottling(job))
           refuse('Removing a job during its deduplication ttl', 'wait for the ttl, or deduplicate without one');
         if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));

@@ -1,6 +1,7 @@
 import type { JobJson } from 'bullmq';
 import type { AdapterContext, Attempt, WorkerEvents } from '../../index.js';
 import type { Envelope } from '../jobs/envelope.js';
+import { NOT_STARTED } from '../jobs/log-lines.js';
 import { WakeUp } from '../wake-up.js';
 
 /** How long a read waits for the cluster to record the outcomes of this process's jobs. */
@@ -56,9 +57,9 @@ export class ActiveJob {
 
   /** Returns the job to its queue without using up an attempt. */
   giveBack(note: string): Promise<Recorded> {
-    return this.end(({ log, snooze }) => {
-      log(note);
-      snooze(0);
+    return this.end((context) => {
+      context.log(note);
+      return note === NOT_STARTED ? context.giveBack(0) : context.snooze(0);
     });
   }
 }

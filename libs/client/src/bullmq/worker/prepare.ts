@@ -89,6 +89,6 @@ async function readRecord({ client }: Scope, context: Context, jobId: string): P
     }
     // The job is not at fault, so it must not lose an attempt.
     context.log(NOT_STARTED);
-    return context.snooze(READ_AGAIN_MS);
+    return context.giveBack(READ_AGAIN_MS);
   }
 }

@@ -178,6 +178,11 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
     };
   }
 
+  giveBack(delayMs: number): never {
+    this.deferral ??= { kind: 'snoozed', delayMs, isGivenBack: true };
+    return this.snooze(delayMs);
+  }
+
   get snooze(): HandlerContext['snooze'] {
     return (delayMs) => {
       const stepTry = this.durableRun?.openTries.current;

@@ -115,7 +115,7 @@ function endOfDeferral(deferral: Deferral, cause: StopCause | undefined): WireAt
   if (cause !== undefined && cause !== 'evicted') return endOfCause(cause);
   switch (deferral.kind) {
     case 'snoozed':
-      return endOfSnooze(deferral.delayMs);
+      return { ...endOfSnooze(deferral.delayMs), ...(deferral.isGivenBack && { errorType: 'givenBack' }) };
     case 'suspended':
       return endOfSuspension(deferral.waitName);
     case 'restarted':

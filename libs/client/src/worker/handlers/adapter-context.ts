@@ -12,4 +12,6 @@ export interface AdapterContext extends Omit<HandlerContext, 'signal' | keyof Re
   readonly abortReason: Pick<AbortReason, 'message' | 'code'> | undefined;
   /** Calls `listener` when the handler should stop, which may be at once. It replaces the previous listener. */
   whenAborted(listener: () => void): void;
+  /** Snoozes a job that the other library has never seen, so that its schedule still counts it as pending. */
+  giveBack(delayMs: number): never;
 }

@@ -16,7 +16,7 @@ export class Snoozed extends Error {
 
 /** A reason to end an attempt and run its job again later, without using up a try. */
 export type Deferral =
-  | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
+  | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string; readonly isGivenBack?: true }
   | { readonly kind: 'suspended'; readonly waitName: string }
   | { readonly kind: 'restarted'; readonly payload: Uint8Array }
   | { readonly kind: 'waitsForStore'; readonly cause: string };

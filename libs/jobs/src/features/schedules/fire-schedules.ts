@@ -6,7 +6,7 @@ import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { advanceProgress, excuseLeftOutTimes, withOriginalDate } from './moved-runs.js';
 import { firingTimeMs } from './schedule-times.js';
 import type { FiringReason } from '../../model/records/schedules/schedule.js';
-import { ON_TIME_MS } from '../../model/records/schedules/schedule.js';
+import { hasReachedMaxRuns, ON_TIME_MS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
@@ -24,7 +24,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   const schedule = state.schedules.get(due.scheduleId);
   if (schedule === undefined) return 'scheduleUnknown';
   const isCurrent = schedule.revision === due.revision && schedule.decidedThroughMs === due.afterMs;
-  if (!isCurrent || schedule.paused) return 'scheduleChanged';
+  if (!isCurrent || schedule.paused || hasReachedMaxRuns(schedule.rules, schedule.counts)) return 'scheduleChanged';
   if (!areDue(schedule, due, entry.timeMs)) return 'notDue';
   const writer = new DecisionWriter(state, entry, schedule);
   const daysOff = new Set(due.dayOffMs);
@@ -48,6 +48,9 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
       const { dayTimes } = due;
       const wanted = { origin: 'timer', nominalMs, outcome: decision, overlap, date, dayTimes, inputs } as const;
       writer.add(withOriginalDate(fire(state, entry, schedule, wanted), date, originalDate));
+      // The schedule's counts include a run only once its decision is written.
+      if (schedule.rules.maxRuns !== undefined) writer.flush();
+      if (hasReachedMaxRuns(schedule.rules, schedule.counts)) break;
     } else {
       const span = { fromMs: nominalMs, throughMs: nominalMs, count: 1, jobId: undefined };
       writer.add({ origin: 'timer', outcome: 'missed', reason: decision, ...span, decidedAtMs: entry.timeMs });

@@ -16,6 +16,7 @@ import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 import { endOthers } from './end-others.js';
 import { keepRun } from './keep-runs.js';
+import { hasPendingRun } from './pending-run.js';
 import { hasRoomInCluster, hasRoomInQueues } from './room-for-runs.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { hasSeveralTimes } from '../../model/records/schedules/open-times.js';
@@ -161,6 +162,8 @@ function applyOverlapPolicy(
   switch (overlap) {
     case 'allowAll':
       return 'due';
+    case 'skipIfPending':
+      return hasPendingRun(state, scheduleId, lane) ? 'overlap' : 'due';
     case 'skip':
       if (!isAlone && hasRival(state, schedule, lane, wanted)) return 'overlap';
       break;

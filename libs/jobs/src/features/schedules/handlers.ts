@@ -23,7 +23,7 @@ import { isStoredAlone } from '../workflows/large-workflows.js';
 import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
 import { previousKeyAfterChange } from '../../model/records/schedules/webhook-keys.js';
 import { workdaysUnknown } from './workdays-unknown.js';
-import { scheduleRules } from '../../model/records/schedules/schedule.js';
+import { hasReachedMaxRuns, scheduleRules } from '../../model/records/schedules/schedule.js';
 import type { FiringReason, ScheduleRules, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
@@ -86,7 +86,8 @@ export function setSchedule(
   }
   noteFrequencies(state, command);
   carryProgressOver(known, rules);
-  if (changesTimes(known.rules, rules)) passOver(state, entry, known, 'redefined');
+  const goesOnAgain = hasReachedMaxRuns(known.rules, known.counts) && !hasReachedMaxRuns(rules, known.counts);
+  if (changesTimes(known.rules, rules) || goesOnAgain) passOver(state, entry, known, 'redefined');
   if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
   state.bundles.retain(job);
   state.bundles.release(known.job);
@@ -306,7 +307,7 @@ function changesTimes(before: ScheduleRules, after: ScheduleRules): boolean {
 
 function changesLateness(before: ScheduleRules, after: ScheduleRules): boolean {
   if (before.lateMs === undefined && after.lateMs === undefined) return false;
-  return (['lateMs', 'timing', 'startAtMs', 'endAtMs', 'workdays', 'onDayOff'] as const).some(
+  return (['lateMs', 'timing', 'startAtMs', 'endAtMs', 'workdays', 'onDayOff', 'maxRuns'] as const).some(
     (field) => before[field] !== after[field],
   );
 }

@@ -1,6 +1,6 @@
 import type { DueSchedule } from '../../model/commands/commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
-import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
+import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
 import type { FiringDecision, OverlapPolicy, ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS, ON_TIME_MS } from '../../model/records/schedules/schedule.js';
 import { firingTimeMs } from './schedule-times.js';
@@ -288,6 +288,50 @@ describe('a firing while a job of an earlier one runs', () => {
     const { driver } = overlapping('allowAll', 2);
     expect(ledger(driver)).toEqual(['fired due job', 'fired due job', 'fired due job']);
     expect(driver.machine.counts()).toMatchObject({ running: 1, ready: 2 });
+  });
+
+  it('is skipped by skipIfPending until the earlier run has started, even if a worker holds it', () => {
+    const driver = begun({ overlap: 'skipIfPending' });
+    fire(driver, 2, [1, 2]);
+    const attempt = driver.assign(lastJob(driver), 'w1');
+    fire(driver, 3, [3]);
+    driver.start('w1', attempt);
+    fire(driver, 5, [4, 5]);
+    expect(ledger(driver)).toEqual(['fired due job', 'skipped overlap ×2', 'fired due job', 'skipped overlap']);
+    expect(driver.machine.counts()).toMatchObject({ running: 1, ready: 1 });
+  });
+
+  it.each([
+    ['has failed', true, anEnd('failed'), 'fired due job'],
+    ['has snoozed', true, { ...anEnd('failed'), snoozeMs: 0 }, 'fired due job'],
+    ['was lost after its start', true, anEnd('lost'), 'fired due job'],
+    ['was lost before its start', false, anEnd('lost'), 'skipped overlap'],
+    ['was given back', true, { ...anEnd('failed'), snoozeMs: 0, errorType: 'givenBack' }, 'skipped overlap'],
+  ])('by skipIfPending, after the attempt of an unfinished run %s', (_, starts, end, decision) => {
+    const delays = { backoff: 'fixed', initialMs: 60_000, maxMs: 60_000, jitterPercent: 0 } as const;
+    const retry = { maxAttempts: 2, ...delays, notRetriedExitCodes: [], notRetriedErrors: [] };
+    const driver = begun({ overlap: 'skipIfPending', job: aSpec({ mode: 'atLeastOnce', retry }) });
+    fire(driver, 1, [1]);
+    const first = lastJob(driver);
+    const attempt = driver.assign(first, 'w1');
+    if (starts) driver.start('w1', attempt);
+    driver.report('w1', attempt, { end });
+    expect(driver.machine.scheduleJobs(ID).active).toEqual([first]);
+    fire(driver, 2, [2]);
+    expect(ledger(driver).at(-1)).toBe(decision);
+  });
+
+  it('counts towards maxRuns only if it gets a job, and a higher maxRuns catches up on nothing', () => {
+    const driver = begun({ overlap: 'skipIfPending', maxRuns: 2 });
+    fire(driver, 3, [1, 2, 3]);
+    driver.start('w1', driver.assign(lastJob(driver), 'w1'));
+    fire(driver, 5, [4, 5]);
+    expect(ledger(driver)).toEqual(['fired due job', 'skipped overlap ×2', 'fired due job']);
+    expect(fire(driver, 6, [6])).toBe('scheduleChanged');
+    set(driver, { overlap: 'allowAll', maxRuns: 4 });
+    expect(schedule(driver).decidedThroughMs).toBe(START_MS + 6 * SECOND);
+    fire(driver, 9, [7, 8, 9]);
+    expect(schedule(driver).counts.fired).toBe(4);
   });
 
   it('a job that waits can be cancelled, and the next one takes its turn', () => {

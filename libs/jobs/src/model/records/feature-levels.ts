@@ -429,6 +429,9 @@ export const SSO_USERS_LEVEL = 17;
 /** The feature level from which prefetched attempts are recalled, and one that was given back leaves no trace. */
 export const RECALLS_LEVEL = 17;
 
+/** The feature level from which a snoozed attempt records that its worker gave the job back without starting it. */
+export const PENDING_RUNS_LEVEL = 17;
+
 /** The feature level from which launchers run jobs in Kubernetes pods. */
 export const PODS_LEVEL = 16;
 

@@ -139,6 +139,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
     ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
     ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
+    ...(view.featureLevel >= 17 && catchUp === 'window' && { maxRuns: 3 }),
     ...(view.featureLevel >= 13 && catchUp === 'latest' && { onDayOff: 'next' }),
     ...(view.featureLevel >= 13 && catchUp === 'none' && { timeZone: 'Asia/Tokyo' }),
     ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
@@ -161,8 +162,9 @@ function withRunWaits(situation: Situation, spec: JobSpec): JobSpec {
   return { ...spec, task: { kind: 'workflow', steps } };
 }
 
-function someOverlap({ dice }: Situation): OverlapPolicy {
-  return dice.pick(['skip', 'bufferOne', 'bufferAll', 'cancelOther', 'terminateOther', 'allowAll']);
+function someOverlap({ dice, view }: Situation): OverlapPolicy {
+  const newest = view.featureLevel >= 17 ? (['skipIfPending'] as const) : [];
+  return dice.pick(['skip', 'bufferOne', 'bufferAll', 'cancelOther', 'terminateOther', 'allowAll', ...newest]);
 }
 
 /** Picks a schedule, if possible one that exists and `suits`. */

@@ -19,7 +19,7 @@ ENUMS: dict[str, list[str]] = {
     "JobView": ["full", "summary"],
     "LogStream": ["stdout", "stderr"],
     "DstRule": ["cron", "skip", "once", "both"],
-    "OverlapPolicy": ["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll"],
+    "OverlapPolicy": ["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll", "skipIfPending"],
     "CatchUpPolicy": ["none", "latest", "all", "window"],
     "WebhookVerification": ["token", "github", "standard", "stripe"],
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
@@ -455,6 +455,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "webhook": Field("webhook", "WebhookSpec", has_presence=True),
         "keep_runs": Field("keepRuns", "int32", has_presence=True),
         "on_day_off": Field("onDayOff", "DayOffPolicy"),
+        "max_runs": Field("maxRuns", "int32", has_presence=True),
     },
     "Timing": {
         "cron": Field("cron", "CronTiming", has_presence=True),

@@ -7,7 +7,7 @@ import type { WireListScheduleDaysResponseInput, WireScheduleDayInput } from '@s
 import { shownOutdated } from '../../../api/shown-outdated.js';
 import { frequencyOf, lacksDayTimes, timesOnDate } from '../day-times.js';
 import { zoneOfDates } from '../run-dates.js';
-import type { ScheduleTimes } from '../schedule-times.js';
+import { endOf, type ScheduleTimes } from '../schedule-times.js';
 import { countBusyDay, openTimesOfBusyDay } from './busy-day.js';
 import { expectedTimes } from './expected-times.js';
 import { readKeptRuns, withDoubt } from './kept-runs.js';
@@ -39,7 +39,7 @@ export async function listDays(
   const times = sources.scheduleTimes.of(schedule);
   const timeZone = zoneOfDates(schedule);
   const expected = expectedTimes(view, schedule, timeZone, nowMs);
-  const counter = new TimeCounter(times, schedule.spec);
+  const counter = new TimeCounter(times, { ...schedule.spec, endAtMs: endOf(schedule) });
   const withTimes = dates.length === 1;
 
   const outlines = await mapInTurns(dates, (date) =>

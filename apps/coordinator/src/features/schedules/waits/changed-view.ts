@@ -108,6 +108,6 @@ function changed(stored: ScheduleRecord, command: ScheduleCommand, nowMs: number
 /** Sums up the settings that decide when a schedule runs. */
 function timingKey(schedule: ScheduleRecord | undefined): string | undefined {
   if (schedule === undefined) return undefined;
-  const { timing, timeZone, startAtMs, endAtMs, workdays, onDayOff } = schedule.spec;
-  return [schedule.paused, timing, timeZone, startAtMs, endAtMs, workdays, onDayOff].join(' ');
+  const { timing, timeZone, startAtMs, endAtMs, workdays, onDayOff, maxRuns } = schedule.spec;
+  return [schedule.paused, timing, timeZone, startAtMs, endAtMs, workdays, onDayOff, maxRuns].join(' ');
 }

@@ -5,7 +5,7 @@ import { DAY_TIMES_LEVEL, ON_REQUEST_TIMING, ON_TIME_MS } from '@synod/jobs';
 import type { JobId, JobsView, OpenTime, ScheduleDay, ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { timesOnDate } from '../day-times.js';
 import { zoneOfDates } from '../run-dates.js';
-import { ScheduleTimes } from '../schedule-times.js';
+import { endOf, ScheduleTimes } from '../schedule-times.js';
 
 /** Why a run that a day needs won't come by itself. */
 export type Obstacle =
@@ -127,12 +127,12 @@ export class DayOutlooks {
 
   /** Finds the setting that leaves out the time, or without `nominalMs` all times of the day. */
   private whyNotScheduled(schedule: ScheduleRecord, date: string, nominalMs?: number): Obstacle {
-    const { startAtMs: _start, endAtMs = Infinity, ...unbounded } = schedule.spec;
+    const { startAtMs: _start, endAtMs: _end, maxRuns: _maxRuns, ...unbounded } = schedule.spec;
     const { workdays: _workdays, onDayOff: _onDayOff, ...everyDay } = unbounded;
     const timeWith = (spec: ScheduleSpec) =>
       this.timesOn({ ...schedule, spec }, date).find((timeMs) => nominalMs === undefined || timeMs === nominalMs);
     const unboundedMs = timeWith(unbounded);
-    if (unboundedMs !== undefined) return unboundedMs > endAtMs ? 'afterEnd' : 'beforeStart';
+    if (unboundedMs !== undefined) return unboundedMs > endOf(schedule) ? 'afterEnd' : 'beforeStart';
     return timeWith(everyDay) === undefined ? 'notInTiming' : 'dayOff';
   }
 

@@ -3,6 +3,7 @@ import { dateAt } from '@synod/cron';
 import type { JobState, ScheduleRecord } from '@synod/jobs';
 import type { AwaitedDay } from '@synod/scheduling';
 import { zoneOfDates } from '../run-dates.js';
+import { endOf } from '../schedule-times.js';
 import type { DayOutlook, NeededRun } from './day-outlook.js';
 
 const ENDINGS: Partial<Record<JobState, string>> = { expired: 'has expired', cancelled: 'was cancelled' };
@@ -41,7 +42,7 @@ function isStalled({ obstacle }: NeededRun): boolean {
 function standingOf(outlook: DayOutlook, run: NeededRun): string {
   const { scheduleId, schedule, day } = outlook;
   if (schedule === undefined) return `but ${scheduleId} is deleted`;
-  const { startAtMs = 0, endAtMs = 0, workdays, params } = schedule.spec;
+  const { startAtMs = 0, workdays, params } = schedule.spec;
   const state = day.run?.jobId === run.jobId ? day.run?.state : undefined;
   const caveat = params?.length ? ' (only a run with the default parameters counts)' : '';
   switch (run.obstacle) {
@@ -56,7 +57,7 @@ function standingOf(outlook: DayOutlook, run: NeededRun): string {
     case 'unknown':
       return "but that day is unknown: it is from before the upgrade, or older than the schedule's record";
     case 'afterEnd':
-      return `but ${scheduleId} runs only until ${timeText(endAtMs)}`;
+      return `but ${scheduleId} runs only until ${timeText(endOf(schedule))}`;
     case 'beforeStart':
       return `but ${scheduleId} runs only from ${timeText(startAtMs)}`;
     case 'dayOff':

@@ -5,34 +5,44 @@ import type { RefusedDeliveries } from './refused-deliveries.js';
 import { added, count, integer, optional, orUndefined, text, word } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { since, sinceIf } from '../../../record-declarations/since.js';
+import { since, sinceIf, sinceWords } from '../../../record-declarations/since.js';
 import type { Frequency } from './run-days.js';
 import { webhookSpec } from './webhook.js';
 import type { PreviousWebhookKey } from './webhook.js';
 
-export const overlapPolicy = word(
-  /** The new run is skipped if an earlier job of the schedule is still unfinished. */
-  'skip',
-  /**
-   * The new job starts when the schedule's earlier jobs have finished. At most one job waits; further runs are skipped.
-   */
-  'bufferOne',
-  /** Each new job waits until the schedule's earlier jobs have finished, so the jobs run one after another. */
-  'bufferAll',
-  /**
-   * The schedule's unfinished earlier jobs are cancelled, and get their usual grace period to stop. The new job starts
-   * when those jobs have ended.
-   */
-  'cancelOther',
-  /**
-   * The schedule's unfinished earlier jobs are killed without a grace period. The new job starts when they have ended.
-   */
-  'terminateOther',
-  /** The new job starts immediately, even if earlier jobs of the schedule are still running. */
-  'allowAll',
+export const overlapPolicy = sinceWords(
+  { skipIfPending: 17 },
+  word(
+    /** The new run is skipped if an earlier job of the schedule is still unfinished. */
+    'skip',
+    /**
+     * The new job starts when the schedule's earlier jobs have finished. At most one job waits; further runs are skipped.
+     */
+    'bufferOne',
+    /** Each new job waits until the schedule's earlier jobs have finished, so the jobs run one after another. */
+    'bufferAll',
+    /**
+     * The schedule's unfinished earlier jobs are cancelled, and get their usual grace period to stop. The new job starts
+     * when those jobs have ended.
+     */
+    'cancelOther',
+    /**
+     * The schedule's unfinished earlier jobs are killed without a grace period. The new job starts when they have ended.
+     */
+    'terminateOther',
+    /** The new job starts immediately, even if earlier jobs of the schedule are still running. */
+    'allowAll',
+    /** The new run is skipped if the schedule's latest unfinished job has never started. Otherwise it starts at once. */
+    'skipIfPending',
+  ),
 );
 /** What happens when a schedule is due while one of its earlier jobs is unfinished. */
 export type OverlapPolicy = ValueOf<typeof overlapPolicy>;
+
+/** Whether the policy lets a run start beside the runs that have already started. */
+export function letsRunsOverlap(policy: OverlapPolicy | undefined): boolean {
+  return policy === 'allowAll' || policy === 'skipIfPending';
+}
 
 const catchUpPolicy = word(
   /** Skips all overdue runs: a scheduled run that could not start on time never starts. */
@@ -100,6 +110,9 @@ const timeZone = added(since(13, text), 'timeZone');
 /** The working day to which a run on a day off moves. Absent if such runs are skipped. */
 const onDayOff = added(since(13, word('next', 'previous')), 'onDayOff');
 
+/** The number of jobs, counted from the schedule's creation, after which its timer stops. */
+const maxRuns = added(since(17, count), 'maxRuns');
+
 export const scheduleRules = record({
   ...firingRules.fields,
   lateMs,
@@ -109,6 +122,7 @@ export const scheduleRules = record({
   keepRuns,
   timeZone,
   onDayOff,
+  maxRuns,
 });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
@@ -124,6 +138,7 @@ export const scheduleSpec = record({
   keepRuns,
   timeZone,
   onDayOff,
+  maxRuns,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
@@ -262,6 +277,14 @@ export interface ScheduleRecord {
   readonly frequency?: Frequency;
   /** The outcomes of the most recent scheduled runs, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
   readonly ledger: readonly FiringDecision[];
+}
+
+/** Whether the schedule has submitted as many jobs as its `maxRuns` allows. */
+export function hasReachedMaxRuns(
+  { maxRuns = Infinity }: Pick<ScheduleRules, 'maxRuns'>,
+  { fired, caughtUp }: ScheduleRecord['counts'],
+): boolean {
+  return fired + caughtUp >= maxRuns;
 }
 
 export type CountedOutcome = Exclude<FiringOutcome, 'notTaken'>;

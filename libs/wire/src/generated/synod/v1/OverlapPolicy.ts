@@ -8,6 +8,7 @@ export const OverlapPolicy = {
   OVERLAP_POLICY_CANCEL_OTHER: 'OVERLAP_POLICY_CANCEL_OTHER',
   OVERLAP_POLICY_TERMINATE_OTHER: 'OVERLAP_POLICY_TERMINATE_OTHER',
   OVERLAP_POLICY_ALLOW_ALL: 'OVERLAP_POLICY_ALLOW_ALL',
+  OVERLAP_POLICY_SKIP_IF_PENDING: 'OVERLAP_POLICY_SKIP_IF_PENDING',
 } as const;
 
 export type OverlapPolicy =
@@ -25,5 +26,7 @@ export type OverlapPolicy =
   | 5
   | 'OVERLAP_POLICY_ALLOW_ALL'
   | 6
+  | 'OVERLAP_POLICY_SKIP_IF_PENDING'
+  | 7
 
 export type OverlapPolicy__Output = typeof OverlapPolicy[keyof typeof OverlapPolicy]

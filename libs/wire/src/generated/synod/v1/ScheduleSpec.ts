@@ -30,6 +30,7 @@ export interface ScheduleSpec {
   'webhook'?: (_synod_v1_WebhookSpec | null) | undefined;
   'keepRuns'?: (number) | undefined;
   'onDayOff'?: (_synod_v1_DayOffPolicy) | undefined;
+  'maxRuns'?: (number) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -39,6 +40,7 @@ export interface ScheduleSpec {
   '_lateMs'?: "lateMs" | undefined;
   '_workdays'?: "workdays" | undefined;
   '_keepRuns'?: "keepRuns" | undefined;
+  '_maxRuns'?: "maxRuns" | undefined;
 }
 
 export interface ScheduleSpec__Output {
@@ -61,6 +63,7 @@ export interface ScheduleSpec__Output {
   'webhook': (_synod_v1_WebhookSpec__Output | null);
   'keepRuns'?: (number);
   'onDayOff': (_synod_v1_DayOffPolicy__Output);
+  'maxRuns'?: (number);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
@@ -70,4 +73,5 @@ export interface ScheduleSpec__Output {
   '_lateMs'?: "lateMs";
   '_workdays'?: "workdays";
   '_keepRuns'?: "keepRuns";
+  '_maxRuns'?: "maxRuns";
 }

@@ -1,0 +1,111 @@
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { Job, Schedule } from '../../index.js';
+import { hasCode, ignoring, retryOnConflict, warn } from '../errors.js';
+import { encode, loadEnvelope, type Envelope } from '../jobs/envelope.js';
+import { readEnvelope } from '../jobs/find.js';
+import { specOf } from '../jobs/spec.js';
+import type { Scope } from '../scope.js';
+import { pendingRuns, removeRun } from './pending-runs.js';
+import { firstTimes, hasSameTiming, timeFields, timesOf, type Repeat } from './times.js';
+
+const MAX_RUNS = 2 ** 32 - 1;
+
+export interface Upsert {
+  readonly scheduleId: string;
+  readonly template: Envelope;
+  readonly repeat: Repeat;
+  /** Whether a new scheduler with these options has its first run at once. */
+  readonly startsNow: boolean;
+  /** How many runs may start from now on. As on Redis, each upsert begins the count anew. */
+  readonly limit: number;
+}
+
+export function findSchedule({ client }: Scope, scheduleId: string): Promise<Schedule | undefined> {
+  return client.schedules.get(scheduleId).catch(ignoring('notFound'));
+}
+
+export function templateOf({ client }: Scope, { scheduleId, spec }: Schedule): Promise<Envelope> {
+  return loadEnvelope(client, { scheduleId }, spec.job);
+}
+
+/** Creates or updates a scheduler. Returns the id of its job that is due, if it has one. */
+export async function upsertScheduler(scope: Scope, upsert: Upsert): Promise<string | undefined> {
+  const { scheduleId } = upsert;
+  const addsRun = await retryOnConflict(() => setSchedule(scope, upsert));
+  const pendingId = await retryOnConflict(() => updatePendingRuns(scope, scheduleId));
+  return pendingId ?? (addsRun ? addRun(scope, scheduleId) : undefined);
+}
+
+/** Returns the id of the new job, or undefined if the schedule already has a pending run. */
+async function addRun({ client }: Scope, scheduleId: string): Promise<string | undefined> {
+  return (await client.schedules.trigger(scheduleId, { idempotencyKey: `synod-auto-${randomUUID()}` })).jobId;
+}
+
+/** Writes the schedule. Returns whether a run is to be added at once. */
+async function setSchedule(scope: Scope, upsert: Upsert): Promise<boolean> {
+  const { client, queue } = scope;
+  const { scheduleId, template, repeat, startsNow, limit } = upsert;
+  const job = specOf(queue, template);
+  const old = await findSchedule(scope, scheduleId);
+  // Programs upsert their schedulers at each start, which must neither shift the runs nor add one.
+  const kept = old && hasSameTiming((await templateOf(scope, old)).opts.repeat, repeat) ? old : undefined;
+  const times = await timesOf(scope, repeat, startsNow, kept);
+  // `immediately` asks for a run with each upsert.
+  const addsRun = startsNow && (!kept || repeat.pattern !== undefined);
+
+  // A pending run that stays is the first of the limit, and the schedule's counts already include it.
+  const pending = kept && limit < Infinity ? await pendingRuns(scope, scheduleId) : [];
+  const counted = pending.find(({ jobId }) => kept?.activeJobIds.includes(jobId));
+  const runsLeft =
+    limit - Number(counted !== undefined && canStay(counted, await readEnvelope(scope, counted), template));
+  const maxRuns = (old ? old.counts.fired + old.counts.caughtUp : 0) + runsLeft;
+  const fields = timeFields(times);
+  const limited = maxRuns <= MAX_RUNS && fields.startAtMs !== undefined && { maxRuns };
+  const condition = { ifRevision: old?.revision ?? 0 };
+  try {
+    await client.schedules.set(scheduleId, { ...fields, ...limited, overlap: 'skipIfPending', job }, condition);
+  } catch (error) {
+    if (!hasCode(error, 'failedPrecondition') || error.facts.reason !== 'FEATURE_LEVEL_TOO_LOW') throw error;
+    const first = await firstTimes(scope, times, Math.min(runsLeft, limit - Number(addsRun)));
+    await client.schedules.set(scheduleId, { ...timeFields(first), overlap: 'bufferOne', job }, condition);
+    warn(
+      "On a cluster below version 0.7, a scheduler's jobs run one after another, so a job that waits for a retry holds up the others, " +
+        'and limit counts skipped times too. Upgrade all coordinators, and upsert the scheduler again.',
+    );
+  }
+  return addsRun;
+}
+
+/**
+ * Brings the pending runs in line with the schedule, and returns the id of the one that remains. The schedule is read
+ * after the runs, so that the last of several concurrent upserts prevails.
+ */
+async function updatePendingRuns(scope: Scope, scheduleId: string): Promise<string | undefined> {
+  const runs = await pendingRuns(scope, scheduleId);
+  const schedule = runs.length > 0 ? await findSchedule(scope, scheduleId) : undefined;
+  if (!schedule) return undefined;
+  const template = await templateOf(scope, schedule);
+  let pendingId: string | undefined;
+  for (const run of runs) {
+    const envelope = await readEnvelope(scope, run);
+    if (canStay(run, envelope, template)) {
+      if (!isDeepStrictEqual(envelope, template)) {
+        await scope.client
+          .change(run.jobId, { payload: encode(template), ifRevision: run.revision })
+          .catch(ignoring('notFound', 'failedPrecondition'));
+      }
+      pendingId = run.jobId;
+    } else if ((await removeRun(scope, run)) && hasSameTiming(envelope.opts.repeat, template.opts.repeat)) {
+      pendingId = (await addRun(scope, scheduleId)) ?? pendingId;
+    }
+  }
+  return pendingId;
+}
+
+/** Whether a new payload is all that a pending run needs. The rest of its spec follows from its name and options. */
+function canStay({ waitReason }: Job, { name, opts: { repeat, ...opts } }: Envelope, template: Envelope): boolean {
+  const { repeat: newRepeat, ...newOpts } = template.opts;
+  const hasSameSpec = name === template.name && JSON.stringify(opts) === JSON.stringify(newOpts);
+  return hasSameSpec && hasSameTiming(repeat, newRepeat) && waitReason !== 'overlap';
+}
