@@ -51,7 +51,7 @@ const ENUMS = {
 const RESULTS = {
   AccessReport: { from: 'GetAccessReportResponse' },
   AccessToken: { optional: ['provider', 'subject'] },
-  Attempt: { optional: ['resultRef', 'outputs', 'progressValue'] },
+  Attempt: { optional: ['resultRef', 'outputs', 'progressValue', 'outputCleared'] },
   AuditRecord: {},
   AwaitedRun: {},
   Backlog: { optional: ['limitedBy'] },

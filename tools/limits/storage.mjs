@@ -140,7 +140,15 @@ export const STORAGE = [
         'Finished attempts whose output waits to be copied. The busiest queue loses its oldest.',
         count(COLLECTOR, 'FINISHED_LIMITS.maxTasks'),
       ],
-      ['Time that a stopping worker waits for its output to be archived', duration(WIRE, 'OUTPUT_COPY_WAIT_MS')],
+      ['Output that a job keeps when the rest is cleared', bytes(WIRE, 'KEPT_OUTPUT_MAX_BYTES')],
+      ['Characters of an attempt’s error message. The rest is cut off.', count(WIRE, 'MESSAGE_MAX_CHARACTERS')],
+      [
+        'Time that a stopping worker waits for its output to be archived',
+        duration(WIRE, 'OUTPUT_COPY_WAIT_MS'),
+        ', or up to ',
+        duration(WIRE, 'OUTPUT_COPY_WAIT_MAX_MS'),
+        ' while copies are being finished',
+      ],
       [
         'Time that a job blocks for a lossless reader. Then the oldest output is dropped.',
         duration(OUTPUT_HOLDS, 'MAX_STALL_MS'),

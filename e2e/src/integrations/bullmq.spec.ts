@@ -621,6 +621,69 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['first 1', 'last'], count: 2 });
   });
 
+  describe('with more log rows than a record holds', () => {
+    const rows = Array.from({ length: 100 }, (_, index) => `private ${index} `.padEnd(100, '.'));
+    const logRows = (job: Job) => Promise.all(rows.map((row) => job.log(row)));
+
+    async function outputOf(jobId: string): Promise<string> {
+      const { attempts } = await cluster.client.get(jobId);
+      const pieces = attempts.map(({ stdoutTail }) => stdoutTail);
+      for (const { attempt } of attempts)
+        for await (const { data } of cluster.client.logs(jobId, { attempt })) pieces.push(data);
+      return Buffer.concat(pieces).toString();
+    }
+
+    test('the rows outlive a worker that closes, and clearLogs keeps the last ones', async () => {
+      const worker = work(logRows);
+      const [{ id = '' }] = await Promise.all([queue.add('job', {}), once(worker, 'completed')]);
+      await worker.close();
+      expect((await queue.getJobLogs(id)).logs).toEqual(rows);
+      await (await queue.getJob(id))?.clearLogs(60);
+      expect((await queue.getJobLogs(id)).logs).toEqual(rows.slice(40));
+      expect(await outputOf(id)).not.toContain('private 39');
+    });
+
+    test.each([false, true])('a completed listener clears only the rows (removeOnComplete: %s)', async (removed) => {
+      const worker = work(async (job) => {
+        await logRows(job);
+        if (job.attemptsMade === 0) throw new RangeError('again');
+        await job.updateProgress(80);
+        return 'sent';
+      });
+      const purged = new Promise<PromiseSettledResult<void>[]>((resolve) => {
+        worker.on('completed', (job) => resolve(Promise.allSettled([job.clearLogs(), job.updateData({})])));
+      });
+      const options = { jobId: 'mail', attempts: 2, backoff: 1, removeOnComplete: removed };
+      await worker.pause();
+      const job = await queue.add('job', { address: 'private' }, options);
+      let jobId = '';
+      for await (const record of cluster.client.list({ queue: queue.name })) jobId = record.jobId;
+      await worker.resume();
+      expect(await purged).toMatchObject([{ status: 'fulfilled' }, { status: removed ? 'rejected' : 'fulfilled' }]);
+      expect(await queue.getJobLogs('mail')).toEqual({ logs: [], count: 0 });
+      expect(await outputOf(jobId)).not.toContain('private');
+      const kept = { data: {}, progress: 80, returnvalue: 'sent', attemptsMade: 2, stacktrace: [expect.any(String)] };
+      expect(await read(job)).toEqual(removed ? undefined : expect.objectContaining(kept));
+    });
+
+    test('a delayed job and a child of a flow can be cleared', async () => {
+      work(async (job) => {
+        await logRows(job);
+        if (job.name === 'delayed') throw new Error('again');
+      });
+      const delayed = await queue.add('delayed', {}, { attempts: 2, backoff: HOUR_MS });
+      const node = { name: 'step', queueName: queue.name };
+      const { children = [] } = await open(new FlowProducer({ connection })).add({ ...node, children: [node] });
+      await untilCounts({ delayed: 1, completed: 2 });
+      for (const job of [delayed, ...children.map((child) => child.job)]) {
+        await job.clearLogs(1);
+        expect((await queue.getJobLogs(job.id ?? '')).logs).toEqual(rows.slice(-1));
+      }
+      expect(await read(delayed)).toMatchObject({ delay: HOUR_MS, failedReason: 'again' });
+      await untilCounts({ delayed: 1, completed: 2 });
+    });
+  });
+
   test.each([3, 150])('jobs with %d different priorities are counted for each', async (priorities) => {
     const jobs = Array.from({ length: 2 * priorities }, (_, index) => ({ priority: Math.floor(index / 2) }));
     await queue.addBulk(jobs.slice(1).map((opts) => ({ name: 'job', data: {}, opts })));

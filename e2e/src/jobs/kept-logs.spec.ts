@@ -26,20 +26,19 @@ describe('output in a cluster (3 coordinators) with default settings', () => {
     return until(`${coordinatorId} to have a copy of ${jobId}`, () => existsSync(manifest) || undefined);
   }
 
-  it('a stopping handler worker waits for the copy of a failed attempt', async () => {
+  it('a stopping handler worker waits for the copy of a short, successful attempt', async () => {
     const worker = new SynodWorker({
       addresses: [cluster.addressOf('c1')],
       log: false,
       handlers: {
-        fail: ({ log }) => {
+        print: ({ log }) => {
           log(PRINTED.trimEnd());
           void worker.stop();
-          throw new Error('done');
         },
       },
     });
     await worker.start();
-    const { jobId } = await cluster.client.submit({ handler: { handler: 'fail' } });
+    const { jobId } = await cluster.client.submit({ handler: { handler: 'print' } });
     await worker.stopped;
     expect((await readAll(cluster.client, jobId)).stdout === PRINTED).toBe(true);
     kept.push(jobId);
@@ -68,6 +67,18 @@ describe('output in a cluster (3 coordinators) with default settings', () => {
     kept.push(...archived);
   });
 
+  it('cleared output is gone from every archive, and no read returns it', async () => {
+    const { client } = cluster;
+    const [jobId = ''] = kept.splice(1, 1);
+    await cluster.cli(['job', 'change', jobId, '--clear-output']);
+    expect(await readAll(client, jobId)).toMatchObject({ stdout: '', stderr: '' });
+    expect((await client.get(jobId)).attempts).toMatchObject([{ outputCleared: true, stdoutTail: { length: 0 } }]);
+    for (const id of cluster.coordinatorIds()) {
+      const manifest = join(cluster.dataOf(id), 'logs', 'attempts', `${jobId}.1.manifest`);
+      await until(`${id} to remove its copy`, () => !existsSync(manifest) || undefined);
+    }
+  });
+
   it('a member that replaces one with a lost disk gets all copies', async () => {
     await cluster.process('c1').end('SIGKILL');
     rmSync(cluster.dataOf('c1'), { recursive: true });
@@ -81,7 +92,7 @@ describe('output in a cluster (3 coordinators) with default settings', () => {
     } finally {
       client.close();
     }
-    expect(kept).toHaveLength(4);
+    expect(kept).toHaveLength(3);
   });
 });
 

@@ -40,6 +40,9 @@ export const OUTPUTS_MAX_BYTES = 5 * 1024 * MIB;
  */
 export const OUTPUT_TAIL_MAX_BYTES = 16 * KIB;
 
+/** How much output a job's attempts may keep together when their output is cleared. */
+export const KEPT_OUTPUT_MAX_BYTES = 256 * KIB;
+
 /**
  * The maximum length of a human-readable message, such as a cancellation reason. A longer message in a worker's report
  * is truncated.
@@ -277,6 +280,8 @@ export const MAX_PREFETCH_WAIT_MS = 500;
 export const LONG_ATTEMPT_MS = 5_000;
 /** How long a coordinator keeps the session of a stopping worker open, to finish the copies of its output. */
 export const OUTPUT_COPY_WAIT_MS = 5_000;
+/** The wait above is repeated while copies are being finished, for this long in all. */
+export const OUTPUT_COPY_WAIT_MAX_MS = 30_000;
 /** The `error_type` of an attempt that succeeded, but whose worker could not keep all of its output. */
 export const OUTPUT_LOST = 'outputLost';
 export const PAGE_DEFAULT_JOBS = 100;

@@ -195,6 +195,8 @@ export interface Attempt {
         readonly status: string;
       }
     | undefined;
+  /** True if the attempt's output was cleared. `stdoutTail` and `stderrTail` then hold all that is left of it. */
+  readonly outputCleared?: boolean | undefined;
 }
 
 /** An entry in the audit log: who did what, and from where. */

@@ -22,6 +22,14 @@ export interface JobChange {
   readonly fencingToken?: string;
   /** Makes an unfinished job give up its unique key, so that the next submission with that key adds a job. */
   readonly releaseKey?: boolean;
+  /** Removes the output of the job's finished attempts. Their results, messages and progress values stay. */
+  readonly clearOutput?: boolean;
+  /** With `clearOutput`, what attempts have as their output from now on, such as the lines that are to stay. */
+  readonly keptOutput?: readonly {
+    readonly attempt: number;
+    readonly stdout?: Uint8Array;
+    readonly stderr?: Uint8Array;
+  }[];
   /** If set, the call rejects with `aborted` unless the job has this revision. */
   readonly ifRevision?: number;
 }
@@ -40,10 +48,12 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     fresh,
     fencingToken,
     releaseKey,
+    clearOutput,
+    keptOutput,
     ...options
   } = change;
   if ('delay' in options) throw unknownField('ChangeJobRequest', 'delay');
-  checked('ChangeJobRequest', { delayMs, fresh, releaseKey });
+  checked('ChangeJobRequest', { delayMs, fresh, releaseKey, clearOutput, keptOutput });
   if (fencingToken !== undefined && !/^\d{1,20}$/.test(fencingToken))
     throw invalid('fencingToken', 'is not a fencing token: give context.fencingToken');
   const bytes = payloadBytes(payload, json);
@@ -56,6 +66,8 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     ...(bytes && (await inlineOrUpload(calls, jobId, bytes, options))),
     ...(fresh && { fresh }),
     ...(releaseKey && { releaseKey }),
+    ...(clearOutput && { clearOutput }),
+    ...(keptOutput && { keptOutput: [...keptOutput] }),
     ...(fencingToken && { fencingToken }),
   };
   // A resent request could empty the journal again, after the job has recorded new steps.

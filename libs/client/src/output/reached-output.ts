@@ -120,6 +120,8 @@ export class ReachedOutput {
   private tailOf(job: Job, stream: LogStreamName): Buffer | undefined {
     const attempt = this.attempt === 0 ? job.attempts.at(-1) : job.attempts.find((it) => it.attempt === this.attempt);
     if (attempt === undefined || attempt.finishedAtMs === undefined || attempt.state === 'lost') return undefined;
+    // What is left of cleared output needn't match what was read before.
+    if (attempt.outputCleared) return undefined;
     return Buffer.from(stream === 'stdout' ? attempt.stdoutTail : attempt.stderrTail);
   }
 }

@@ -16,6 +16,7 @@ import type {
 } from '@synod/wire';
 import { jobViews } from '../enums.js';
 import { readFilter, FILTER_VALUE_RULE } from './job-filter.js';
+import { readClearOutput } from './clear-output.js';
 import { readCorrection } from './payload-correction.js';
 import { readSource } from '../specs/job-source.js';
 import type { GivenSource } from '../specs/job-source.js';
@@ -297,7 +298,11 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
   const correction = readCorrection(request, violations);
   const releaseKey = violations.flag('', 'release_key', request.releaseKey);
   const changesMore = (change.priority ?? change.queue ?? delayMs ?? correction) !== undefined;
-  if (!releaseKey && !changesMore) violations.add('', 'priority', 'is missing: give it, queue, delayMs or payload');
+  const clearOutput = readClearOutput(request, violations);
+  if (clearOutput && (releaseKey || changesMore))
+    violations.add('', 'clear_output', 'excludes other changes: send it on its own');
+  if (!releaseKey && !clearOutput && !changesMore)
+    violations.add('', 'priority', 'is missing: give it, queue, delayMs or payload');
   if (releaseKey && changesMore) violations.add('', 'release_key', 'excludes other changes: send it on its own');
   violations.throwIfAny();
   return {
@@ -308,6 +313,7 @@ export function changeJobFromWire(request: WireChangeJobRequest): ChangeJob {
     ...(delayMs === undefined ? {} : { delayMs }),
     ...(correction && { correction }),
     ...(releaseKey && { releaseKey }),
+    ...(clearOutput && { clearOutput }),
   };
 }
 

@@ -5,7 +5,7 @@ import { isInOpenCall } from '../features/durable-steps/calls/record-outcomes.js
 import { keysView } from '../features/idempotency-keys/keys-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
 import { keptRunsView } from '../features/schedules/kept-runs-view.js';
-import { redactAlerts } from '../features/deletion/redact-alerts.js';
+import { redactAlerts } from '../features/notifications/redact-alerts.js';
 import type { CalledBy } from '../model/records/journals/journal.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';

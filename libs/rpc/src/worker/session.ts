@@ -234,7 +234,8 @@ export class WorkerSession {
 
   /**
    * Ends the session gracefully, and ignores any further assignments. Resolves when the session has ended, or after a
-   * timeout. The coordinator may first ask for the output that it still has to copy.
+   * timeout. The coordinator may first ask for the output that it still has to copy, and each request restarts the
+   * timeout.
    */
   async goodbye(): Promise<void> {
     const stream = this.#stream;
@@ -244,7 +245,12 @@ export class WorkerSession {
     this.#isLeaving = true;
     const timeoutMs = GOODBYE_TIMEOUT_MS + (this.#copiesOutput ? OUTPUT_COPY_WAIT_MS : 0);
     await new Promise<void>((resolve) => {
-      const cancel = this.modules.timers.after(timeoutMs, resolve);
+      let cancel = this.modules.timers.after(timeoutMs, resolve);
+      stream.on('data', ({ tailLogs }) => {
+        if (!tailLogs) return;
+        cancel();
+        cancel = this.modules.timers.after(timeoutMs, resolve);
+      });
       stream.on('status', () => {
         cancel();
         resolve();

@@ -97,6 +97,7 @@ import type { JournalWrite as _synod_v1_JournalWrite, JournalWrite__Output as _s
 import type { JournalWrites as _synod_v1_JournalWrites, JournalWrites__Output as _synod_v1_JournalWrites__Output } from './synod/v1/JournalWrites.js';
 import type { KeepPolicy as _synod_v1_KeepPolicy, KeepPolicy__Output as _synod_v1_KeepPolicy__Output } from './synod/v1/KeepPolicy.js';
 import type { KeepRule as _synod_v1_KeepRule, KeepRule__Output as _synod_v1_KeepRule__Output } from './synod/v1/KeepRule.js';
+import type { KeptOutput as _synod_v1_KeptOutput, KeptOutput__Output as _synod_v1_KeptOutput__Output } from './synod/v1/KeptOutput.js';
 import type { KeysTaken as _synod_v1_KeysTaken, KeysTaken__Output as _synod_v1_KeysTaken__Output } from './synod/v1/KeysTaken.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from './synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from './synod/v1/ListJobsResponse.js';
@@ -339,6 +340,7 @@ export interface ProtoGrpcType {
       JournalWrites: MessageTypeDefinition<_synod_v1_JournalWrites, _synod_v1_JournalWrites__Output>
       KeepPolicy: MessageTypeDefinition<_synod_v1_KeepPolicy, _synod_v1_KeepPolicy__Output>
       KeepRule: MessageTypeDefinition<_synod_v1_KeepRule, _synod_v1_KeepRule__Output>
+      KeptOutput: MessageTypeDefinition<_synod_v1_KeptOutput, _synod_v1_KeptOutput__Output>
       KeysTaken: MessageTypeDefinition<_synod_v1_KeysTaken, _synod_v1_KeysTaken__Output>
       LeaderHint: EnumTypeDefinition
       LimitsPolicy: EnumTypeDefinition

@@ -1304,6 +1304,7 @@ export interface ReadAttempt {
   readonly outputs: readonly (ReadOutput)[];
   readonly progressValue: string | undefined;
   readonly pod: ReadAttemptPod | undefined;
+  readonly outputCleared: boolean | undefined;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1329,6 +1330,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     outputs: wire.outputs.map(readOutput),
     progressValue: wire.progressValue,
     pod: wire.pod ? readAttemptPod(wire.pod) : undefined,
+    outputCleared: wire.outputCleared,
   };
 }
 
@@ -4263,6 +4265,7 @@ export interface GivenAttempt {
   readonly outputs?: readonly (GivenOutput)[] | undefined;
   readonly progressValue?: string | undefined;
   readonly pod?: GivenAttemptPod | null | undefined;
+  readonly outputCleared?: boolean | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -4288,6 +4291,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     outputs: given.outputs?.map(writeOutput),
     progressValue: given.progressValue,
     pod: given.pod && writeAttemptPod(given.pod),
+    outputCleared: given.outputCleared,
   };
 }
 

@@ -2469,6 +2469,11 @@ const schema: unknown = {
                   "oneof": [
                     "progressValue"
                   ]
+                },
+                "_outputCleared": {
+                  "oneof": [
+                    "outputCleared"
+                  ]
                 }
               },
               "fields": {
@@ -2571,6 +2576,13 @@ const schema: unknown = {
                 "pod": {
                   "type": "AttemptPod",
                   "id": 340
+                },
+                "outputCleared": {
+                  "type": "bool",
+                  "id": 450,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -7957,6 +7969,31 @@ const schema: unknown = {
                 "releaseKey": {
                   "type": "bool",
                   "id": 330
+                },
+                "clearOutput": {
+                  "type": "bool",
+                  "id": 450
+                },
+                "keptOutput": {
+                  "rule": "repeated",
+                  "type": "KeptOutput",
+                  "id": 451
+                }
+              }
+            },
+            "KeptOutput": {
+              "fields": {
+                "attempt": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "stdout": {
+                  "type": "bytes",
+                  "id": 2
+                },
+                "stderr": {
+                  "type": "bytes",
+                  "id": 3
                 }
               }
             },

@@ -251,6 +251,7 @@ export type { WorkflowCorrection as WireWorkflowCorrectionInput, WorkflowCorrect
 export type { ResubmitJobRequest as WireResubmitJobRequestInput, ResubmitJobRequest__Output as WireResubmitJobRequest } from './synod/v1/ResubmitJobRequest.js';
 export type { ResubmitJobResponse as WireResubmitJobResponseInput, ResubmitJobResponse__Output as WireResubmitJobResponse } from './synod/v1/ResubmitJobResponse.js';
 export type { ChangeJobRequest as WireChangeJobRequestInput, ChangeJobRequest__Output as WireChangeJobRequest } from './synod/v1/ChangeJobRequest.js';
+export type { KeptOutput as WireKeptOutputInput, KeptOutput__Output as WireKeptOutput } from './synod/v1/KeptOutput.js';
 export type { ChangeJobResponse as WireChangeJobResponseInput, ChangeJobResponse__Output as WireChangeJobResponse } from './synod/v1/ChangeJobResponse.js';
 export type { DeleteJobRequest as WireDeleteJobRequestInput, DeleteJobRequest__Output as WireDeleteJobRequest } from './synod/v1/DeleteJobRequest.js';
 export type { DeleteJobResponse as WireDeleteJobResponseInput, DeleteJobResponse__Output as WireDeleteJobResponse } from './synod/v1/DeleteJobResponse.js';

@@ -1224,6 +1224,22 @@ class ChangeOptions(TypedDict, total=False):
     """If true, an unfinished job gives up its unique key, as if it had the duplicate policy ALLOW. It may
     be running. Not together with other changes, and not for a reserved key, a consumer, a workflow, an
     array or a job with a journal. Needs feature level 16."""
+    clear_output: bool
+    """If true, the output of the job's finished attempts is removed, and no read returns it again. Their
+    results, messages and progress values stay. Not together with other changes, and not for a workflow
+    or an array, whose child jobs have the output. Needs feature level 17."""
+    kept_output: Sequence[KeptOutput]
+    """With `clear_output`, what attempts have as their output from now on, such as the lines that are to
+    stay. At most 256 KiB together."""
+
+
+class KeptOutput(TypedDict, total=False):
+    """The output that an attempt has after its job's output was cleared."""
+
+    attempt: int
+    """The attempt's number. The entry has no effect unless the job's record has such a finished attempt."""
+    stdout: bytes
+    stderr: bytes
 
 
 class DeleteOptions(TypedDict, total=False):
@@ -1871,6 +1887,9 @@ class Attempt:
     pod: AttemptPod | None = None
     """Set if the attempt is for a Kubernetes pod. `worker_id` is the launcher until the pod has started,
     and then the pod."""
+    output_cleared: bool | None = None
+    """True if the attempt's output was cleared. `stdout_tail` and `stderr_tail` then hold all that is left
+    of it."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -187,6 +187,7 @@ interface ChangeFlags extends PayloadFlags {
   readonly queue?: string;
   readonly delay?: number;
   readonly releaseKey?: boolean;
+  readonly clearOutput?: boolean;
   readonly ifRevision?: number;
 }
 
@@ -204,6 +205,7 @@ function addChange(job: UsageCommand, session: CliSession): void {
     .option('--queue <name>', 'move the job to this queue')
     .option('--delay <duration>', 'start the job this long from now; 0s ends its wait', checked('--delay', anyDelay))
     .option('--release-key', 'give up the unique key of an unfinished job, so that the next submission adds a job')
+    .option('--clear-output', "remove the output of the job's finished attempts")
     .option(...IF_REVISION);
   addPayloadFlags(command);
   command.option('--fresh', 'with a new payload: empty the journal, so that all durable steps run again');
@@ -215,7 +217,7 @@ function addChange(job: UsageCommand, session: CliSession): void {
     const { delay, payload: _text, payloadFile: _file, ...given } = all;
     const payload = await payloadOf(session.io, all);
     const flags = { ...given, ...(delay === undefined ? {} : { delayMs: delay }) };
-    if ((flags.priority ?? flags.queue ?? delay ?? payload ?? flags.releaseKey) === undefined) {
+    if ((flags.priority ?? flags.queue ?? delay ?? payload ?? flags.releaseKey ?? flags.clearOutput) === undefined) {
       throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --queue, --delay or --payload');
     }
     await session.client.change(jobId, { ...flags, ...(payload && { payload }) });

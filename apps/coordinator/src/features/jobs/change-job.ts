@@ -8,6 +8,7 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { clearOutput } from './clear-output.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
 import { signalJob } from './signal-job.js';
@@ -85,7 +86,12 @@ export function changeRpcs(context: RpcContext & WaitModules) {
       },
       handler: unary(async (request, call) => {
         const modules = modulesFor(call);
-        const command = await changeOfChild(modules, changeJobFromWire(request));
+        const change = changeJobFromWire(request);
+        if (change.clearOutput !== undefined) {
+          await modules.readPoint();
+          return { revision: await clearOutput(modules, change) };
+        }
+        const command = await changeOfChild(modules, change);
         const waitMs = leaderWaitMs(call.remainingMs) / 2;
         const revision = await changeJob(modules, command);
         await untilChildrenChanged(context, command.jobId, call, waitMs);

@@ -139,7 +139,7 @@ function specToResubmit(job: JobRecord, featureLevel: number): JobSpec {
   return withInputs(spec, carriedInputs(job, featureLevel));
 }
 
-function checkSecretsKept({ jobId, spec }: JobRecord): void {
+export function checkSecretsKept({ jobId, spec }: JobRecord): void {
   if (!lacksSecrets(spec)) return;
   const why = 'it comes from the task store, or from a backup without a passphrase';
   throw failedPrecondition(
@@ -161,6 +161,6 @@ export function secretResultsNotKept(jobId: JobId): Error {
   );
 }
 
-function isUnknown(reply: CommandReply): boolean {
+export function isUnknown(reply: CommandReply): boolean {
   return reply.type === 'refused' && reply.refusal.code === 'jobUnknown';
 }

@@ -55,6 +55,14 @@ export function createArchiving(
   const replicator = new LogReplicator({ archive, others, catchUp, ...services, clock: clock.aging });
   sessions.outputCopier = collector;
   kernel.onApplied((applied) => collector.applied(applied));
+  kernel.onApplied(({ events, retired }) => {
+    for (const event of events) {
+      if (event.type !== 'jobChanged') continue;
+      const job = view.job(event.jobId) ?? retired.findLast(({ jobId }) => jobId === event.jobId);
+      if (job !== undefined) archive.removeCleared(job).catch(() => (expiry.mayHaveCleared = true));
+    }
+  });
+  kernel.onReplaced(() => (expiry.mayHaveCleared = true));
   kernel.deletions.onPurge((jobIds) => archive.removeJobs(jobIds));
 
   const stopped = new AbortController();
@@ -80,6 +88,7 @@ export function createArchiving(
     status: () => ({ outputGap: replicator.isCatchingUp }),
     start: () => {
       archive.start();
+      expiry.mayHaveCleared = true;
       expiry.start();
       collector.start();
       if (!archive.isShared) replicator.start();

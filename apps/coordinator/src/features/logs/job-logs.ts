@@ -98,6 +98,11 @@ export class JobLogs {
     { relayed, whole }: Pick<JobLogsRequest, 'relayed' | 'whole'>,
     signal: AbortSignal,
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
+    // The worker and the archives may still have what was cleared.
+    if (attempt.outputCleared) {
+      yield* recordedTail(attempt, position, undefined);
+      return 'complete';
+    }
     // A launcher has no output. The attempt moves to its pod before it starts.
     if (awaitsPod(attempt)) return tail.follow && attempt.end === undefined ? 'broken' : 'complete';
     // A prefetched attempt may be given back, and the job's next attempt then has the same number.

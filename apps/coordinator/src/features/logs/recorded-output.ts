@@ -17,7 +17,7 @@ export const MAX_TAIL_BYTES = 4_096;
  * only that stream's end. The record doesn't say at which offset that end begins, so the two parts can't be joined.
  */
 export function* recordedTail(
-  { attempt, end }: AttemptRecord,
+  { attempt, end, outputCleared }: AttemptRecord,
   { stdout, stderr }: { readonly stdout: number; readonly stderr: number },
   truncatedReason: string | undefined,
 ): Generator<WireGetJobLogsResponseInput, boolean> {
@@ -28,7 +28,7 @@ export function* recordedTail(
   let isComplete = true;
   for (const { stream, tail, from } of streams) {
     const data = Buffer.from(tail, 'base64');
-    const truncated = data.length >= MAX_TAIL_BYTES;
+    const truncated = !outputCleared && data.length >= MAX_TAIL_BYTES;
     if (truncated && from > 0) isComplete = false;
     else if (truncated) yield { attempt, stream, position: 0, data, truncated, truncatedReason };
     else if (data.length > from) yield { attempt, stream, position: from, data: data.subarray(from), truncated };

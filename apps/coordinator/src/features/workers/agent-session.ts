@@ -77,7 +77,7 @@ export interface SessionStream {
 export interface OutputCopier {
   /** Called when a worker names running attempts whose output should be copied from now on. */
   outputWritten(workerId: string, attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void;
-  /** Resolves when the output of the worker's finished attempts is copied, or after `waitMs`, by default a few seconds. */
+  /** Resolves when the output of the worker's finished attempts is copied, or when no copy was finished in `waitMs`. */
   untilCopied(workerId: string, waitMs?: number): Promise<void>;
 }
 

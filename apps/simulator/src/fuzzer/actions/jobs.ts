@@ -81,6 +81,16 @@ export const JOB_ACTIONS: ActionTypes = {
     releaseKey: true,
   })),
 
+  clearOutput: rpcAction('changeJob', ifAnyJob(hasFinishedAttempt, 3), (situation) => ({
+    jobId: jobOrChild(situation, hasFinishedAttempt),
+    priority: undefined,
+    queue: undefined,
+    delayMs: undefined,
+    payloadRef: undefined,
+    clearOutput: true,
+    keptOutput: situation.dice.chance(0.5) ? [{ attempt: 1, stdout: btoa('kept\n'), stderr: '' }] : [],
+  })),
+
   correctPendingPayload: correction(({ state }) => state === 'waiting' || state === 'ready', 2),
   correctRunningPayload: correction(({ state }) => state === 'assigned' || state === 'running', 3),
   correctFinishedPayload: correction(isFinished, 2),
@@ -117,6 +127,10 @@ function correction(isSelected: (job: JobRecord) => boolean, weight: number) {
       fencingToken: isOwn ? fencingTokenToString(attempt.fencingToken) : undefined,
     };
   });
+}
+
+function hasFinishedAttempt({ attempts }: JobRecord): boolean {
+  return attempts[0]?.end !== undefined;
 }
 
 function hasOwnPayload({ part, parts, calledBy, spec }: JobRecord): boolean {

@@ -189,6 +189,8 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'ChangeJobRequest.payload': { chance: 0.03 },
   'ChangeJobRequest.payloadRef': { ...STORED_VALUE, chance: 0.4 },
   'ChangeJobRequest.releaseKey': { chance: 0.02 },
+  'ChangeJobRequest.clearOutput': { chance: 0.02 },
+  'ChangeJobRequest.keptOutput': { chance: 0.01 },
   'ChangeJobRequest.fresh': { chance: 0.02 },
   'ChangeJobRequest.fencingToken': { chance: 0.01 },
   'SignalJobRequest.data': { values: RESULTS },

@@ -1,6 +1,6 @@
 import { readProgressLine, type Job, type SynodClient } from '../../index.js';
-import { ignoring } from '../errors.js';
-import { readLines } from '../jobs/log-lines.js';
+import { ignoring, warn } from '../errors.js';
+import { GAP, readLines } from '../jobs/log-lines.js';
 
 /** Reports one attempt's progress. Progress causes no event in the cluster, so it is read from the attempt's log. */
 export class ProgressFollower {
@@ -31,7 +31,11 @@ export class ProgressFollower {
     this.close();
     const attempt = attempts.find((candidate) => candidate.attempt === this.attempt);
     if (attempt?.progressValue === undefined) return;
-    const lines = (await readLines(this.client, jobId, attempt).catch(ignoring('notFound', 'unavailable'))) ?? [];
+    const lines = (await readLines(this.client, jobId, attempt).catch(ignoring('notFound', 'unavailable'))) ?? [GAP];
+    if (lines.includes(GAP) && this.lastValue !== attempt.progressValue)
+      warn(
+        "Some progress events may be missing, because Synod has lost a part of a job's log. Report progress less often.",
+      );
     for (const { value } of lines.flatMap((line) => readProgressLine(line) ?? []).slice(this.seen)) {
       this.lastValue = JSON.stringify(value ?? null);
       this.report(this.lastValue);

@@ -3,6 +3,7 @@ import type { JobJson, JobProgress, JobState } from 'bullmq';
 import type { Job } from '../../index.js';
 import { countersOf, wasStarted } from './counters.js';
 import { textOf, type Envelope } from './envelope.js';
+import { warnOfDroppedStacks } from './failures.js';
 import { requestedDelayMs } from './log-lines.js';
 import { negated } from './spec.js';
 
@@ -73,10 +74,12 @@ export function jobJson(record: Job, envelope: Envelope): JobJson {
   const last = sinceRetry.findLast(wasStarted);
   const progress = attempts.findLast(({ progressValue }) => progressValue !== undefined)?.progressValue;
   const failure = job.state === 'failed' ? attempts.at(-1) : sinceRetry.findLast(({ state }) => state === 'failed');
+  const counters = countersOf(job, envelope);
+  warnOfDroppedStacks(job, counters.attemptsMade - (job.state === 'succeeded' ? 1 : 0), envelope.opts.stackTraceLimit);
   return Object.assign(newJobJson(envelope, job.jobId, job.spec.priority, job.nominalMs), {
     delay: delayOf(job, envelope),
     progress: JSON.parse(progress ?? '0') as JobProgress,
-    ...countersOf(job, envelope),
+    ...counters,
     processedOn: last?.startedAtMs ?? last?.assignedAtMs,
     processedBy: last && workerNameOf(last.workerId),
     finishedOn: job.finishedAtMs,

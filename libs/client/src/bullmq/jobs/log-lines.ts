@@ -1,10 +1,13 @@
 // An attempt's log has a line for each row of `job.log`, for each progress update, and for this backend's own notes.
 import { readProgressLine, type Attempt, type Job, type SynodClient } from '../../index.js';
-import { collect } from '../lists.js';
+import { warn } from '../errors.js';
 import { textOf } from './envelope.js';
 
 export const LOCK_EXPIRED = "[bullmq] The job's lock expired before the job was finished.";
 export const NOT_STARTED = '[bullmq] The worker gave the job back without starting it.';
+
+/** Stands for lines that are gone. It counts as a row, so that it is dropped together with the rows before it. */
+export const GAP = '[bullmq] Some lines may be missing here.';
 
 export const clearedNote = (keptRows: number) =>
   `[bullmq] The earlier rows are cleared, except for the last ${keptRows}.`;
@@ -15,6 +18,15 @@ const BACK_OFF = /(?<=^|\n)\[bullmq\] The next attempt follows in ([\d.]+) ms\.\
 
 /** How much of an attempt's log its record keeps. */
 const TAIL_BYTES = 4_096;
+/** How much of an attempt's log its worker keeps. */
+const MAX_LINE_BYTES = 256 * 1024;
+/** This many characters fit into a line however they are quoted. */
+const CUT_ROW_CHARACTERS = 40_000;
+
+export interface RowLine {
+  readonly attempt: number;
+  readonly line: string;
+}
 
 export function hasNote({ state, stdoutTail }: Attempt, note: string): boolean {
   return state === 'snoozed' && textOf(stdoutTail).endsWith(`${note}\n`);
@@ -28,31 +40,88 @@ export function requestedDelayMs({ snoozeMs, stdoutTail }: Attempt): number | un
 
 /** A row is quoted if it has several lines, or could be mistaken for another kind of line. */
 export function lineOfRow(row: string): string {
-  return /^("|\[progress |\[bullmq\] )|\n/.test(row) ? JSON.stringify(row) : String(row);
+  const line = /^("|\[progress |\[bullmq\] )|\n/.test(row) ? JSON.stringify(row) : String(row);
+  if (Buffer.byteLength(line) < MAX_LINE_BYTES) return line;
+  warn('On Synod, a log row of 256 KiB or more is cut to its first 40,000 characters. Log a summary instead.');
+  return lineOfRow(String(row).slice(0, CUT_ROW_CHARACTERS));
 }
 
-/** Returns the whole lines that are kept of an attempt's log. */
+/** Whether a line is a progress update or a note that the job's counters are read from. */
+export function isJobState(line: string): boolean {
+  if (line.startsWith('[bullmq] ')) return line !== GAP && !CLEARED.test(line);
+  return readProgressLine(line) !== undefined;
+}
+
+/** Whether the attempt's worker has vanished without saying what the processor had last reported. */
+export function isUnreported({ state, startedAtMs, message, stdoutTail, outputCleared }: Attempt): boolean {
+  if (state !== 'lost' || startedAtMs === undefined || outputCleared) return false;
+  return stdoutTail.length === 0 && message !== 'drained';
+}
+
+/** Whether the attempt's record has all of its log. */
+export function isInRecord(attempt: Attempt): boolean {
+  if (attempt.outputCleared) return true;
+  return attempt.finishedAtMs !== undefined && attempt.stdoutTail.length < TAIL_BYTES && !isUnreported(attempt);
+}
+
+/** Whether the record has dropped attempts that may have had rows. */
+export function lacksAttempts([oldest]: readonly Attempt[]): boolean {
+  return oldest !== undefined && oldest.attempt > 1 && !oldest.outputCleared;
+}
+
+/** Returns the whole lines in the attempt's record. */
+export function recordedLines(attempt: Attempt): string[] {
+  const lines = textOf(attempt.stdoutTail).split('\n');
+  return lines.slice(isInRecord(attempt) ? 0 : 1, -1);
+}
+
+/** Returns the whole lines that are kept of an attempt's log, with {@link GAP} in place of the others. */
 export async function readLines(client: SynodClient, jobId: string, attempt: Attempt): Promise<string[]> {
-  if (attempt.finishedAtMs !== undefined && attempt.stdoutTail.length < TAIL_BYTES) {
-    return textOf(attempt.stdoutTail).split('\n').slice(0, -1);
+  if (isInRecord(attempt)) return recordedLines(attempt);
+  const pieces: Uint8Array[][] = [[]];
+  for await (const { stream, data, truncated } of client.logs(jobId, { attempt: attempt.attempt })) {
+    if (stream !== 'stdout') continue;
+    if (truncated) pieces.push([]);
+    pieces.at(-1)?.push(data);
   }
-  const output = await collect(client.logs(jobId, { attempt: attempt.attempt }));
-  const chunks = output.filter(({ stream }) => stream === 'stdout');
-  const lines = textOf(Buffer.concat(chunks.map(({ data }) => data))).split('\n');
-  return lines.slice(chunks[0]?.position ? 1 : 0, -1);
+  const lines = pieces.flatMap((piece, index) => {
+    const whole = textOf(Buffer.concat(piece)).split('\n').slice(0, -1);
+    // After a gap, the first line may lack its start.
+    return index === 0 ? whole : [GAP, ...whole.slice(1)];
+  });
+  return isUnreported(attempt) ? [...lines, GAP] : lines;
 }
 
-export async function readRows(
-  client: SynodClient,
-  { jobId, attempts }: Pick<Job, 'jobId' | 'attempts'>,
-): Promise<string[]> {
-  const lines = await Promise.all(attempts.map((attempt) => readLines(client, jobId, attempt)));
-  const rows: string[] = [];
-  for (const line of lines.flat()) {
-    const keptRows = CLEARED.exec(line)?.[1];
-    if (keptRows !== undefined) rows.splice(0, rows.length - Number(keptRows));
-    if (line.startsWith('[bullmq] ') || readProgressLine(line) !== undefined) continue;
-    rows.push(/^".*"$/s.test(line) ? (JSON.parse(line) as string) : line);
+/** Returns the lines of the rows that have not been cleared, and the gaps between them. */
+export async function readRowLines(client: SynodClient, job: Pick<Job, 'jobId' | 'attempts'>): Promise<RowLine[]> {
+  const logs = await Promise.all(job.attempts.map((attempt) => readLines(client, job.jobId, attempt)));
+  if (lacksAttempts(job.attempts)) logs[0]?.unshift(GAP);
+  const rows: RowLine[] = [];
+  for (const [index, { attempt }] of job.attempts.entries()) {
+    for (const line of logs[index] ?? []) {
+      const keptRows = CLEARED.exec(line)?.[1];
+      if (keptRows !== undefined) rows.splice(0, rows.length - Number(keptRows));
+      else if (!isJobState(line)) rows.push({ attempt, line });
+    }
   }
   return rows;
+}
+
+/** Returns a job's rows, or the last `keepLogs` of them. Warns if some of those may be missing. */
+export async function readRows(
+  client: SynodClient,
+  job: Pick<Job, 'jobId' | 'attempts'>,
+  keepLogs: number | undefined,
+): Promise<string[]> {
+  const lines = (await readRowLines(client, job)).slice(-(keepLogs || Infinity)).map(({ line }) => line);
+  if (lines.includes(GAP)) {
+    warn(
+      "Some of a job's log rows may be missing. Synod keeps the rows of the last 16 attempts, and loses those that it " +
+        "couldn't copy from their worker, as after a crash or a burst of more than 256 KiB. " +
+        'Set keepLogs, or keep rows that you need in your database.',
+    );
+  }
+  return lines
+    .filter((line) => line !== GAP)
+    .map((line) => (/^".*"$/s.test(line) ? (JSON.parse(line) as string) : line));
 }

@@ -1,22 +1,30 @@
 // Writes a job's progress and log rows.
 import type { IQueueBackend } from 'bullmq';
-import { refuse } from '../errors.js';
+import type { Job } from '../../index.js';
+import { refuse, retryOnConflict, warn } from '../errors.js';
 import type { Scope } from '../scope.js';
 import type { ActiveJob } from '../worker/active-job.js';
-import { requireJob } from './find.js';
-import { clearedNote, lineOfRow, readRows } from './log-lines.js';
+import { clearRows } from './clear-rows.js';
+import { findJob, getRecord, requireJob } from './find.js';
+import { stateOf } from './json.js';
+import { clearedNote, isUnreported, lineOfRow, readRows } from './log-lines.js';
+
+const MAX_LOGGED_JOBS = 10_000;
+const IN_PROCESSOR = 'do it in the processor, before it returns';
 
 export function outputMethods(scope: Scope) {
-  const { activeJobs, queue } = scope;
+  const { client, activeJobs, queue } = scope;
+  /** Synod's ids of the latest jobs that have logged here. Only that id finds a removed job, whose rows stay for a while. */
+  const loggedJobs = new Map<string, string>();
 
   async function refuseElsewhere(id: string, command: string, what: string): Promise<never> {
     await requireJob(scope, id, command);
-    return refuse(`${what} from elsewhere than the job's processor`, 'do it in the processor, before it returns');
+    return refuse(`${what} from elsewhere than the job's processor`, IN_PROCESSOR);
   }
 
   /** Updates the number of a job's log rows. The first call reads the rows of the earlier attempts. */
-  function countRows(job: ActiveJob, change: (rows: number) => number): Promise<number> {
-    job.logRows ??= readRows(scope.client, { jobId: job.context.jobId, attempts: job.earlierAttempts }).then(
+  function countRows(job: ActiveJob, keepLogs: number | undefined, change: (rows: number) => number): Promise<number> {
+    job.logRows ??= readRows(client, { jobId: job.context.jobId, attempts: job.earlierAttempts }, keepLogs).then(
       (earlier) => earlier.length,
       // A log that is gone has no rows to count, and must not fail this attempt.
       () => 0,
@@ -25,9 +33,20 @@ export function outputMethods(scope: Scope) {
     return job.logRows;
   }
 
+  async function findEvenIfRemoved(id: string): Promise<Job | undefined> {
+    const jobId = loggedJobs.get(id);
+    return (await findJob(scope, id)) ?? (jobId === undefined ? undefined : getRecord(scope, jobId));
+  }
+
   return {
     async updateProgress(id, progress) {
       const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'updateProgress', 'Reporting progress'));
+      if (job.earlierAttempts.some(isUnreported)) {
+        warn(
+          'On Synod, the progress that a job has reported on a worker that died is lost, so its next attempt starts ' +
+            'with an earlier value. Save checkpoints with updateData.',
+        );
+      }
       // BullMQ changes values as JSON does, without a warning.
       const value = JSON.parse(JSON.stringify(progress) ?? 'null') as typeof progress;
       job.context.progress(typeof value === 'number' ? Math.min(1, value / 100) : 0, '', value);
@@ -37,13 +56,26 @@ export function outputMethods(scope: Scope) {
     async addLog(id, row, keepLogs) {
       const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'addLog', 'Adding a log row'));
       job.context.log(lineOfRow(row));
-      return Math.min(await countRows(job, (rows) => rows + 1), keepLogs || Infinity);
+      loggedJobs.set(id, job.context.jobId);
+      if (loggedJobs.size > MAX_LOGGED_JOBS) loggedJobs.delete(loggedJobs.keys().next().value as string);
+      return Math.min(await countRows(job, keepLogs, (rows) => rows + 1), keepLogs || Infinity);
     },
 
     async clearLogs(id, keepLogs = 0) {
-      const job = activeJobs.find(queue, id) ?? (await refuseElsewhere(id, 'clearLogs', 'Clearing the log'));
-      job.context.log(clearedNote(Math.floor(keepLogs)));
-      await countRows(job, (rows) => Math.min(rows, keepLogs));
+      const keptRows = Math.floor(keepLogs);
+      const active = activeJobs.find(queue, id);
+      if (active) {
+        active.context.log(clearedNote(keptRows));
+        if (keptRows === 0) active.logRows = Promise.resolve(0);
+        await countRows(active, keptRows, (rows) => Math.min(rows, keptRows));
+        return;
+      }
+      await retryOnConflict(async () => {
+        const job = await findEvenIfRemoved(id);
+        if (stateOf(job) === 'active')
+          refuse("Clearing an active job's log from elsewhere than its worker", IN_PROCESSOR);
+        if (job) await clearRows(client, job, keptRows);
+      });
     },
   } satisfies Partial<IQueueBackend>;
 }

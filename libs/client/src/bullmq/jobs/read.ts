@@ -66,7 +66,7 @@ export function readMethods(scope: Scope, qualifiedName: string) {
       const job = await findJob(scope, id);
       if (!job) return { logs: [], count: 0 };
       const { keepLogs } = (await readShownEnvelope(scope, job)).opts;
-      const rows = (await readRows(scope.client, job)).slice(-(keepLogs || Infinity));
+      const rows = await readRows(scope.client, job, keepLogs);
       return { logs: rangeOf(ascending ? rows : rows.toReversed(), start, end), count: rows.length };
     },
   } satisfies Partial<IQueueBackend>;

@@ -2,6 +2,7 @@
 import type { IQueueBackend } from 'bullmq';
 import { UnrecoverableError } from '../../index.js';
 import { missingJob, missingLock, refuse, warn } from '../errors.js';
+import { warnOfLongFailure } from '../jobs/failures.js';
 import { requireJob } from '../jobs/find.js';
 import { backOffNote } from '../jobs/log-lines.js';
 import { MAX_DURATION_MS } from '../jobs/spec.js';
@@ -18,6 +19,7 @@ interface Failure {
 /** Gives an error the name and stack of the one that the processor has thrown. BullMQ passes on only its texts. */
 function withStack(error: Error, { stacktrace = '[]' }: Failure = {}): Error {
   const stack = (JSON.parse(stacktrace) as string[]).at(-1) ?? '';
+  warnOfLongFailure(error.message, stack);
   return Object.assign(error, { stack, name: /^[\w$.]+(?=:|\n| \[)/.exec(stack)?.[0] ?? 'Error' });
 }
 

@@ -166,7 +166,7 @@ function pauseDetail({ reason, forMs }: PauseQueue): string {
 }
 
 /** The payload itself is left out, because it may be secret. */
-function changeDetail({ priority, queue, delayMs, correction, releaseKey }: ChangeJob): string {
+function changeDetail({ priority, queue, delayMs, correction, releaseKey, clearOutput }: ChangeJob): string {
   return given({
     priority,
     queue,
@@ -174,6 +174,7 @@ function changeDetail({ priority, queue, delayMs, correction, releaseKey }: Chan
     payload: correction && 'replaced',
     journal: correction?.fresh && 'emptied',
     key: releaseKey && 'released',
+    output: clearOutput && 'cleared',
   });
 }
 

@@ -1,4 +1,10 @@
-import type { ChangeJob, CommandEnvelope, PayloadCorrection, RetryJob } from '../../model/commands/commands.js';
+import type {
+  ChangeJob,
+  CommandEnvelope,
+  KeptOutput,
+  PayloadCorrection,
+  RetryJob,
+} from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import { refuseReopening } from '../backlog/limits.js';
@@ -35,7 +41,8 @@ import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../used-days/take-uses.js';
-import { correctPayload, refuseCorrection } from './correct-payload.js';
+import { clearOutput } from './clear-output.js';
+import { correctPayload, isDeadLetterWithoutValues, refuseCorrection } from './correct-payload.js';
 import { refusalToEndWait } from './unskippable-waits.js';
 import { refuseExpiredValues, refuseForeignValues } from '../values/check-specs.js';
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
@@ -126,7 +133,9 @@ function refuseOutdatedRecord(
 ): StoredReply | undefined {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
-  if (state.deletions.covers(ended) || isRemoved(state, ended)) return jobUnknown(jobId);
+  // A removed job can still be read for a while, so its output can be cleared too.
+  const clearsOutput = command.type === 'changeJob' && command.clearOutput !== undefined;
+  if (state.deletions.covers(ended) || (!clearsOutput && isRemoved(state, ended))) return jobUnknown(jobId);
   const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
   if (mayBeDeleted || (ifRevision !== undefined && ifRevision !== ended.revision))
     return revisionMismatch(ended.revision);
@@ -186,6 +195,7 @@ export function changeJob(
   command: ChangeJob,
   envelope: CommandEnvelope,
 ): StoredReply {
+  if (command.clearOutput !== undefined) return changeOutput(state, entry, command, command.clearOutput.kept);
   const { delayMs, correction } = command;
   const job =
     correction === undefined ? findJob(state, command) : findCorrectable(state, command, correction, envelope);
@@ -219,6 +229,31 @@ export function changeJob(
   releaseUniqueKey(state, entry, job.terms);
   if (job.waitReason === 'stoppedHandler' && job.terms.queue !== before.queue) endWait(state, entry, job);
   return changed(job);
+}
+
+/**
+ * Clears a job's output. A job from the history then stays in the state, so that a concurrent change can't bring its
+ * earlier record back. A job that can't get such a change returns to the history.
+ */
+function changeOutput(
+  state: JobsState,
+  entry: EntryContext,
+  command: ChangeJob,
+  kept: readonly KeptOutput[],
+): StoredReply {
+  const { jobs, specs } = state;
+  const ended = jobs.peek(command.jobId) === undefined ? command.ended : undefined;
+  const job =
+    ended === undefined
+      ? findJob(state, command)
+      : (refuseOutdatedRecord(state, command, ended) ??
+        jobs.bringBack(ended, specs.share(ended.spec), state.nextOrder()) ??
+        jobUnknown(command.jobId));
+  if ('type' in job) return job;
+  const refusal = clearOutput(state, entry, job, kept);
+  if (ended && ((ended.part ?? ended.calledBy) || isRemoved(state, ended) || isDeadLetterWithoutValues(state, ended)))
+    jobs.letLeave(job);
+  return refusal ?? changed(job);
 }
 
 /** Returns the job if it can get the new payload. A job that has moved to the history is added to the state again. */

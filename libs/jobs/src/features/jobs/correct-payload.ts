@@ -39,14 +39,17 @@ export function refuseCorrection(
   const spec = withHandlerPayload(job.spec, correction);
   const foreign = refuseForeignValues(state, spec, envelope, job.spec);
   if (foreign !== undefined) return foreign;
-  if (job.state === 'failed' || job.state === 'expired') {
-    // A dead letter holds its values, but they may have expired while it was in the history.
-    const journal = job.journal && correctedJournal(job.journal, correction, '');
-    const hasAll = ownValuesOf(spec, { attempts: job.attempts, journal }).every((value) => isStored(state, value));
-    if (!hasAll) return refused({ code: 'payloadUnchangeable', jobId, cause: 'valuesExpired' });
-  }
+  const journal = job.journal && correctedJournal(job.journal, correction, '');
+  if (isDeadLetterWithoutValues(state, { ...job, spec, ...(journal && { journal }) }))
+    return refused({ code: 'payloadUnchangeable', jobId, cause: 'valuesExpired' });
   const growth = correctionGrowth(job, correction);
   return growth > 0 ? (refuseOverBudget(state, growth) ?? refuseOverMemory(state, growth)) : undefined;
+}
+
+/** A dead letter in the state holds its values, but they may have expired while it was in the history. */
+export function isDeadLetterWithoutValues(state: JobsState, job: JobRecord): boolean {
+  if (job.state !== 'failed' && job.state !== 'expired') return false;
+  return !ownValuesOf(job.spec, job).every((value) => isStored(state, value));
 }
 
 function obstacleTo(job: JobRecord, { payloadRef, fresh, fencingToken }: PayloadCorrection): Obstacle | undefined {

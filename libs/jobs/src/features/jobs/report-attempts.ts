@@ -158,7 +158,6 @@ function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry
     (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
     end.result === known.result &&
     end.resultRef?.sha256 === known.resultRef?.sha256 &&
-    end.stdoutTail === known.stdoutTail &&
-    end.stderrTail === known.stderrTail
+    (attempt.outputCleared || (end.stdoutTail === known.stdoutTail && end.stderrTail === known.stderrTail))
   );
 }

@@ -35,6 +35,7 @@ export function recallBeforeChange(state: JobsState, entry: EntryContext, comman
 function jobsChangedBy(state: JobsState, command: Command): JobEntry[] {
   if (command.type === 'submitJobs') return duplicatedJobs(state, command);
   if (command.type !== 'cancelJob' && command.type !== 'changeJob') return [];
+  if (command.type === 'changeJob' && command.clearOutput !== undefined) return [];
   // A cancellation without a condition applies whether or not its job has started.
   const isConditional = command.type === 'cancelJob' && command.ifRevision !== undefined;
   // Only a handler that has started knows its fencing token.

@@ -216,6 +216,10 @@ const payloadCorrection = record({
 /** A new payload for a handler job. */
 export type PayloadCorrection = ValueOf<typeof payloadCorrection>;
 
+const keptOutput = record({ attempt: count, stdout: base64, stderr: base64 });
+/** The output that an attempt has after its job's output was cleared. */
+export type KeptOutput = ValueOf<typeof keptOutput>;
+
 const changeJob = record({
   type: only('changeJob'),
   jobId: text,
@@ -230,11 +234,13 @@ const changeJob = record({
    */
   part: optional(since(10, count)),
   correction: optional(since(16, payloadCorrection)),
-  /** For a correction, the job's record from the history. This field and the next work as they do in a retry. */
+  /** The job's record from the history. This field and the next work as they do in a retry. */
   ended: optional(since(16, fromCluster(jobRecord))),
   lastDeletion: optional(since(16, count)),
   /** If true, the job gives up its unique key. The command then has no other change. */
   releaseKey: optional(since(16, only(true))),
+  /** If set, the job's finished attempts lose all output but this. The command then has no other change. */
+  clearOutput: optional(since(17, record({ kept: list(keptOutput) }))),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that

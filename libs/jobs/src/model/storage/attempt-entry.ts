@@ -48,6 +48,7 @@ export class AttemptEntry {
   prefetched = false;
   imageDigest: string | undefined = undefined;
   pod: AttemptPod | undefined = undefined;
+  outputCleared = false;
 
   constructor(
     readonly attempt: number,
@@ -71,6 +72,7 @@ export class AttemptEntry {
     entry.prefetched = record.prefetched === true;
     entry.imageDigest = record.imageDigest;
     entry.pod = record.pod;
+    entry.outputCleared = record.outputCleared === true;
     return entry;
   }
 
@@ -102,6 +104,7 @@ export class AttemptEntry {
     if (this.prefetched) record.prefetched = true;
     if (this.imageDigest !== undefined) record.imageDigest = this.imageDigest;
     if (this.pod !== undefined) record.pod = this.pod;
+    if (this.outputCleared) record.outputCleared = true;
     return record;
   }
 

@@ -372,6 +372,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "fresh": Field("fresh", "bool"),
         "fencing_token": Field("fencingToken", "int64", has_presence=True),
         "release_key": Field("releaseKey", "bool"),
+        "clear_output": Field("clearOutput", "bool"),
+        "kept_output": Field("keptOutput", "KeptOutput", is_list=True),
+    },
+    "KeptOutput": {
+        "attempt": Field("attempt", "int32"),
+        "stdout": Field("stdout", "bytes"),
+        "stderr": Field("stderr", "bytes"),
     },
     "DeleteOptions": {
         "if_revision": Field("ifRevision", "int64"),
@@ -638,6 +645,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "outputs": Field("outputs", "Output", is_list=True),
         "progress_value": Field("progressValue", "string", has_presence=True),
         "pod": Field("pod", "AttemptPod", has_presence=True),
+        "output_cleared": Field("outputCleared", "bool", has_presence=True),
     },
     "Output": {
         "path": Field("path", "string"),

@@ -9,7 +9,7 @@ const DEFAULT_DAYS = 7;
 export const ARCHIVE_OPTIONS = {
   keepLogsMib: option.integer({
     summary:
-      'Disk space for copies of job output, which outlive their workers. By default, the output of scheduled runs, failed attempts and long attempts ' +
+      'Disk space for copies of job output, which outlive their workers. By default, the output of handlers, scheduled runs, failed attempts and long attempts ' +
       'is copied. If this option is set, all output is. 0 keeps no copies',
     unit: 'MiB',
     min: 0,

@@ -88,6 +88,13 @@ export class ArchiveBench {
     if (firing !== undefined) this.keptRuns.add(jobId);
   }
 
+  /** Marks the output of a job's first attempt as cleared, and returns the job's new record. */
+  clearOutput(jobId: string): JobRecord {
+    const job = { ...this.jobs.get(jobId), attempts: [{ attempt: 1, outputCleared: true }] } as unknown as JobRecord;
+    this.jobs.set(jobId, job);
+    return job;
+  }
+
   copy(jobId: string, list: readonly Chunk[], complete = true, attempt = 1) {
     return this.archive.copy({ jobId, attempt }, { read: () => chunks(list, complete), hasEnded: complete }, NEVER);
   }

@@ -154,6 +154,21 @@ describe('a log archive', () => {
     expect(files()).toEqual([]);
   });
 
+  it('stores nothing of an attempt that is cleared during or before its copy, but stores the next attempt', async () => {
+    const { archive } = benchWith();
+    async function* read(): Chunks {
+      yield* outputOf(PIECE_BYTES);
+      await archive.removeCleared(bench.clearOutput('j1'));
+      yield chunk(PIECE_BYTES, 'more');
+      return true;
+    }
+    expect(await archive.copy({ jobId: 'j1', attempt: 1 }, { read, hasEnded: true }, NEVER)).toBe('refused');
+    await bench.copy('j1', [chunk(0, 'secret')]);
+    await bench.copy('j1', [chunk(0, 'later')], true, 2);
+    await archive.removeCleared(bench.clearOutput('j1'));
+    expect(files()).toEqual(['j1.2.manifest', 'j1.2.output']);
+  });
+
   it('after a crash, continues behind what its manifest lists, and removes files without a manifest', async () => {
     await benchWith().copy('j1', [chunk(0, 'begun ')], false);
     appendFileSync(join(bench.directory, 'attempts', 'j1.1.output'), 'half a write');

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
-import type { RunRef } from '@synod/jobs';
+import type { JobRecord, RunRef } from '@synod/jobs';
 import type { Component } from '../../../kernel/components/component.js';
 import type { FindJob } from '../../../kernel/state/job-lookup.js';
 import { ArchiveIndex } from './archive-index.js';
@@ -58,7 +58,7 @@ export class LogArchive {
   damagedLogs = 0;
   /** How many logs were removed to make room. */
   evictedLogs = 0;
-  private readonly copies = new Map<string, { readonly jobId: string; readonly refusal: AbortController }>();
+  private readonly copies = new Map<string, LogId & { readonly refusal: AbortController }>();
   private readonly listeners = new Set<(log: Manifest) => void>();
   private lastTurn: Promise<unknown> = Promise.resolve();
   private isLoaded = false;
@@ -119,7 +119,7 @@ export class LogArchive {
     if (this.copies.has(key)) return 'busy';
     // The copy is registered before its job is looked up, so that a deletion either hides the job or stops the copy.
     const refusal = new AbortController();
-    this.copies.set(key, { jobId: id.jobId, refusal });
+    this.copies.set(key, { jobId: id.jobId, attempt: id.attempt, refusal });
     try {
       if (!(await this.inTurn(() => this.makeRoom(0)))) return 'refused';
       const log = (await this.stores.store.manifest(id)) ?? (await this.newLog(id));
@@ -141,6 +141,18 @@ export class LogArchive {
     });
   }
 
+  /** Durably removes the logs of a job's cleared attempts, and stops their copies. */
+  async removeCleared({ jobId, attempts }: JobRecord): Promise<void> {
+    const lastCleared = attempts.findLast(({ outputCleared }) => outputCleared)?.attempt;
+    if (lastCleared === undefined) return;
+    const isCleared = (id: LogId): boolean => id.jobId === jobId && id.attempt <= lastCleared;
+    for (const copy of this.copies.values()) if (isCleared(copy)) copy.refusal.abort();
+    await this.inTurn(async () => {
+      await this.removeNow(this.index.ofJob(jobId).filter(isCleared));
+      await this.stores.released?.remove([jobId]);
+    });
+  }
+
   remove(ids: readonly LogId[]): Promise<void> {
     return this.inTurn(() => this.removeNow(ids));
   }
@@ -159,7 +171,8 @@ export class LogArchive {
 
   private async newLog(id: LogId): Promise<Manifest | undefined> {
     const job = await this.modules.findJob(id.jobId);
-    return job && emptyManifest(id, job);
+    const isCleared = job?.attempts.some(({ attempt, outputCleared }) => outputCleared && attempt >= id.attempt);
+    return job === undefined || isCleared ? undefined : emptyManifest(id, job);
   }
 
   private async continueLog(

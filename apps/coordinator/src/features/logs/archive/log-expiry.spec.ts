@@ -45,6 +45,13 @@ describe('the expiry of archived logs', () => {
     expect(await leftAfter(0)).toEqual([]);
   });
 
+  it('a log goes if its output was cleared while this member was away', async () => {
+    await archiveWith();
+    bench.clearOutput('run');
+    expiry.mayHaveCleared = true;
+    expect(await leftAfter(0)).toEqual(['plain']);
+  });
+
   it('a kept run goes when its record is gone', async () => {
     await archiveWith();
     bench.jobs.clear();

@@ -8,7 +8,7 @@ import type { LogArchive } from './log-archive.js';
 import type { Manifest } from './manifest.js';
 
 export interface LogExpiryModules {
-  readonly archive: Pick<LogArchive, 'settings' | 'index' | 'prune' | 'remove'>;
+  readonly archive: Pick<LogArchive, 'settings' | 'index' | 'prune' | 'remove' | 'removeCleared'>;
   readonly view: Pick<JobsView, 'keptRuns' | 'retentions'>;
   readonly findJob: FindJob;
   /** Finds a job in this member's state or history. */
@@ -39,6 +39,8 @@ const LOGS_AT_ONCE = 200;
  * A job that polls keeps only the logs of its last checks.
  */
 export class LogExpiry {
+  /** Set this if output may have been cleared unnoticed, as before a start. The next sweep then looks up every log's job. */
+  mayHaveCleared = false;
   private reviews = new WeakMap<Manifest, Review>();
   private reviewedUnder: JobsView['retentions'] | undefined;
   private cancelTimer: CancelTimer | undefined;
@@ -66,6 +68,7 @@ export class LogExpiry {
     await archive.prune();
     // A state that is behind may lack the schedule or the setting that keeps a log.
     if (archive.index.count === 0 || !(await catchUp())) return;
+    if (this.mayHaveCleared) await this.removeCleared();
     if (view.retentions !== this.reviewedUnder) this.reviews = new WeakMap();
     this.reviewedUnder = view.retentions;
     const logs = archive.index.all();
@@ -76,6 +79,21 @@ export class LogExpiry {
         else archive.index.reclassify(log);
       }
       await (expired.length > 0 ? archive.remove(expired) : nextTurn());
+    }
+  }
+
+  private async removeCleared(): Promise<void> {
+    const { archive, findJob } = this.modules;
+    this.mayHaveCleared = false;
+    try {
+      for (const jobId of new Set(archive.index.all().map((log) => log.jobId))) {
+        if (this.isStopped) return;
+        const job = await findJob(jobId);
+        if (job !== undefined) await archive.removeCleared(job);
+      }
+    } catch (error) {
+      this.mayHaveCleared = true;
+      throw error;
     }
   }
 

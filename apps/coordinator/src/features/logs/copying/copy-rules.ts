@@ -18,12 +18,12 @@ export function exceedsRecord({ stdoutTail, stderrTail }: AttemptEnd): boolean {
 }
 
 /**
- * Whether a finished attempt belongs to a schedule's run, has failed, was long, or ran in a pod, which keeps nothing.
- * Checks that said "not yet" don't count.
+ * Whether a finished attempt belongs to a schedule's run, has failed or was long, or whether its output ends with its
+ * worker's process, as that of a handler or a pod does. Checks that said "not yet" don't count.
  */
 export function isCopiedByDefault(job: JobRecord, { state, startedAtMs, finishedAtMs, pod }: AttemptRecord): boolean {
   if (state === 'snoozed' && job.spec.poll !== undefined) return false;
-  if (pod !== undefined) return true;
+  if (pod !== undefined || job.spec.task.kind === 'handler') return true;
   if (runRefOf(job) !== undefined || (state !== 'succeeded' && state !== 'snoozed')) return true;
   return startedAtMs !== undefined && finishedAtMs !== undefined && finishedAtMs - startedAtMs >= LONG_ATTEMPT_MS;
 }
@@ -41,7 +41,7 @@ export function whyNotArchived(
     if (attempt.state === 'snoozed' && job.spec.poll !== undefined) {
       return 'coordinators don\'t copy the output of checks that said "not yet", unless --keep-logs-mib is set';
     }
-    return 'coordinators copy only the output of scheduled, failed and long attempts, unless --keep-logs-mib is set';
+    return 'coordinators copy only the output of scheduled, failed and long commands, unless --keep-logs-mib is set';
   }
   if (nowMs - (attempt.finishedAtMs ?? nowMs) > settings.keptForMs) {
     return `coordinators keep their copies for ${formatDuration(settings.keptForMs)} (--keep-logs-for)`;

@@ -74,6 +74,10 @@ export class CopyScheduler<Task extends CopyTask> {
     return this.lines.size > 0;
   }
 
+  countOf(source: string): number {
+    return this.bySource.get(source)?.size ?? 0;
+  }
+
   get(id: LogId): Task | undefined {
     return this.entries.get(keyOf(id))?.task;
   }

@@ -1,7 +1,7 @@
 import type { AttemptEnd, JobSpec } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
-import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
+import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MAX_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
 import type { WireGetJobLogsResponse } from '@synod/wire';
 import {
   advance,
@@ -22,6 +22,7 @@ import { LogCollector } from './log-collector.js';
 
 const LARGE = { stdoutTail: Buffer.alloc(4_096).toString('base64') };
 const SMALL = { stderrTail: Buffer.alloc(4_095).toString('base64') };
+const COMMAND = { kind: 'exec', command: 'test', args: [], env: {}, cwd: '', stdin: '', user: '' } as const;
 const FAILED = { outcome: 'failed' } as const;
 
 interface Copy {
@@ -96,8 +97,8 @@ class Bench {
     );
   }
 
-  run(end: Partial<AttemptEnd>, { queue = 'default', durationMs = 1 } = {}): string {
-    const jobId = this.start({ queue });
+  run(end: Partial<AttemptEnd>, { durationMs = 1, ...spec }: Partial<JobSpec> & { durationMs?: number } = {}): string {
+    const jobId = this.start(spec);
     this.collector.applied(this.report(jobId, anEnd(end), 1 + durationMs));
     return jobId;
   }
@@ -138,18 +139,21 @@ describe('log collector', () => {
     expect(bench.component.degradation?.reason).toContain('no room for the log archive');
   });
 
-  it('by default, copies failed and long attempts whose output exceeds their records', () => {
+  it('by default, copies handlers and failed or long commands whose output exceeds their records', () => {
     const bench = new Bench();
-    bench.run(LARGE);
-    const copied = [bench.run({ ...LARGE, ...FAILED }), bench.run(LARGE, { durationMs: LONG_ATTEMPT_MS })];
+    bench.run(LARGE, { task: COMMAND });
+    const copied = [
+      bench.run(LARGE),
+      bench.run({ ...LARGE, ...FAILED }, { task: COMMAND }),
+      bench.run(LARGE, { task: COMMAND, durationMs: LONG_ATTEMPT_MS }),
+    ];
     expect(bench.copied).toEqual(copied);
   });
 
   it('by default, does not copy a check that said "not yet", however long it was', () => {
     const bench = new Bench();
     bench.state.apply({ type: 'setFeatureLevel', level: 13 });
-    const task = { kind: 'exec', command: 'test', args: [], env: {}, cwd: '', stdin: '', user: '' } as const;
-    const jobId = bench.start({ task, poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
+    const jobId = bench.start({ task: COMMAND, poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
     bench.collector.applied(bench.report(jobId, anEnd({ ...LARGE, ...FAILED, exitCode: 1 }), 1 + LONG_ATTEMPT_MS));
     expect(bench.state.machine.job(jobId)?.waitReason).toBe('snooze');
     expect(bench.copied).toEqual([]);
@@ -254,6 +258,19 @@ describe('log collector', () => {
     bench.copies[0]?.end();
     await settled();
     expect(second.state).toBe('resolved');
+  });
+
+  it('lets a stopping worker wait longer while its copies are being finished, up to a limit', async () => {
+    const bench = new Bench();
+    for (let job = 0; job < 20; job += 1) bench.run(LARGE);
+    const wait = watched(bench.collector.untilCopied('w1'));
+    for (let round = 0; round < OUTPUT_COPY_WAIT_MAX_MS / OUTPUT_COPY_WAIT_MS; round += 1) {
+      bench.copies[round]?.end();
+      await settled();
+      expect(wait.state).toBe('pending');
+      await advance(bench.clock, OUTPUT_COPY_WAIT_MS, 1_000);
+    }
+    expect(wait.state).toBe('resolved');
   });
 
   it('aborts its copies when it is stopped', () => {

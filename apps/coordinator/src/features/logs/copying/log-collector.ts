@@ -1,7 +1,7 @@
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import type { AppliedEntry, JobEvent, JobRecord, JobsView } from '@synod/jobs';
 import { RpcError, unavailable } from '@synod/rpc';
-import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
+import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MAX_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
 import type { Component } from '../../../kernel/components/component.js';
 import type { AgentSession, OutputCopier } from '../../workers/index.js';
 import type { Chunks } from '../archive/chunks.js';
@@ -126,7 +126,14 @@ export class LogCollector implements OutputCopier {
 
   async untilCopied(workerId: string, waitMs = OUTPUT_COPY_WAIT_MS): Promise<void> {
     const timeout = new AbortController();
-    const cancel = this.modules.timers.after(waitMs, () => timeout.abort());
+    let copiesLeft = this.finished.countOf(workerId);
+    let waitedMs = 0;
+    const cancel = this.modules.timers.every(waitMs, () => {
+      const copiesBefore = copiesLeft;
+      copiesLeft = this.finished.countOf(workerId);
+      waitedMs += waitMs;
+      if (copiesLeft >= copiesBefore || waitedMs >= OUTPUT_COPY_WAIT_MAX_MS) timeout.abort();
+    });
     await this.finished.untilDone(workerId, timeout.signal);
     cancel();
   }

@@ -543,6 +543,8 @@ const attemptRecord = record({
   imageDigest: added(text),
   /** Set if the attempt was given to a launcher of pods. Available since feature level 16. */
   pod: added(attemptPod, 'pod'),
+  /** Set if no output but the tails in `end` may be read. Available since feature level 17. */
+  outputCleared: added(only(true), 'outputCleared'),
 });
 export type AttemptRecord = ValueOf<typeof attemptRecord>;
 

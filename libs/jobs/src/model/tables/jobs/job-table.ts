@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import type { KeptOutput } from '../../commands/commands.js';
 import type { HeldBack } from '../../records/schedules/day-uses.js';
 import { parseJobId } from '../../records/jobs/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/jobs/job.js';
@@ -394,6 +395,20 @@ export class JobTable {
     list?.remove(job);
     job.overtakenBy = successorId;
     this.index.updateAttention(job);
+    this.touch(job);
+    list?.add(job);
+  }
+
+  /** Replaces the output of a job's finished attempts. That changes its size, which its list of finished jobs counts. */
+  clearOutput(job: JobEntry, kept: readonly KeptOutput[]): void {
+    const list = this.retentionEnds.has(job) ? this.finishedOf(job) : undefined;
+    list?.remove(job);
+    for (const attempt of job.attempts) {
+      if (attempt.end === undefined) continue;
+      const { stdout = '', stderr = '' } = kept.find((output) => output.attempt === attempt.attempt) ?? {};
+      attempt.end = { ...attempt.end, stdoutTail: stdout, stderrTail: stderr };
+      attempt.outputCleared = true;
+    }
     this.touch(job);
     list?.add(job);
   }

@@ -28,11 +28,13 @@ export interface Attempt {
   'outputs'?: readonly (_synod_v1_Output)[] | undefined;
   'progressValue'?: (string) | undefined;
   'pod'?: (_synod_v1_AttemptPod | null) | undefined;
+  'outputCleared'?: (boolean) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
   '_progressValue'?: "progressValue" | undefined;
+  '_outputCleared'?: "outputCleared" | undefined;
 }
 
 export interface Attempt__Output {
@@ -57,9 +59,11 @@ export interface Attempt__Output {
   'outputs': (_synod_v1_Output__Output)[];
   'progressValue'?: (string);
   'pod': (_synod_v1_AttemptPod__Output | null);
+  'outputCleared'?: (boolean);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
   '_progressValue'?: "progressValue";
+  '_outputCleared'?: "outputCleared";
 }

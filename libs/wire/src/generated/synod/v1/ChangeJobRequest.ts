@@ -1,6 +1,7 @@
 // Original file: synod/v1/job_service.proto
 
 import type { ValueRef as _synod_v1_ValueRef, ValueRef__Output as _synod_v1_ValueRef__Output } from '../../synod/v1/ValueRef.js';
+import type { KeptOutput as _synod_v1_KeptOutput, KeptOutput__Output as _synod_v1_KeptOutput__Output } from '../../synod/v1/KeptOutput.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ChangeJobRequest {
@@ -14,6 +15,8 @@ export interface ChangeJobRequest {
   'fresh'?: (boolean) | undefined;
   'fencingToken'?: (number | string | Long) | undefined;
   'releaseKey'?: (boolean) | undefined;
+  'clearOutput'?: (boolean) | undefined;
+  'keptOutput'?: readonly (_synod_v1_KeptOutput)[] | undefined;
   '_priority'?: "priority" | undefined;
   '_delayMs'?: "delayMs" | undefined;
   '_payload'?: "payload" | undefined;
@@ -31,6 +34,8 @@ export interface ChangeJobRequest__Output {
   'fresh': (boolean);
   'fencingToken'?: (string);
   'releaseKey': (boolean);
+  'clearOutput': (boolean);
+  'keptOutput': (_synod_v1_KeptOutput__Output)[];
   '_priority'?: "priority";
   '_delayMs'?: "delayMs";
   '_payload'?: "payload";

@@ -329,6 +329,7 @@ class Client:
 
         Give a new payload as a value in `json`, or as bytes in `payload`. A finished job uses it when it is retried.
         A job that has recorded durable steps needs `fresh=True`, and then runs them all again.
+        `clear_output=True` removes the output of the job's finished attempts.
         """
         if json is not OMITTED:
             if changes.get("payload") is not None:

@@ -55,6 +55,7 @@ class Session:
         self._knows_ready = False
         self._leaving = False
         self._goodbye_sent = False
+        self._was_output_requested = False
         self._copies_output = False
 
     async def run(self) -> None:
@@ -185,19 +186,25 @@ class Session:
                 self._goodbye_sent = True
                 await stream.write(wire.SessionRequest(goodbye=wire.Goodbye()))
                 await stream.end()
-                # The coordinator normally ends the call sooner.
-                await asyncio.sleep(
-                    _GOODBYE_TIMEOUT_SECONDS + (_OUTPUT_COPY_WAIT_SECONDS if self._copies_output else 0)
-                )
+                await self._wait_for_copies()
                 return
             else:
                 await self._outbox.due.wait()
+
+    async def _wait_for_copies(self) -> None:
+        """Wait for as long as the coordinator keeps asking for output. It normally ends the call sooner."""
+        self._was_output_requested = True
+        while self._was_output_requested:
+            self._was_output_requested = False
+            await asyncio.sleep(_GOODBYE_TIMEOUT_SECONDS + (_OUTPUT_COPY_WAIT_SECONDS if self._copies_output else 0))
 
     async def _receive(self, stream: Stream[wire.SessionResponse], address: str, welcomed: asyncio.Event) -> None:
         while True:
             response = await stream.read()
             if self._abandoned.is_set() or (self._goodbye_sent and not response.HasField("tail_logs")):
                 continue
+            if self._goodbye_sent:
+                self._was_output_requested = True
             match response.WhichOneof("message"):
                 case "welcome":
                     self._open(response.welcome, address)

@@ -1,15 +1,26 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { Facts, IncidentRecord } from '../../model/records/cluster/notification.js';
+import type { JobId } from '../../model/records/jobs/job.js';
 
 /** Removes the texts of deleted jobs from incidents and unsent messages. The alerts themselves stay, and are still sent. */
 export function redactAlerts(state: JobsState): void {
-  const { incidents, outbox } = state;
+  redact(state, (incident) => redactedFacts(state, incident));
+}
+
+/** Removes one job's output from incidents and unsent messages. */
+export function redactOutputInAlerts(state: JobsState, jobId: JobId): void {
+  redact(state, ({ facts }) =>
+    facts.job?.jobId === jobId ? { ...facts, job: { ...facts.job, stdoutTail: '', stderrTail: '' } } : undefined,
+  );
+}
+
+function redact({ incidents, outbox }: JobsState, newFactsOf: (incident: IncidentRecord) => Facts | undefined): void {
   for (const incident of incidents.all()) {
-    const facts = redactedFacts(state, incident);
+    const facts = newFactsOf(incident);
     if (facts !== undefined) incidents.set({ ...incident, facts });
   }
   for (const message of outbox.all()) {
-    const facts = redactedFacts(state, message.incident);
+    const facts = newFactsOf(message.incident);
     if (facts !== undefined) outbox.set({ ...message, incident: { ...message.incident, facts } });
   }
 }

@@ -1,0 +1,57 @@
+import type { Attempt, Job, SynodClient } from '../../index.js';
+import { warn } from '../errors.js';
+import { warnOfDroppedStacks, warnOfLongFailure } from './failures.js';
+import { clearedNote, lineOfRow, readRows } from './log-lines.js';
+
+jest.mock('../errors.js', () => ({ warn: jest.fn() }));
+beforeEach(() => jest.mocked(warn).mockClear());
+
+function anAttempt(attempt: number, log: string, state = 'failed'): Attempt {
+  return { attempt, state, startedAtMs: 1, finishedAtMs: 2, message: '', stdoutTail: Buffer.from(log) } as never;
+}
+
+/** Reads the rows of these attempts. A long log is served as its end, which starts within a line. */
+function rowsOf(attempts: Attempt[], keepLogs?: number): Promise<string[]> {
+  const logs = () => [{ stream: 'stdout', truncated: true, data: Buffer.from('art\nlast\n') }];
+  return readRows({ logs } as unknown as SynodClient, { jobId: 'j', attempts }, keepLogs);
+}
+
+const LONG = 'x'.repeat(4_096);
+
+it.each([
+  ['the start of a long log', [anAttempt(1, LONG)]],
+  ['the attempts that a record has dropped', [anAttempt(2, 'last\n')]],
+  ['the last rows of a worker that died', [anAttempt(1, '', 'lost')]],
+])('a read that lacks %s warns, and returns only whole rows', async (_, attempts) => {
+  expect(await rowsOf(attempts)).toEqual(['last']);
+  expect(warn).toHaveBeenCalledTimes(1);
+});
+
+it('a read does not warn of missing rows that keepLogs or clearLogs would have dropped', async () => {
+  expect(await rowsOf([anAttempt(2, LONG)], 1)).toEqual(['last']);
+  expect(await rowsOf([anAttempt(2, LONG), anAttempt(3, `${clearedNote(0)}\nnew\n`)])).toEqual(['new']);
+  expect(warn).not.toHaveBeenCalled();
+});
+
+it('a row that no log can hold is cut, with a warning', () => {
+  expect(lineOfRow('x'.repeat(200_000))).toHaveLength(200_000);
+  expect(warn).not.toHaveBeenCalled();
+  expect(JSON.parse(lineOfRow('\n'.repeat(200_000)))).toHaveLength(40_000);
+  expect(warn).toHaveBeenCalledTimes(1);
+});
+
+it('an error causes a warning only if its message or its stack is cut', () => {
+  warnOfLongFailure('x'.repeat(2_000), 'x'.repeat(3_999));
+  expect(warn).not.toHaveBeenCalled();
+  warnOfLongFailure('x'.repeat(2_001), 'x'.repeat(4_000));
+  expect(warn).toHaveBeenCalledTimes(2);
+});
+
+it('dropped attempts cause a warning only if their stacks are wanted', () => {
+  const job = { attempts: [anAttempt(5, '')] } as unknown as Job;
+  warnOfDroppedStacks(job, 1, Infinity);
+  warnOfDroppedStacks(job, 5, 1);
+  expect(warn).not.toHaveBeenCalled();
+  warnOfDroppedStacks(job, 5, 2);
+  expect(warn).toHaveBeenCalledTimes(1);
+});
