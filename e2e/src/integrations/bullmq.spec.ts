@@ -43,6 +43,16 @@ describe('BullMQ on a cluster that requires tokens', () => {
     return events;
   }
 
+  /** Returns a new directory that has the client's package and BullMQ. */
+  async function installProgram(name: string): Promise<string> {
+    const cwd = join(cluster.directory, name);
+    mkdirSync(cwd);
+    writeFileSync(join(cwd, 'package.json'), '{}');
+    await installClient(cwd);
+    symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
+    return cwd;
+  }
+
   const read = async ({ id = '' }: Job) => (await queue.getJob(id)) as Job;
   const never = () => new Promise(() => undefined);
   const untilCounts = (counts: Record<string, number>) =>
@@ -129,6 +139,58 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const { id } = await queue.add('sync', 'second', { deduplication, delay: HOUR_MS });
     expect(await queue.getDelayed()).toMatchObject([{ id, data: kept }]);
     expect(await queue.getDeduplicationJobId(deduplication.id)).toBe(id);
+  });
+
+  test.each([{}, { ttl: HOUR_MS }, { keepLastIfActive: true }])(
+    'a jobId with the deduplication %j names its job, and is taken until that is removed',
+    async (options) => {
+      const events = await watch();
+      const add = async (jobId: string | undefined, id?: string) =>
+        (await queue.add('sync', {}, { ...(jobId && { jobId }), ...(id && { deduplication: { id, ...options } }) })).id;
+      expect([await add('a', 'x'), await add('b', 'x'), await add(undefined, 'x')]).toEqual(['a', 'a', 'a']);
+      expect([await add('a'), await add('a', 'y'), await add('b'), await add('b', 'y')]).toEqual(['a', 'a', 'b', 'b']);
+      expect(await add('c', 'y')).toBe('c');
+      expect(await queue.getDeduplicationJobId('x')).toBe('a');
+      expect((await queue.getWaiting()).map(({ id }) => id)).toEqual(['a', 'b', 'c']);
+      const worker = work(async ({ id }) => id);
+      expect(await (await queue.getJob('a'))?.waitUntilFinished(events)).toBe('a');
+      await untilCounts({ completed: 3 });
+      await worker.close();
+      await add('a', 'z');
+      expect(await queue.getJobState('a')).toBe('completed');
+      await queue.remove('a');
+      await add('a', 'z');
+      expect(await queue.getJobState('a')).toBe('waiting');
+    },
+  );
+
+  test('a job that replaces another one, or is kept behind it, has its own jobId', async () => {
+    const deduplication = { id: 'x', replace: true, keepLastIfActive: true };
+    const add = async (jobId: string, delay = 0) =>
+      (await queue.add('sync', jobId, { jobId, delay, deduplication })).id;
+    expect([await add('a', HOUR_MS), await add('b')]).toEqual(['a', 'b']);
+    expect(await queue.getJob('a')).toBeUndefined();
+    const worker = work(null);
+    const active = await worker.getNextJob('token');
+    expect([active.id, await add('c'), await add('a')]).toEqual(['b', 'b', 'b']);
+    await active.moveToCompleted(null, 'token', false);
+    expect(await queue.getJob('c')).toBeUndefined();
+    expect(await queue.getJob('a')).toMatchObject({ id: 'a', data: 'a' });
+  });
+
+  test('concurrent debounces all resolve, and leave one job with the data of a last call', async () => {
+    const options = { delay: HOUR_MS, deduplication: { id: 'x', ttl: HOUR_MS, extend: true, replace: true } };
+    const script = `
+      require('@synod/client/bullmq').useSynod(${JSON.stringify({ addresses: cluster.addresses, token: tokens.submitter })});
+      const queue = new (require('bullmq').Queue)('${queue.name}');
+      const add = (_, index) => queue.add('sync', index, { jobId: process.pid + '-' + index, ...${JSON.stringify(options)} });
+      Promise.all(Array.from({ length: 30 }, add)).then(() => queue.close());`;
+    const cwd = await installProgram('debounce');
+    const ends = await Promise.all([1, 2, 3].map(() => runToEnd(process.execPath, ['-e', script], { cwd })));
+    expect(ends.map(({ status }) => status)).toEqual([0, 0, 0]);
+    const jobs = await queue.getJobs();
+    expect(jobs).toMatchObject([{ data: 29 }]);
+    expect(jobs[0]?.id).toMatch(/-29$/);
   });
 
   test("a program that fetches jobs itself gets them in the order of BullMQ's priorities", async () => {
@@ -374,6 +436,39 @@ describe('BullMQ on a cluster that requires tokens', () => {
     await flows.add(flow);
     expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, completed: 1 });
     expect(await queue.getJob(children[2]?.job.id ?? '')).toMatchObject({ returnvalue: 'flaky' });
+  });
+
+  test("a flow's children have their own jobIds, which are taken until they are removed", async () => {
+    const events = await watch();
+    const flows = open(new FlowProducer({ connection }));
+    const node = (jobId?: string, opts: JobsOptions = {}) => ({
+      name: 'job',
+      queueName: queue.name,
+      opts: { ...(jobId && { jobId }), ...opts },
+    });
+    const middle = { ...node('middle'), children: [node('leaf'), node('gone', { removeOnComplete: true }), node()] };
+    const flow = { ...node('root'), children: [middle] };
+    const { job, children } = await flows.add(flow);
+    const generatedId = children?.[0]?.children?.[2]?.job.id ?? '';
+    await flows.add(flow);
+    await queue.addBulk(['middle', 'leaf'].map((jobId) => ({ name: 'job', data: {}, opts: { jobId } })));
+    for (const other of [
+      { ...node('other'), children: [node('new'), node('middle')] },
+      { ...node('other'), children: [{ ...node('new'), children: [node('new')] }] },
+      { ...node('root'), children: [node('new')] },
+    ])
+      await expect(flows.add(other)).rejects.toMatchObject(REFUSAL);
+    expect(await queue.getJobCounts()).toMatchObject({ waiting: 3, 'waiting-children': 2 });
+    const states = await Promise.all(['middle', 'leaf', generatedId, 'new'].map((id) => queue.getJobState(id)));
+    expect(states).toEqual(['waiting-children', 'waiting', 'waiting', 'unknown']);
+
+    const worker = work(async (active) => Object.keys(await active.getChildrenValues()));
+    expect(await job.waitUntilFinished(events)).toEqual([`bull:${queue.name}:middle`]);
+    await worker.close();
+    expect((await queue.getJob('middle'))?.returnvalue).toContain(`bull:${queue.name}:leaf`);
+    await queue.remove('leaf');
+    await queue.addBulk(['middle', 'leaf', 'gone'].map((jobId) => ({ name: 'job', data: {}, opts: { jobId } })));
+    expect((await queue.getWaiting()).map(({ id }) => id)).toEqual(['leaf', 'gone']);
   });
 
   test('failParentOnFailure fails the ancestors at once, and names the child that has failed', async () => {
@@ -857,11 +952,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
   });
 
   test("the guide's program runs on the package, on Node and Bun, redirected from an ES module or from CommonJS", async () => {
-    const cwd = join(cluster.directory, 'guide');
-    mkdirSync(cwd);
-    writeFileSync(join(cwd, 'package.json'), '{}');
-    await installClient(cwd);
-    symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
+    const cwd = await installProgram('guide');
     const guide = readFileSync(join(ROOT, 'docs/using/from-bullmq.md'), 'utf8');
     for (const [, file = '', code = ''] of guide.matchAll(/```js file=(\S+)\n(.*?)```/gs))
       writeFileSync(join(cwd, file), code);

@@ -455,6 +455,7 @@ export {
   resolveParameters,
   withInputs,
 } from './features/parameters/run-inputs.js';
+export { aliasedSpecsOf } from './model/records/workflows/step-graph.js';
 export { hasUniqueKey, replacesPending } from './model/tables/jobs/unique-keys.js';
 export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle/clean-up-clock.js';
 export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';

@@ -106,6 +106,7 @@ export function jobText(
   if (snoozes > 0 && job.journal === undefined) lines.push(['snoozes', String(snoozes)]);
   if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
+  if (spec.alias) lines.push(['alias', spec.alias]);
   if (spec.uniqueForMs) lines.push(['unique for', `${formatDuration(spec.uniqueForMs)} after the job's end`]);
   if (spec.keep) lines.push(['keep', keepText(spec.keep)]);
   if (job.removed) lines.push(['removed', 'the job is no longer kept, and will soon be unknown']);

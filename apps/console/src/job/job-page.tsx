@@ -220,6 +220,7 @@ function Origin({ job }: { job: Job }) {
           'Placement key': spec?.placementKey,
           'Limit key': spec?.limitKey,
           'Unique key': spec?.uniqueKey,
+          Alias: spec?.alias,
           'Unique for': Number(spec?.uniqueForMs) > 0 && `${exactly(Number(spec?.uniqueForMs))} after its end`,
           Keep: spec?.keep && JSON.stringify(spec.keep),
           Removed: job.removed && 'The job is no longer kept, and will soon be unknown.',

@@ -11,6 +11,8 @@ export const SCHEDULES = ['nightly', 'nightly.2'] as const;
 export const PIPELINES: readonly string[] = ['ingest', 'ingest.sum', 'report'];
 export const PIPELINE_QUEUE = 'pipelines';
 export const KEYS = ['key', 'key/2'] as const;
+/** These differ from the unique keys, whose model knows no aliases. */
+export const ALIASES = ['alias-1', 'alias-2', 'alias-3', 'alias-4'];
 export const WORKERS = ['w1', 'w1.2'] as const;
 export const LAUNCHER = 'k1';
 export const COORDINATORS = ['c1', 'c1/2'] as const;

@@ -23,7 +23,6 @@ export const refusedMethods = {
 
 export function checkJobOptions(options: JobsOptions): void {
   if (options.lifo) refuse('The option lifo', USE_PRIORITIES);
-  if (options.jobId && options.deduplication) refuse('jobId together with deduplication', 'use one of them');
 }
 
 export function checkRateLimit({ max, duration }: RateLimiterOptions): void {

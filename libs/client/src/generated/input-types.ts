@@ -726,6 +726,13 @@ export interface JobOptions {
    */
   readonly consumer?: boolean;
   /**
+   * A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of the job's
+   * queue, from the submission until the job is removed, so it needs `keep`. A job with a taken alias is a
+   * duplicate, and a workflow with one is refused. A listing by queue and `uniqueKey` finds the job by it. Needs
+   * feature level 17.
+   */
+  readonly alias?: string;
+  /**
    * Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls by
    * itself. Needs feature level 13.
    */

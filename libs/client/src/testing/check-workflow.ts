@@ -5,10 +5,11 @@ import { clientError, type SynodClientError } from '../errors.js';
 const MAX_ARRAY_SIZE = 10_000;
 
 /**
- * Refuses a workflow or an array that a test client can't run as a cluster would.
+ * Refuses a job, a workflow or an array that a test client can't run as a cluster would.
  * @throws SynodClientError `unimplemented`
  */
 export function checkChildJobs(spec: WireJobSpec): void {
+  if (spec.alias) throw needsCluster('a job with an alias');
   if (spec.broadcast) throw needsCluster('a broadcast');
   if (spec.array && !spec.handler) throw needsCluster('an array without a handler');
   if ((spec.array?.size ?? 0) > MAX_ARRAY_SIZE) throw needsCluster(`an array of more than ${MAX_ARRAY_SIZE} tasks`);

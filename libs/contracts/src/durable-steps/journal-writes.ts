@@ -35,6 +35,7 @@ import { SIGNAL_NAME_PATTERN } from '../workflows/signals.js';
 import { boundOf, specBytes, specBytesBound } from '../formats/spec-bytes.js';
 import { readValueRef } from '../jobs/values.js';
 import { shown, Violations } from '../validation/violations.js';
+import { refuseAliases } from '../specs/aliases.js';
 
 const NAME_PATTERN = new RegExp(`^\\P{Cc}{1,${JOURNAL_NAME_MAX_CHARACTERS}}$`, 'u');
 const FINGERPRINT_PATTERN = new RegExp(`^[ -~]{1,${CALL_FINGERPRINT_MAX_CHARACTERS}}$`);
@@ -199,6 +200,7 @@ function readCall(
   const specs = wires.map((wire, index) =>
     readJobSpec({ ...wire, queue: wire.queue || callerQueue }, fieldOf(index), violations, defaults),
   );
+  specs.forEach((spec, index) => refuseAliases(spec, fieldOf(index), violations));
   violations.throwIfAny();
   const call: CallWrite = { kind: 'call', name, specs, isList, ...(fingerprints.length > 0 && { fingerprints }) };
   if (specs.reduce((sum, spec) => sum + specBytesBound(spec), 0) <= SUBMIT_MAX_BYTES) return call;

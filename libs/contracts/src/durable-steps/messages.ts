@@ -9,6 +9,7 @@ import { JOB_ID_RULE } from '../validation/rules.js';
 import { readJsonData } from '../workflows/signals.js';
 import { readValueRef } from '../jobs/values.js';
 import { Violations } from '../validation/violations.js';
+import { refuseAliases } from '../specs/aliases.js';
 
 const TOPIC_PATTERN = new RegExp(`^\\P{Cc}{1,${TOPIC_MAX_CHARACTERS}}$`, 'u');
 
@@ -73,6 +74,7 @@ function readRecipient(wire: WireJobSpec, defaults: SpecDefaults, violations: Vi
     return undefined;
   }
   const spec = readJobSpec(wire, 'spec', violations, defaults);
+  refuseAliases(spec, 'spec', violations);
   if (spec.uniqueKey === undefined) {
     violations.add(
       'spec',

@@ -241,6 +241,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `The unique key is reserved for job ${refusal.jobId} in queue ${refusal.queue}, so no other job can have it. To repeat that job after its end, run: synod job retry ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, queue: refusal.queue } },
       );
+    case 'aliasTaken':
+      return status(
+        'FAILED_PRECONDITION',
+        'UNIQUE_KEY_TAKEN',
+        `Another job in queue ${refusal.queue} has the alias or unique key ${refusal.alias}, so nothing was submitted. Give the step another alias, or delete that job.`,
+        { metadata: { queue: refusal.queue } },
+      );
     case 'uniqueKeysFull':
       return describeFullReservations(refusal);
     case 'tooManyQueues':

@@ -42,6 +42,7 @@ import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, OUTPUT_CURSOR_RULE, QUEUE_RULE, REAS
 import { shown, Violations } from '../validation/violations.js';
 import { refuseRunWaits } from '../schedules/awaited-runs.js';
 import { checkOptions } from '../specs/option-rules.js';
+import { refuseAliases } from '../specs/aliases.js';
 
 // The functions in this file validate JobService requests and convert them to commands and queries. For an invalid
 // request, each throws one `invalidRequest` error that lists all invalid fields.
@@ -281,7 +282,10 @@ export function correctedSpecFromWire(
   if (job?.spec?.task.kind === 'workflow' && !wire.workflow) {
     violations.add('', 'spec', 'must be a workflow: give all of its steps');
   }
-  if (job?.firing !== undefined) checkOptions('scheduled', spec, 'spec', violations);
+  if (job?.firing !== undefined) {
+    checkOptions('scheduled', spec, 'spec', violations);
+    refuseAliases(spec, 'spec', violations);
+  }
   if (job !== undefined && job.firing?.date === undefined) refuseRunWaits(spec, 'spec', violations);
   const source = readSource(request, violations);
   violations.throwIfAny();

@@ -56,6 +56,7 @@ import { shown, Violations } from '../validation/violations.js';
 import { readWebhook } from './webhook.js';
 import { readWorkdays, requireMovableTimes } from './workdays.js';
 import { checkOptions } from '../specs/option-rules.js';
+import { refuseAliases } from '../specs/aliases.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
 // listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
@@ -123,6 +124,7 @@ function readSpec(
     params,
   );
   checkOptions('scheduled', job, 'spec.job', violations);
+  refuseAliases(job, 'spec.job', violations);
   if (!violations.any && !fitsReply(job)) {
     const size = `takes more than ${REPLY_ITEM_MAX_BYTES} bytes with what each step inherits, so it could not be read back`;
     violations.add(

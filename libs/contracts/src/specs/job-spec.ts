@@ -22,6 +22,7 @@ import {
   writeWaitTask,
 } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
+import { checkAlias, refuseAliases } from './aliases.js';
 import { constraints, wantedResources } from './demands.js';
 import { executionModes } from '../enums.js';
 import { readExecTask } from './exec-task.js';
@@ -124,6 +125,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     keep: inside(readKeepPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
+    alias: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
     uniqueForMs: orNone(span(DELAY_MAX_MS)),
     cleanUpTimeoutMs: orNone(span(DELAY_MAX_MS)),
@@ -179,6 +181,7 @@ export function readJobSpec(
   checkPoll(spec, prefix, violations);
   checkOptions(step === undefined ? 'notStep' : 'step', spec, prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
+  checkAlias(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {
     if (step === undefined) violations.add(prefix, 'wait', 'is only for the steps of a workflow: make it a named step');
     else checkWait(spec, isLoop, prefix, violations);
@@ -271,6 +274,7 @@ function readOnFailure(
   refuseParameters(wire, field, 'it gets the parameters of the job that failed', violations);
   const spec = readJobSpec(wire, field, violations, defaults);
   checkOptions('onFailure', spec, field, violations);
+  refuseAliases(spec, field, violations);
   const { task } = spec;
   checkRoom(violations, field, 'labels', spec.labels, ON_FAILURE_LABELS_MAX);
   if (task.kind !== 'exec' && task.kind !== 'http') return spec;

@@ -5,6 +5,7 @@ import { jobSpecFromWire, jobSpecToWire } from './job-spec.js';
 const read = (spec: WireJobSpecInput) => jobSpecFromWire(wireSpec(spec));
 const exec = { command: 'true' };
 const unique = { exec, uniqueKey: 'k' };
+const aliased = { exec, alias: 'a', keep: {} };
 const debounced = { ...unique, onDuplicate: 'DUPLICATE_POLICY_REPLACE', delayMs: 10, maxDelayMs: 50 } as const;
 const newest = { ...unique, onDuplicate: 'DUPLICATE_POLICY_CANCEL' } as const;
 
@@ -26,6 +27,12 @@ describe('a unique job', () => {
     ['max_delay_ms', { ...debounced, delayMs: 51 }],
     ['max_delay_ms', { ...debounced, ...newest, delayMs: 51 }],
     ['unique_for_ms', { ...newest, uniqueForMs: 1_000 }],
+    ['alias', { exec, alias: 'a' }],
+    ['alias', { ...aliased, uniqueKey: 'a' }],
+    ['alias', { ...aliased, ...newest }],
+    ['alias', { ...aliased, array: { size: 2 } }],
+    ['on_failure.alias', { exec, onFailure: aliased }],
+    ['workflow.steps[0].job.alias', { workflow: { steps: [{ name: 'a', job: aliased, items: ['1'] }] } }],
     ['on_failure.unique_key', { exec, onFailure: unique }],
     ['workflow.steps[0].job.unique_key', { workflow: { steps: [{ name: 'a', job: unique }] } }],
   ])('is refused for its %s', (field, spec) => {

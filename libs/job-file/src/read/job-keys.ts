@@ -70,8 +70,8 @@ const SUBMISSION_KEYS = [
 const REFUSED_KEYS: Readonly<Record<JobRole, readonly string[]>> = {
   submitted: [],
   step: [...SUBMISSION_KEYS, 'onFailure', 'jobs'],
-  scheduled: [...SUBMISSION_KEYS, ...ORDER_KEYS, 'wait', 'runAt', 'runAtMs'],
-  onFailure: [...SUBMISSION_KEYS, ...ORDER_KEYS, 'wait', 'onFailure', 'jobs'],
+  scheduled: [...SUBMISSION_KEYS, 'alias', ...ORDER_KEYS, 'wait', 'runAt', 'runAtMs'],
+  onFailure: [...SUBMISSION_KEYS, 'alias', ...ORDER_KEYS, 'wait', 'onFailure', 'jobs'],
 };
 
 /** Returns those of `keys` that work in a job with this role. */

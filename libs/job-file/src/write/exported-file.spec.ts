@@ -163,6 +163,7 @@ const OPTIONS = {
   maxDelayMs: 3_600_000,
   uniqueForMs: 86_400_000,
   consumer: true,
+  alias: 'order-7',
   keep: { succeeded: { forMs: 0 }, failed: { maxJobs: 0, maxAgeMs: 60_000 }, cancelled: {}, freesKey: true },
   cleanUpTimeoutMs: 600_000,
   onFailure: { exec: { command: 'mail', args: [] } },

@@ -7,10 +7,12 @@ import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
 import type { JobId } from '../model/records/jobs/job.js';
 import { keptOutcomeOf } from '../model/records/jobs/keep.js';
 import type { KeepRule, KeptJob, KeptOutcome } from '../model/records/jobs/keep.js';
+import { isAlias } from '../model/records/jobs/key-reservation.js';
 import { retentionMs } from '../model/records/queues/retention.js';
 import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobOrder } from '../model/storage/ordered-jobs.js';
+import { expireAliases, freeAliases } from './aliases.js';
 
 /** The same as the history's default. A change needs a new feature level. */
 const DEFAULT_KEPT_FOR_MS = 30 * 24 * 3_600_000;
@@ -44,6 +46,7 @@ export function keepFinishedJob(state: JobsState, entry: EntryContext, job: JobE
   };
   if (keptForMs === 0) remove(state, entry, kept);
   else keptJobs.add(kept);
+  if (job.terms.alias !== undefined) expireAliases(state, job, keptForMs);
 
   const nextSurplus = (): KeptJob | undefined => {
     const oldest = keptJobs.oldest(queue, outcome);
@@ -58,16 +61,19 @@ export function keepFinishedJob(state: JobsState, entry: EntryContext, job: JobE
 }
 
 /**
- * Limits the reservation of a workflow that has just ended, if the step that should free its key has no job to be
- * removed. A cancelled workflow frees the key at once, and any other keeps it for its queue's retention.
+ * Limits the reservations of a workflow that has just ended, where a step has no job whose removal would free its alias
+ * or the workflow's key. A cancelled workflow frees them at once, and any other keeps them for its queue's retention.
  */
 export function limitKeyOfWorkflow(state: JobsState, job: JobEntry): void {
+  const { keyReservations, queues, timeMs } = state;
+  const keptForMs = retentionMs(queues.find(job.terms.queue)?.setup?.settings, job.state) ?? DEFAULT_KEPT_FOR_MS;
+  if (job.state === 'cancelled') freeAliases(state, job);
+  else expireAliases(state, job, keptForMs);
   const step = job.parts && keyStepOf(job.parts.steps);
   if (step === undefined || job.parts?.noteOf(step).jobId !== '') return;
   if (job.state === 'cancelled') return freeKeys(state, job);
-  const { keyReservations, queues, timeMs } = state;
-  const keptForMs = retentionMs(queues.find(job.terms.queue)?.setup?.settings, job.state) ?? DEFAULT_KEPT_FOR_MS;
   for (const reservation of keyReservations.ofJob(job, timeMs)) {
+    if (isAlias(reservation)) continue;
     keyReservations.set({ ...reservation, expiresAtMs: timeMs + Math.min(reservation.uniqueForMs, keptForMs) });
   }
 }
@@ -119,6 +125,7 @@ function remove(state: JobsState, entry: EntryContext, kept: KeptJob): void {
   const { jobs, keptJobs, options } = state;
   keptJobs.delete(kept);
   if (kept.freesKey && !isReplacedStep(state, kept)) freeKeys(state, kept.parent ?? kept);
+  freeAliases(state, kept);
   removeSteps(state, entry, kept);
   const job = jobs.find(mintJobId(options.groupId, kept.slot, kept.index));
   if (job === undefined || !jobs.retentionEnds.has(job)) return;
@@ -127,7 +134,9 @@ function remove(state: JobsState, entry: EntryContext, kept: KeptJob): void {
 }
 
 function freeKeys({ keyReservations, timeMs }: JobsState, job: JobOrder): void {
-  for (const reservation of keyReservations.ofJob(job, timeMs)) keyReservations.delete(reservation);
+  for (const reservation of keyReservations.ofJob(job, timeMs)) {
+    if (!isAlias(reservation)) keyReservations.delete(reservation);
+  }
 }
 
 /** Whether a retry of its workflow has left this job behind, so that the step's next job stands for the key. */

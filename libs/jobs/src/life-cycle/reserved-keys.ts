@@ -4,6 +4,7 @@ import { RESERVATION_SHARES_LEVEL } from '../model/records/feature-levels.js';
 import { fingerprintOf } from '../model/records/jobs/idempotency-key.js';
 import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
 import type { JobId, JobSpec } from '../model/records/jobs/job.js';
+import { isAlias } from '../model/records/jobs/key-reservation.js';
 import type { KeyReservation } from '../model/records/jobs/key-reservation.js';
 import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -38,6 +39,19 @@ export function reservationsOfJob(state: JobsState, jobId: JobId, nowMs = state.
 
 /** Returns the job that a submission would be merged into, or undefined if it would add a job. */
 export function originalOf(state: JobsState, spec: JobSpec): Original | undefined {
+  const original = originalByKey(state, spec);
+  const holderId = holderOfAlias(state, spec);
+  // A job that has only the alias in common with a submission is never replaced by it.
+  return holderId === undefined || holderId === original?.jobId ? original : { jobId: holderId, job: undefined };
+}
+
+/** Returns the job that has this spec's alias, as its own alias or as its unique key. */
+export function holderOfAlias(state: JobsState, spec: JobSpec): JobId | undefined {
+  if (spec.alias === undefined) return undefined;
+  return originalByKey(state, { ...spec, uniqueKey: spec.alias, onDuplicate: 'drop' })?.jobId;
+}
+
+function originalByKey(state: JobsState, spec: JobSpec): Original | undefined {
   const reserved = reservedFor(state, spec);
   if (reserved !== undefined) return reserved;
   const job = state.jobs.unique.mergeTarget(spec);
@@ -57,14 +71,20 @@ export function replacesOriginal(spec: JobSpec, { job }: Original): boolean {
 
 /** Reserves an unfinished job's key, if `uniqueForMs` is given. The key must not be reserved for another job. */
 export function reserveKey(state: JobsState, job: JobEntry, uniqueForMs: number | undefined): void {
-  const { queue, uniqueKey } = job.terms;
+  const { uniqueKey } = job.terms;
   if (uniqueKey === undefined || uniqueForMs === undefined) return;
+  reserve(state, job, job.specWithoutPackedPayload, uniqueKey, uniqueForMs);
+}
+
+/** Reserves a key for `job`, in the queue of `spec`, which is the job's own spec or that of one of its steps. */
+export function reserve(state: JobsState, job: JobEntry, spec: JobSpec, uniqueKey: string, uniqueForMs: number): void {
+  const { queue } = spec;
   state.keyReservations.forgetExpired(state.timeMs, EXPIRED_PER_RESERVATION);
   state.keyReservations.set({
     fingerprint: fingerprintOf(scopedKey(queue, uniqueKey)),
     slot: job.slot,
     index: job.index,
-    handlerHash: handlerHashOf(job.specWithoutPackedPayload),
+    handlerHash: handlerHashOf(spec),
     uniqueForMs,
     ...(state.featureLevel >= RESERVATION_SHARES_LEVEL && { queue: state.keyReservations.queues.nameFor(queue) }),
   });
@@ -77,6 +97,7 @@ export function handlerHashOf({ task }: JobSpec): number {
 /** Starts the time for which a job that has just ended keeps its keys. */
 export function startExpiryOfKeys({ keyReservations, timeMs }: JobsState, job: JobEntry): void {
   for (const reservation of keyReservations.ofJob(job, timeMs)) {
+    if (isAlias(reservation)) continue;
     keyReservations.set({ expiresAtMs: timeMs + reservation.uniqueForMs, ...reservation });
   }
 }

@@ -75,6 +75,7 @@ import { possibleSuccessorsOf } from './successors.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
 import { hasAwaitedHandler, noteOvertaking, resumeStartDeadlines, waitForStoppedHandlers } from './stopped-handlers.js';
 import { keepFinishedJob, limitKeyOfWorkflow } from './keep-jobs.js';
+import { renewAliases } from './aliases.js';
 
 // This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -224,6 +225,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
   if (job.terms.uniqueKey !== undefined) renewReservations(state, job);
+  renewAliases(state, job);
   if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {

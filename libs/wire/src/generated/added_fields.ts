@@ -375,6 +375,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "JobFilter.handler",
   "JobFilter.needsAttention",
   "JobFilter.uniqueKey",
+  "JobSpec.alias",
   "JobSpec.cleanUpTimeoutMs",
   "JobSpec.consumer",
   "JobSpec.keep",

@@ -874,6 +874,7 @@ export interface ReadJobSpec {
   readonly maxDelayMs?: number;
   readonly uniqueForMs?: number;
   readonly consumer?: boolean;
+  readonly alias?: string;
   readonly poll?: ReadPollPolicy;
   readonly cleanUpTimeoutMs?: number;
   readonly keep?: ReadKeepPolicy;
@@ -919,6 +920,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (wire.maxDelayMs !== '0') read.maxDelayMs = Number(wire.maxDelayMs);
   if (wire.uniqueForMs !== '0') read.uniqueForMs = Number(wire.uniqueForMs);
   if (wire.consumer) read.consumer = wire.consumer;
+  if (wire.alias) read.alias = wire.alias;
   if (wire.poll) read.poll = readPollPolicy(wire.poll);
   if (wire.cleanUpTimeoutMs !== '0') read.cleanUpTimeoutMs = Number(wire.cleanUpTimeoutMs);
   if (wire.keep) read.keep = readKeepPolicy(wire.keep);
@@ -3310,6 +3312,7 @@ export interface GivenJobSpec {
   readonly maxDelayMs?: number | string | undefined;
   readonly uniqueForMs?: number | string | undefined;
   readonly consumer?: boolean | undefined;
+  readonly alias?: string | undefined;
   readonly poll?: GivenPollPolicy | null | undefined;
   readonly cleanUpTimeoutMs?: number | string | undefined;
   readonly keep?: GivenKeepPolicy | null | undefined;
@@ -3353,6 +3356,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     maxDelayMs: given.maxDelayMs,
     uniqueForMs: given.uniqueForMs,
     consumer: given.consumer,
+    alias: given.alias,
     poll: given.poll && writePollPolicy(given.poll),
     cleanUpTimeoutMs: given.cleanUpTimeoutMs,
     keep: given.keep && writeKeepPolicy(given.keep),

@@ -2374,6 +2374,10 @@ const schema: unknown = {
                   "type": "bool",
                   "id": 231
                 },
+                "alias": {
+                  "type": "string",
+                  "id": 470
+                },
                 "poll": {
                   "type": "PollPolicy",
                   "id": 140

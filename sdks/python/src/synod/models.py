@@ -417,6 +417,11 @@ class JobSpec(TypedDict, total=False):
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
     unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
     Needs feature level 16."""
+    alias: str
+    """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
+    the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
+    alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
+    job by it. Needs feature level 17."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
@@ -918,6 +923,11 @@ class JobOptions(TypedDict, total=False):
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
     unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
     Needs feature level 16."""
+    alias: str
+    """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
+    the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
+    alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
+    job by it. Needs feature level 17."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
@@ -1046,6 +1056,11 @@ class WorkflowOptions(TypedDict, total=False):
     """Declares that the job handles the messages for its unique key. If it succeeds with some of them
     unread, they go to the key's next job, which is created if necessary. Not together with `unique_for`.
     Needs feature level 16."""
+    alias: str
+    """A name of your own for this job or step, at most 256 characters. It is reserved as a unique key of
+    the job's queue, from the submission until the job is removed, so it needs `keep`. A job with a taken
+    alias is a duplicate, and a workflow with one is refused. A listing by queue and unique_key finds the
+    job by it. Needs feature level 17."""
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""

@@ -64,6 +64,7 @@ import { submitRoute } from './submit-route.js';
 import { submitStreamHandler } from './submit-stream.js';
 import type { SubmitStreamModules } from './submit-stream.js';
 import { untilEnded } from './waits.js';
+import { findByAlias } from './find-by-alias.js';
 
 export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<StoredJobsModules, 'listStored'> {
   readonly submissions: Submissions;
@@ -313,6 +314,8 @@ async function pageOf(
 ): Promise<JobsPage> {
   const { parent: jobId } = query.filter;
   if (jobId === undefined) {
+    const aliased = await findByAlias(modules.view, modules.findJob, query.filter);
+    if (aliased !== undefined) return { jobs: [aliased], nextPageToken: '' };
     // Searching millions of jobs takes longer than a client waits, so a page gets half of the time to the deadline.
     const reservedMs = call.remainingMs / 2;
     return listJobs(modules, query, {

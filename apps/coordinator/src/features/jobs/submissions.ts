@@ -3,6 +3,7 @@ import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import {
   hasTraceContext,
+  aliasedSpecsOf,
   hasUniqueKey,
   SpecsHasher,
   STAGING_LEVEL,
@@ -157,10 +158,11 @@ export class Submissions {
 
 /** Staged jobs get their ids before they are created, so they can't be merged with their duplicates (ADR 0035). */
 function refuseUniqueKeys(specs: readonly JobSpec[]): void {
-  const index = specs.findIndex(hasUniqueKey);
+  const index = specs.findIndex((spec) => hasUniqueKey(spec) || aliasedSpecsOf(spec).length > 0);
   if (index === -1) return;
   const description = `is for submissions of at most ${MAX_UNSTAGED_JOBS} jobs, and this one has ${specs.length}: split it`;
-  throw invalidArgument([{ field: `specs[${index}].unique_key`, description }]);
+  const field = hasUniqueKey(specs[index] as JobSpec) ? 'unique_key' : 'alias';
+  throw invalidArgument([{ field: `specs[${index}].${field}`, description }]);
 }
 
 async function hashInSlices(

@@ -83,6 +83,7 @@ function inOrderOf(steps: readonly Step[], given: readonly Step[]): readonly Ste
     const field = `spec.workflow.steps[${index}]`;
     const before = known.get(step.name);
     if (before === undefined) throw invalid(field, `is no step of this run: ${SAME_GRAPH}`);
+    if (step.job.alias !== before.job.alias) throw invalid(field, 'must have the same alias as before');
     if (!haveSameDependencies(step, before)) {
       const names = Object.keys(before.needs).slice(0, 10).join(', ') || 'no step';
       throw invalid(field, `must depend on ${names}, as before: ${SAME_GRAPH}`);

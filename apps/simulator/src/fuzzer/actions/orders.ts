@@ -6,6 +6,7 @@ import { idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
 import { ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
+import { ALIASES } from '../world.js';
 
 /** Requests about a job with `uniqueForMs` that has ended. Other actions seldom meet its key while that is reserved. */
 export const ORDER_ACTIONS: ActionTypes = {
@@ -33,6 +34,18 @@ export const ORDER_ACTIONS: ActionTypes = {
       },
     ];
     return { spec: { queue, uniqueKey, uniqueForMs, workflow: { steps } } };
+  }),
+
+  submitWithAliases: rpcAction('submitJob', ifAnyJob(isFinished, 1), ({ dice }) => {
+    const job = () => {
+      const rule = dice.pick([{ forMs: 0 }, { forMs: 1_000 }, { maxJobs: 1 }]);
+      return { exec: { command: 'true' }, alias: dice.pick(ALIASES), keep: { succeeded: rule, failed: rule } };
+    };
+    const steps = [
+      { name: 'first', job: job() },
+      { name: 'second', needs: { first: 'succeeded' }, job: job() },
+    ];
+    return { spec: dice.pick([job(), { workflow: { steps } }]) };
   }),
 
   sendToEndedOrder: rpcAction('sendMessage', ifAnyJob(isEndedOrder, 2), likeEndedOrder),

@@ -60,7 +60,8 @@ export class ReservedKeysModel {
       for (const [position, spec] of command.specs.entries()) {
         const jobId = reply.jobIds[position] as JobId;
         const isNew = !reply.duplicates?.includes(position);
-        this.answered(spec, jobId, isNew);
+        // The duplicate of an alias is answered with a job that may have another key.
+        if (isNew || spec.alias === undefined) this.answered(spec, jobId, isNew);
         const hasChanged = events.some((event) => event.type === 'jobChanged' && event.jobId === jobId);
         if (!isNew && hasChanged && replacesPending(spec)) this.replaced(jobId, spec);
       }

@@ -2,6 +2,8 @@
 const UNREACHABLE_FIELDS: ReadonlySet<string> = new Set([
   // A worker reports a snooze as a failure, and the state machine decides.
   'reportAttempts.reports.end.outcome.snoozed',
+  // Only a job that is submitted directly can have an alias.
+  'submitJobs.specs.onFailure.alias',
   // Only the steps of a workflow can wait.
   'submitJobs.specs.task.wait',
 ]);

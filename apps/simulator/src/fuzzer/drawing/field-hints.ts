@@ -1,5 +1,6 @@
 import { ALERTS, DEFINITION_KINDS, utcDateAt } from '@synod/jobs';
 import {
+  ALIASES,
   BUNDLES,
   ENTRY_NAMES,
   HANDLERS,
@@ -102,6 +103,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JobSpec.placementOptions': { chance: (place) => (isOnFailure(place) ? 0.6 : RARELY.chance) },
   'JobSpec.limitKey': { values: KEYS },
   'JobSpec.uniqueKey': { values: KEYS },
+  'JobSpec.alias': { values: ALIASES },
   'JobSpec.cleanUpTimeoutMs': { chance: ({ dice }) => dice.habit('clean-ups', [0, 0.2, 0.6]) },
   'JobSpec.keep': { chance: (place) => (isOnFailure(place) ? 0.4 : place.dice.habit('keep policies', [0.05, 0.3])) },
   'KeepPolicy.succeeded': { chance: 0.6 },

@@ -1,9 +1,12 @@
 import type { IQueueBackend, JobsOptions } from 'bullmq';
-import type { JobSpec, NeededEnd, StepSpec } from '../../index.js';
-import { refuse } from '../errors.js';
+import type { JobSpec, NeededEnd, StepSpec, SubmitResult } from '../../index.js';
+import { hasCode, refuse, warn } from '../errors.js';
 import { additionOf } from '../jobs/add.js';
 import { envelopeOf, type Child } from '../jobs/envelope.js';
+import { findJob } from '../jobs/find.js';
 import { MAX_DURATION_MS, keepOf, specOf } from '../jobs/spec.js';
+import { answerOf, refusingOldCluster } from '../jobs/submit.js';
+import { mapInParallel } from '../lists.js';
 import { keyOf, labelOf, queueNameOf } from '../names.js';
 import { FIXED_FLOWS } from '../refusals.js';
 import type { Scope } from '../scope.js';
@@ -15,24 +18,28 @@ type Entry = Parameters<IQueueBackend['addFlow']>[0][number];
 interface FlowNode extends Entry {
   readonly key: string;
   readonly queue: string;
+  readonly step: string;
   readonly children: FlowNode[];
 }
 
 /** Links BullMQ's flat list of jobs into trees, and returns all nodes in the list's order. A parent precedes its children. */
 function nodesOf(entries: readonly Entry[]): FlowNode[] {
   const byKey = new Map<string, FlowNode>();
-  return entries.map((entry) => {
+  return entries.map((entry, index) => {
     const { prefix, queueName, jobId, jobData } = entry;
     const node = {
       key: `${prefix}:${queueName}:${jobId}`,
       queue: queueNameOf(queueName, prefix),
+      step: jobData.parentKey ? (parseChildId(jobId)?.step ?? `child${index}`) : ROOT_STEP,
       children: [],
       ...entry,
     };
-    if (byKey.has(node.key)) return node;
+    const earlier = byKey.get(node.key);
+    if (earlier && earlier.jobData.parentKey !== jobData.parentKey) refuseTakenId();
+    if (earlier) return node;
     byKey.set(node.key, node);
     if (jobData.parentKey) {
-      const parent = parseChildId(jobId) && byKey.get(jobData.parentKey);
+      const parent = byKey.get(jobData.parentKey);
       if (!parent) refuse('Adding a child to an existing job', FIXED_FLOWS);
       parent.children.push(node);
     }
@@ -40,8 +47,19 @@ function nodesOf(entries: readonly Entry[]): FlowNode[] {
   });
 }
 
-function stepNameOf({ jobId, jobData }: FlowNode): string {
-  return (jobData.parentKey && parseChildId(jobId)?.step) || ROOT_STEP;
+function refuseTakenId(): never {
+  refuse(
+    'Adding a flow whose child has the jobId of another job',
+    'give each child a new jobId, or remove that job first',
+  );
+}
+
+function descendantsOf({ children }: FlowNode): FlowNode[] {
+  return children.flatMap((child) => [child, ...descendantsOf(child)]);
+}
+
+function hasOwnId({ jobId, jobData }: FlowNode): boolean {
+  return jobData.parentKey ? !parseChildId(jobId) : !isGenerated(jobId);
 }
 
 function failureRuleOf(options: JobsOptions): Child['onFailure'] {
@@ -57,13 +75,13 @@ function neededEndOf({ onFailure }: Child): NeededEnd {
 }
 
 /** Whether the node is a root whose id the application has chosen. That id is taken until the root is removed. */
-function reservesId({ jobId, jobData }: FlowNode): boolean {
-  return !jobData.parentKey && !isGenerated(jobId);
+function reservesId(node: FlowNode): boolean {
+  return node.step === ROOT_STEP && hasOwnId(node);
 }
 
 function stepsOf(node: FlowNode): StepSpec[] {
   const children = node.children.map((child) => ({
-    step: stepNameOf(child),
+    step: child.step,
     key: child.key,
     onFailure: failureRuleOf(child.jobData.opts),
   }));
@@ -72,10 +90,11 @@ function stepsOf(node: FlowNode): StepSpec[] {
   const job = {
     ...spec,
     ...(reservesId(node) && { keep: { freesKey: true, ...spec.keep } }),
+    ...(node.step !== ROOT_STEP && hasOwnId(node) && { alias: keyOf('id', node.jobId) }),
     ...(delay > 0 && { delayMs: Math.ceil(delay) }),
   };
   const step = {
-    name: stepNameOf(node),
+    name: node.step,
     needs: Object.fromEntries(children.map((child) => [child.step, neededEndOf(child)])),
     // An allowed failure lets the parent go on, while a step that never got its turn still holds the parent up.
     allowFailure: Boolean(node.jobData.parentKey) && failureRuleOf(node.jobData.opts) !== 'wait',
@@ -94,7 +113,7 @@ function workflowOf(root: FlowNode): JobSpec {
     labels: {
       name: labelOf(root.jobData.name),
       ...FLOW_LABELS,
-      ...tokenLabelOf(root.children.map(stepNameOf)[0]),
+      ...tokenLabelOf(descendantsOf(root).find((child) => !hasOwnId(child))?.step),
       ...Object.fromEntries(parentLabels(root)),
     },
     uniqueKey: keyOf('id', root.jobId),
@@ -103,18 +122,43 @@ function workflowOf(root: FlowNode): JobSpec {
   };
 }
 
+/** On Redis, a flow whose root exists adds its missing children to that root. A workflow can't grow. */
+async function checkRepeatedFlow(scope: Scope, root: FlowNode, flowId: string): Promise<void> {
+  const children = descendantsOf(root);
+  await mapInParallel(children.filter(hasOwnId), async ({ queue, jobId }) => {
+    if ((await findJob({ ...scope, queue }, jobId))?.parent !== flowId)
+      refuse(`Adding the child ${jobId} to the existing job ${root.jobId}`, FIXED_FLOWS);
+  });
+  if (!children.every(hasOwnId))
+    warn(
+      "On Synod, a flow whose root's jobId is taken adds nothing, not even its children. Give each flow its own jobId.",
+    );
+}
+
 /** Adds flows in one submission. Returns the id of each entry. */
 export async function addFlows(scope: Scope, entries: readonly Entry[]): Promise<[null, string][]> {
   const nodes = nodesOf(entries);
-  const roots = nodes.filter(({ jobData }) => !jobData.parentKey);
-  const planned = roots.map((root) =>
-    root.parentKeyOpts.addToWaitingChildren
-      ? { root, spec: workflowOf(root), submit: undefined }
-      : { root, ...additionOf({ ...scope, queue: root.queue }, envelopeOf(root.jobData)) },
-  );
-  const batch = planned.filter(({ submit }) => !submit);
-  const results = await scope.client.submitBatch(batch.map(({ spec }) => spec));
-  const added = new Map(batch.map(({ root }, index) => [root, results[index]?.jobId]));
-  for (const { root, submit } of planned) if (submit) added.set(root, await submit());
-  return nodes.map((node) => [null, node.jobData.opts.jobId || added.get(node) || node.jobId]);
+  const planned = nodes
+    .filter(({ step }) => step === ROOT_STEP)
+    .map((root) => {
+      const rootScope = { ...scope, queue: root.queue };
+      const single = root.parentKeyOpts.addToWaitingChildren
+        ? undefined
+        : additionOf(rootScope, envelopeOf(root.jobData));
+      return { root, rootScope, single };
+    });
+  const batch = planned.filter(({ single }) => !single?.submit);
+  const specs = batch.map(({ root, single }) => single?.spec ?? workflowOf(root));
+  const results = await scope.client.submitBatch(specs).catch((error: unknown) => {
+    if (hasCode(error, 'failedPrecondition') && error.facts.reason === 'UNIQUE_KEY_TAKEN') refuseTakenId();
+    return refusingOldCluster(specs)(error);
+  });
+  const ids = new Map<FlowNode, string>();
+  for (const { root, single } of planned) if (single?.submit) ids.set(root, await single.submit());
+  await mapInParallel([...batch.entries()], async ([index, { root, rootScope, single }]) => {
+    const result = results[index] as SubmitResult;
+    if (single) ids.set(root, await answerOf(rootScope, single, result));
+    else if (result.duplicate) await checkRepeatedFlow(scope, root, result.jobId);
+  });
+  return nodes.map((node) => [null, ids.get(node) ?? node.jobId]);
 }

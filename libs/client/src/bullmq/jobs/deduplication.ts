@@ -1,72 +1,115 @@
-// A deduplication id that lasts as long as its job is a unique key. One that lasts for a time is an idempotency key.
+// A deduplication id that lasts as long as its job is a unique key. For one that lasts for a time, see `throttle.ts`.
 import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
-import { SynodClientError, type HandlerJob, type Job } from '../../index.js';
+import type { HandlerJob, Job } from '../../index.js';
 import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
-import { newestWithKey, readEnvelope } from './find.js';
+import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
+import { answerOf, submitJob, type Addition } from './submit.js';
+import { findThrottling, hasStartedTtl, isThrottling, submitThrottled } from './throttle.js';
 
 /** The range of an idempotency key's lifetime. */
 const MIN_TTL_MS = 1_000;
 const MAX_TTL_MS = 7 * 86_400_000;
 
-const TTL_LABEL = 'bullmq.ttl';
+/** The latest call of this process that may update the job of a deduplication id, by queue and id. */
+const latestUpdates = new Map<string, Promise<string>>();
 
-/** A job that is ready to be added. */
-export interface Addition {
-  readonly spec: HandlerJob;
-  /** Set if submitting `spec` is not enough. It adds the job, and returns its id or that of the job it duplicates. */
-  readonly submit?: () => Promise<string>;
-}
-
-export function deduplicationOf(scope: Scope, job: HandlerJob, options: DeduplicationOptions, delayMs = 0): Addition {
+export function deduplicationOf(scope: Scope, job: Addition, options: DeduplicationOptions, delayMs = 0): Addition {
   const { id, ttl = 0, extend, replace, reschedule, keepLastIfActive } = options;
-  const spec: HandlerJob = { uniqueKey: keyOf('dedup', id), onDuplicate: 'drop', ...job };
-  if (!(ttl > 0) || keepLastIfActive) {
-    return replace || reschedule || keepLastIfActive
-      ? { spec, submit: () => submitOrUpdate(scope, spec, options) }
-      : { spec };
+  const addition: Addition = { ...job, spec: { uniqueKey: keyOf('dedup', id), onDuplicate: 'drop', ...job.spec } };
+  if (ttl > 0 && !replace && !keepLastIfActive) {
+    if (extend) refuse('Deduplication with extend but without replace', 'add replace and a delay, or leave extend out');
+    if (ttl < MIN_TTL_MS || ttl > MAX_TTL_MS)
+      refuse('A deduplication ttl below 1 second or above 7 days', 'use a ttl in that range, or a jobId');
+    return { ...addition, submit: () => throttle(scope, addition, options, Math.ceil(ttl)) };
   }
-  if (replace) {
-    if (ttl > delayMs)
-      warn(
-        "On Synod, deduplication with replace ends with its job, even during its ttl. Give it a ttl of at most the job's delay.",
-      );
-    return { spec, submit: () => submitOrUpdate(scope, spec, options) };
-  }
-  if (extend) refuse('Deduplication with extend but without replace', 'add replace and a delay, or leave extend out');
-  if (ttl < MIN_TTL_MS || ttl > MAX_TTL_MS)
-    refuse('A deduplication ttl below 1 second or above 7 days', 'use a ttl in that range, or a jobId');
-  return { spec, submit: () => submitThrottled(scope, spec, options, Math.ceil(ttl)) };
+  if (ttl > Math.max(0, delayMs) && !keepLastIfActive)
+    warn(
+      "On Synod, deduplication with replace ends with its job, even during its ttl. Give it a ttl of at most the job's delay.",
+    );
+  if (!replace && !reschedule && !keepLastIfActive && !hasStartedTtl(scope)) return addition;
+  return { ...addition, submit: () => inTurn(`${scope.queue} ${id}`, () => submitOrUpdate(scope, addition, options)) };
 }
 
-/** Adds a job. If it is a duplicate, what happens depends on the state of the job that has its id. */
-async function submitOrUpdate(scope: Scope, spec: HandlerJob, options: DeduplicationOptions): Promise<string> {
-  const { jobId, duplicate } = await scope.client.submit(spec);
-  if (!duplicate) return jobId;
-  const [holder] = await unfinishedHolders(scope, options.id);
-  if (!holder) return submitOrUpdate(scope, spec, options);
-  if (await hasOutlivedTtl(scope, holder)) {
-    await releaseKey(scope, holder).catch(ignoring('aborted'));
-    return submitOrUpdate(scope, spec, options);
+/** Runs the updates of one job in the order of their calls, so that the last call wins even if none is awaited. */
+async function inTurn(key: string, update: () => Promise<string>): Promise<string> {
+  const result = latestUpdates.get(key)?.then(update, update) ?? update();
+  latestUpdates.set(key, result);
+  try {
+    return await result;
+  } finally {
+    if (latestUpdates.get(key) === result) latestUpdates.delete(key);
   }
-  const replacement: HandlerJob = { ...spec, onDuplicate: 'replace' };
-  if (options.keepLastIfActive && (await hasStarted(scope, holder))) {
-    await scope.client.submit(replacement);
-  } else if (stateOf(holder) === 'delayed' && options.replace) {
-    const added = await scope.client.submit(replacement);
-    // The cluster doesn't replace a job that waits for a retry, but queues the new job behind it.
-    if (added.jobId !== holder.jobId) {
-      await scope.client.cancel(holder.jobId, { ifRevision: holder.revision }).catch(ignoring('aborted', 'notFound'));
-    }
-    return added.jobId;
-  } else if (options.reschedule) {
-    await moveStart(scope, holder, spec);
+}
+
+/**
+ * Adds a job, or updates the job that has its deduplication id. If another process takes the id between the read and the
+ * submission, the two calls overlap. That one then counts as the later call and this one is dropped, so nothing repeats.
+ */
+async function submitOrUpdate(scope: Scope, addition: Addition, options: DeduplicationOptions): Promise<string> {
+  const { spec, jobId } = addition;
+  const [holder, kept] = await currentHolders(scope, options.id);
+  const throttling = !holder && hasStartedTtl(scope) ? await findThrottling(scope, options.id) : undefined;
+  if (throttling) return readId(scope, throttling);
+  if (!holder) return answerOf(scope, addition, await submitJob(scope, spec));
+  if (jobId && spec.alias === holder.spec.alias) return jobId;
+
+  const replaces = options.replace && stateOf(holder) === 'delayed';
+  if (!replaces && !(options.keepLastIfActive && (await hasStarted(scope, holder)))) {
+    const result = await submitJob(scope, spec);
+    if (options.reschedule && result.jobId === holder.jobId) await moveStart(scope, holder, spec);
+    return answerOf(scope, addition, result);
   }
-  return holder.jobId;
+  const result = await submitJob(scope, { ...spec, onDuplicate: 'replace' });
+  const isIdTaken = result.duplicate && result.jobId !== holder.jobId && result.jobId !== kept?.jobId;
+  if (jobId && isIdTaken) return jobId;
+  if (!replaces) {
+    if (spec.runAtMs !== undefined)
+      warn(
+        "On Synod, the delay of a job that keepLastIfActive keeps counts from its add, not from the active job's end.",
+      );
+    return readId(scope, holder);
+  }
+  // The cluster doesn't replace a job that waits for a retry, but queues the new job behind it.
+  if (result.jobId !== holder.jobId)
+    await scope.client.cancel(holder.jobId, { ifRevision: holder.revision }).catch(ignoring('aborted', 'notFound'));
+  return jobId || result.jobId;
+}
+
+/** Adds a job with a `ttl`. The reads come first, because a submission starts the `ttl` even if it adds no job. */
+async function throttle(
+  scope: Scope,
+  addition: Addition,
+  options: DeduplicationOptions,
+  ttlMs: number,
+): Promise<string> {
+  const { spec, jobId } = addition;
+  const [existing, [unfinished]] = await Promise.all([
+    jobId ? findJob(scope, jobId) : undefined,
+    currentHolders(scope, options.id),
+  ]);
+  if (jobId && existing) return jobId;
+  const result = unfinished ? undefined : await submitThrottled(scope, addition, options.id, ttlMs);
+  if (result) return jobId || result.jobId;
+  const holder = unfinished ?? (await findThrottling(scope, options.id));
+  if (holder && options.reschedule) await moveStart(scope, holder, spec);
+  // If the first job has been removed, the answer is an id without a job, as it is on Redis.
+  return holder ? readId(scope, holder) : randomUUID();
+}
+
+/** Like {@link unfinishedHolders}, but first frees an id whose `ttl` had passed at the time of the call. */
+function currentHolders(scope: Scope, id: string): Promise<Job[]> {
+  const calledAtMs = Date.now();
+  return retryOnConflict(async () => {
+    const holders = await unfinishedHolders(scope, id);
+    if (!holders[0] || !(await hasOutlivedTtl(scope, holders[0], calledAtMs))) return holders;
+    await releaseKey(scope, holders[0]);
+    return holders.slice(1);
+  });
 }
 
 /** Only its worker knows whether a prefetched job has started. The cluster asks that worker before it accepts a change. */
@@ -82,10 +125,10 @@ async function hasStarted({ client }: Scope, job: Job): Promise<boolean> {
 }
 
 /** Whether a job that can be replaced has had its id for its whole `ttl`. With `extend`, each replacement renews it. */
-async function hasOutlivedTtl(scope: Scope, holder: Job): Promise<boolean> {
+async function hasOutlivedTtl(scope: Scope, holder: Job, nowMs = Date.now()): Promise<boolean> {
   const { opts, timestamp = 0 } = await readEnvelope(scope, holder);
   const { ttl = 0, extend, keepLastIfActive } = opts.deduplication ?? {};
-  return ttl > 0 && !keepLastIfActive && (extend ? timestamp : holder.submittedAtMs) + ttl <= Date.now();
+  return ttl > 0 && !keepLastIfActive && (extend ? timestamp : holder.submittedAtMs) + ttl <= nowMs;
 }
 
 /** Does nothing if the job has ended meanwhile, which has freed its key too. */
@@ -102,35 +145,19 @@ async function releaseKey({ client }: Scope, { jobId, revision }: Job): Promise<
 export function freeDeduplicationId(scope: Scope, id: string, onlyOfJobId?: string): Promise<number> {
   return retryOnConflict(async () => {
     const holder = await findDeduplicated(scope, id);
-    if (!holder || holder.jobId !== (onlyOfJobId ?? holder.jobId)) return 0;
+    if (!holder || (onlyOfJobId !== undefined && onlyOfJobId !== (await readId(scope, holder)))) return 0;
     if (isThrottling(holder)) refuse('Ending a deduplication ttl early', 'use another deduplication id');
     await releaseKey(scope, holder);
     return 1;
   });
 }
 
-async function submitThrottled(
-  scope: Scope,
-  spec: HandlerJob,
-  options: DeduplicationOptions,
-  ttlMs: number,
-): Promise<string> {
-  const key = keyOf('throttle', options.id);
-  const labels = { ...spec.labels, [TTL_LABEL]: String(ttlMs) };
-  try {
-    const { jobId } = await scope.client.submit(
-      // A refused submission doesn't say which job has the idempotency key. The unique key serves to find it.
-      { ...spec, labels, uniqueKey: key, onDuplicate: 'allow' },
-      { idempotencyKey: `${scope.queue}:${key}`, idempotencyKeyLifetimeMs: ttlMs },
-    );
-    return jobId;
-  } catch (error) {
-    if (!(error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED')) throw error;
-  }
-  const holder = await newestWithKey(scope, key);
-  if (holder && options.reschedule) await moveStart(scope, holder, spec);
-  // If the first job has been removed, the answer is an id without a job, as it is on Redis.
-  return holder?.jobId ?? randomUUID();
+/** Whether `keepLastIfActive` has kept a job to run after this unfinished one. */
+export async function hasKeptJob({ client, queue }: Scope, { spec, attempts }: Job): Promise<boolean> {
+  const { uniqueKey = '', onDuplicate } = spec;
+  if (attempts.length === 0 || (onDuplicate !== 'drop' && onDuplicate !== 'replace')) return false;
+  const waiting = await collect(client.list({ queue, uniqueKey, states: ['waiting'] }));
+  return waiting.some((job) => job.attempts.length === 0 && job.spec.onDuplicate === 'replace');
 }
 
 async function moveStart({ client }: Scope, job: Job, { runAtMs = 0 }: HandlerJob): Promise<void> {
@@ -147,14 +174,7 @@ async function unfinishedHolders({ client, queue }: Scope, id: string): Promise<
   return jobs.filter(({ spec }) => spec.onDuplicate !== 'allow').reverse();
 }
 
-/** Whether the job was added with a deduplication `ttl` that has not passed. */
-export function isThrottling({ spec, submittedAtMs }: Job): boolean {
-  return submittedAtMs + Number(spec.labels?.[TTL_LABEL]) > Date.now();
-}
-
 export async function findDeduplicated(scope: Scope, id: string): Promise<Job | undefined> {
   const [holder] = await unfinishedHolders(scope, id);
-  if (holder && !(await hasOutlivedTtl(scope, holder))) return holder;
-  const throttled = await newestWithKey(scope, keyOf('throttle', id));
-  return throttled && isThrottling(throttled) ? throttled : undefined;
+  return holder && !(await hasOutlivedTtl(scope, holder)) ? holder : findThrottling(scope, id);
 }

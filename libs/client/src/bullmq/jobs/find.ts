@@ -1,5 +1,5 @@
 import type { JobState } from 'bullmq';
-import type { Job } from '../../index.js';
+import { isFinal, type Job } from '../../index.js';
 import { ifExpired, ignoring, missingJob, wrongState } from '../errors.js';
 import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
@@ -22,6 +22,9 @@ async function findRecord(scope: Scope, id: string): Promise<Job | undefined> {
   if (job && isVisible(scope, job)) return job;
   const holder = await findHolder(scope, id);
   if (holder?.spec.workflow) return findStep(scope, holder, ROOT_STEP);
+  // A retry of the flow may have put the step back to waiting since its last job.
+  const flow = holder?.parent && isFinal(holder.state) ? await getRecord(scope, holder.parent) : undefined;
+  if (flow) return findStep(scope, flow, holder?.part ?? '');
   if (holder) return isVisible(scope, holder) ? holder : undefined;
   const child = parseChildId(id);
   if (!child) return undefined;
@@ -38,7 +41,7 @@ export async function requireJob(scope: Scope, id: string, command: string, stat
   return job;
 }
 
-/** Returns the newest job or workflow that was added with this `jobId`. */
+/** Returns the newest job, step or workflow that was added with this `jobId`. */
 function findHolder(scope: Scope, id: string): Promise<Job | undefined> {
   return newestWithKey(scope, keyOf('id', id));
 }
@@ -73,7 +76,7 @@ export function readEnvelope({ client }: Scope, { jobId, spec }: Job): Promise<E
 
 /** Like {@link readEnvelope}, but a job that has outlived its stored payload can still be listed and cleaned. */
 export function readShownEnvelope(scope: Scope, job: Job): Promise<Envelope> {
-  const jobId = idOfKey(job.spec.uniqueKey);
+  const jobId = idOfKey(job.spec.alias ?? job.spec.uniqueKey);
   const name = job.spec.labels?.['name'] ?? '';
   return readEnvelope(scope, job).catch(
     ifExpired({ name, data: null, opts: jobId ? { jobId } : {}, timestamp: job.submittedAtMs }),

@@ -10,15 +10,19 @@ import { resetSettings } from '../queue-settings.js';
 import { schedulesOf } from '../schedulers/methods.js';
 import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
-import { isThrottling } from './deduplication.js';
+import { hasKeptJob } from './deduplication.js';
 import { findJob, readId } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
+import { hasRunningTtl, isThrottling, warnOfLastingTtl } from './throttle.js';
 
 /** Removes a job that is not active. Rejects with `aborted` if the job has changed since it was read. */
-async function removeJob({ client }: Scope, job: Job): Promise<true> {
+async function removeJob(scope: Scope, job: Job): Promise<true> {
+  const { client } = scope;
   const { jobId, state, revision: ifRevision } = job;
-  if (isThrottling(job)) warn("On Synod, removing a job doesn't end its deduplication ttl.");
+  if (isThrottling(job)) warnOfLastingTtl();
+  if (!isFinal(state) && (await hasKeptJob(scope, job)))
+    warn("On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.");
   // Cancelling is enough for an unfinished job, because its spec says that it isn't kept afterwards.
   const removal = isFinal(state)
     ? client.delete(jobId, { ifRevision, immediate: true })
@@ -57,8 +61,6 @@ export function removeMethods(scope: Scope) {
         if (!job) return 1;
         if (stateOf(job) === 'active') return 0;
         if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
-        if (isThrottling(job))
-          refuse('Removing a job during its deduplication ttl', 'wait for the ttl, or deduplicate without one');
         if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
         if (await isNeededInFlow(scope, job))
           refuse('Removing a part of a flow', "remove the flow's root with its children");
@@ -98,6 +100,7 @@ export function removeMethods(scope: Scope) {
       if (!force && (await readQueue(scope))?.running) throw new Error('Cannot obliterate queue with active jobs');
       for (const { scheduleId } of await schedulesOf(scope))
         await client.schedules.delete(scheduleId).catch(ignoring('notFound'));
+      if (await hasRunningTtl(scope)) warnOfLastingTtl();
       for (const filter of [
         { queue, labels: FLOW_LABELS },
         { queue, handler: handlerOf(queue), childJobs: true },

@@ -42,6 +42,8 @@ export function singleSpecOf(queue: string, envelope: Envelope): HandlerJob {
   const delayMs = Number(opts.delay);
   if (delayMs > 0) Object.assign(spec, { runAtMs: Math.ceil(timestamp + delayMs) });
   if (!opts.jobId) return spec;
+  // The unique key of such a job is its deduplication id.
+  if (opts.deduplication) return Object.assign(spec, { alias: keyOf('id', opts.jobId) });
   return Object.assign(spec, {
     uniqueKey: keyOf('id', opts.jobId),
     uniqueForMs: MAX_DURATION_MS,

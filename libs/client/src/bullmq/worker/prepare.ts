@@ -61,17 +61,33 @@ function warnOfRepeat(previous: Attempt | undefined, skipStalledCheck = false): 
 }
 
 /** Returns a failed child with `failParentOnFailure`. A child without a result may also be unfinished. */
-async function findFatalChild(scope: Scope, context: Context, { children }: Envelope): Promise<Child | undefined> {
+async function findFatalChild(scope: Scope, context: Context, envelope: Envelope): Promise<Child | undefined> {
+  const { children } = envelope;
   if (!children) return undefined;
   const withoutResult = children.filter(({ step }) => !(step in context.resultTexts));
   const suspects = withoutResult.filter(({ onFailure }) => onFailure === 'failParent');
-  if (suspects.length === 0) return undefined;
+  const mayContinue = withoutResult.some(({ onFailure }) => onFailure === 'continueParent');
+  if (suspects.length === 0 && !(mayContinue && withoutResult.length > 1)) return undefined;
   const flowId = (await readRecord(scope, context, context.jobId))?.parent;
   const flow = flowId && (await readRecord(scope, context, flowId));
   // Unless a child with `continueParentOnFailure` has started the parent, one of the suspects has failed.
-  if (!flow) return withoutResult.some(({ onFailure }) => onFailure === 'continueParent') ? undefined : suspects[0];
+  if (!flow) return mayContinue ? undefined : suspects[0];
   const failed = new Set(flow.parts?.steps.filter(({ allowedFailures }) => allowedFailures).map(({ name }) => name));
-  return suspects.find(({ step }) => failed.has(step));
+  const fatal = suspects.find(({ step }) => failed.has(step));
+  if (withoutResult.some(({ step }) => !failed.has(step))) warnOfEarlyStart(flow, envelope, fatal !== undefined);
+  return fatal;
+}
+
+/** Warns of what can differ for a parent that starts while some of its children are unfinished. */
+function warnOfEarlyStart({ spec }: Job, { opts }: Envelope, willFail: boolean): void {
+  if (!willFail)
+    warn(
+      'On Synod, a parent that continueParentOnFailure has started can complete before its other children, which go on. On Redis, completing it is an error.',
+    );
+  if (spec.uniqueForMs && !opts.parent && (willFail ? opts.removeOnFail : opts.removeOnComplete))
+    warn(
+      "On Synod, if a flow's root is removed before its children have ended, a new job with its jobId waits for them.",
+    );
 }
 
 async function readRecord({ client }: Scope, context: Context, jobId: string): Promise<Job | undefined> {

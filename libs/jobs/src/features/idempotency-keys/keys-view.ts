@@ -2,8 +2,9 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { KeyDrops, KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
 import { keyCapacity, reservationCapacity } from '../../model/key-capacity.js';
-import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
+import { reservationsOfJob, reservedFor } from '../../life-cycle/reserved-keys.js';
 import type { JobId } from '../../model/records/jobs/job.js';
+import { isAlias } from '../../model/records/jobs/key-reservation.js';
 
 export interface KeyPoolUsage {
   readonly kind: KeyPoolKind;
@@ -27,6 +28,8 @@ export interface KeysView {
   reservations(): ReservationsUsage;
   /** Whether a unique key is reserved for this job at this time. */
   isReservedFor(jobId: JobId, nowMs: number): boolean;
+  /** Returns the job that has this alias, or the workflow whose step has it and has no job yet. */
+  holderOfAlias(queue: string, alias: string): JobId | undefined;
 }
 
 const POOL_KINDS: readonly KeyPoolKind[] = ['user', 'generated'];
@@ -51,5 +54,9 @@ export function keysView(current: () => JobsState): KeysView {
       return { keys: size, maxKeys: reservationCapacity(state), largest };
     },
     isReservedFor: (jobId, nowMs) => reservationsOfJob(current(), jobId, nowMs).length > 0,
+    holderOfAlias(queue, alias) {
+      const reserved = reservedFor(current(), { queue, uniqueKey: alias });
+      return reserved && isAlias(reserved.reservation) ? reserved.jobId : undefined;
+    },
   };
 }

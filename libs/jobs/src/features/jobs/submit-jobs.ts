@@ -20,10 +20,10 @@ import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { refuseCancelPolicy } from '../unique-jobs/refuse-cancel-policy.js';
-import { refuseLossOfMessages } from '../unique-jobs/refuse-taken-key.js';
+import { refuseLossOfMessages, refuseTakenAliases } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
 import { refuseSubmittedValues } from '../values/check-specs.js';
-import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
+import { aliasesAsKeys, makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -52,11 +52,12 @@ export function submitJobs(
     refuseSubmittedValues(state, command, { caller }) ??
     refuseUngrantedSecrets(state, command.specs) ??
     refuseCancelPolicy(state, command.specs) ??
+    refuseTakenAliases(state, command.specs) ??
     (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
     refusalByCaps(state, newSpecs, slices) ??
-    makeRoomForReservations(state, command.specs);
+    makeRoomForReservations(state, [...command.specs, ...command.specs.flatMap(aliasesAsKeys)]);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
     return answer;
@@ -112,6 +113,7 @@ export function submissionRefusal(state: JobsState, specs: SubmitJobs['specs']):
   const newSpecs = withoutDuplicates(state, specs);
   const reply =
     refuseCancelPolicy(state, specs) ??
+    refuseTakenAliases(state, specs) ??
     refuseOverJobLimit(state, newSpecs.length) ??
     refusalByBudget(state, specs, []) ??
     refusalByCaps(state, newSpecs, []);

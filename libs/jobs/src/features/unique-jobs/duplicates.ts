@@ -20,6 +20,8 @@ import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
 import { originalOf, replacesOriginal, reserveKey } from '../../life-cycle/reserved-keys.js';
 import type { KeyReservation } from '../../model/records/jobs/key-reservation.js';
+import { freeAliases, reserveAliases } from '../../life-cycle/aliases.js';
+import { aliasedSpecsOf } from '../../model/records/workflows/step-graph.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
@@ -46,7 +48,8 @@ export function createOrMergeJobs(
   specs: readonly SharedSpec[],
   origin: JobOrigin,
 ): DuplicateJobs | undefined {
-  if (specs.some(({ spec }) => hasUniqueKey(spec))) return mergeJobs(state, entry, specs, origin);
+  if (specs.some(({ spec }) => hasUniqueKey(spec) || aliasedSpecsOf(spec).length > 0))
+    return mergeJobs(state, entry, specs, origin);
   for (const shared of specs) beginJob(state, entry, createJob(state, entry, shared, origin));
   return undefined;
 }
@@ -70,6 +73,7 @@ function mergeJobs(
     if (original === undefined) {
       const job = createJob(state, entry, shared, origin);
       reserveKey(state, job, spec.uniqueForMs);
+      reserveAliases(state, job);
       created.add(job);
       continue;
     }
@@ -82,6 +86,8 @@ function mergeJobs(
     if (target.firing !== undefined) replacedRuns.push(target.firing);
     replaceJob(state, entry, target, reservation ? keepingReservation(spec, reservation) : spec, origin);
     reserveKey(state, target, target.terms.uniqueForMs);
+    freeAliases(state, target);
+    reserveAliases(state, target);
     if (!created.has(target)) replaced.add(target);
   }
   // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.

@@ -7,12 +7,13 @@ import { isParent } from '../../model/records/jobs/is-parent.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
+import { isAlias } from '../../model/records/jobs/key-reservation.js';
 
 /** False if more depends on the job's key than the merging of duplicates: a reservation, messages or child jobs. */
 export function mayGiveUpKey(state: JobsState, job: JobEntry): boolean {
   const { spec } = job;
   if (isParent(spec) || spec.consumer || job.journal !== undefined) return false;
-  return spec.uniqueForMs === undefined && reservationsOfJob(state, job.jobId).length === 0;
+  return spec.uniqueForMs === undefined && reservationsOfJob(state, job.jobId).every(isAlias);
 }
 
 /** Gives the job the duplicate policy `allow`. It no longer waits for its key, and no other job waits for it. */

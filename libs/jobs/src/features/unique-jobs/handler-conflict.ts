@@ -1,6 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
+import { isAlias } from '../../model/records/jobs/key-reservation.js';
 import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
 import { exclusiveKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { handlerHashOf, originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js';
@@ -20,8 +21,10 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
     if (uniqueKey === undefined) continue;
     const key = scopedKey(spec.queue, uniqueKey);
     const original = originalOf(state, spec);
-    if (original !== undefined && original.job === undefined) {
-      if (original.reservation?.handlerHash === handlerHashOf(spec)) continue;
+    // The holder of an alias may be a workflow, so only the reservation knows the handler of the step.
+    if (original && (original.job === undefined || (original.reservation && isAlias(original.reservation)))) {
+      // Without a reservation, the original has only the spec's alias.
+      if (original.reservation === undefined || original.reservation.handlerHash === handlerHashOf(spec)) continue;
       return { uniqueKey, handler: handlerOf(spec), pendingHandler: UNKNOWN_HANDLER, replaced: false };
     }
     const pending = earlierSpecs.get(key) ?? original?.job?.spec;

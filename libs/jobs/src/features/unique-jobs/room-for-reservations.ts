@@ -6,6 +6,8 @@ import { RESERVATION_SHARES_LEVEL } from '../../model/records/feature-levels.js'
 import type { JobTerms } from '../../model/storage/job-entry.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { reservationCapacity, spareReservations } from '../../model/key-capacity.js';
+import type { JobSpec } from '../../model/records/jobs/job.js';
+import { aliasedSpecsOf } from '../../model/records/workflows/step-graph.js';
 
 /** Makes room for the keys that these specs would reserve, by removing expired reservations, or returns a refusal. */
 export function makeRoomForReservations(state: JobsState, specs: readonly JobTerms[]): StoredReply | undefined {
@@ -27,6 +29,16 @@ export function makeRoomForReservations(state: JobsState, specs: readonly JobTer
   if (left < 0) return refused({ code: 'uniqueKeysFull', limit });
   const queue = left < spare ? findLargestUser(state, queuesByNewKey.values(), spare) : undefined;
   return queue === undefined ? undefined : refused({ code: 'uniqueKeysFull', limit, queue });
+}
+
+/** Returns what a spec's aliases need room for, as if each were a reserved unique key. */
+export function aliasesAsKeys(spec: JobSpec): readonly JobTerms[] {
+  return aliasedSpecsOf(spec).map((it) => ({
+    ...it,
+    uniqueKey: it.alias as string,
+    onDuplicate: 'drop',
+    uniqueForMs: 0,
+  }));
 }
 
 /**

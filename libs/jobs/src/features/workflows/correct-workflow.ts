@@ -39,7 +39,7 @@ function isCorrectionOfWorkflow(spec: JobSpec, corrected: JobSpec): boolean {
   if (steps.length !== correctedSteps.length || spec.queue !== corrected.queue) return false;
   return correctedSteps.every((step, index) => {
     const before = steps[index] as Step;
-    return step.name === before.name && haveSameDependencies(step, before);
+    return step.name === before.name && step.job.alias === before.job.alias && haveSameDependencies(step, before);
   });
 }
 

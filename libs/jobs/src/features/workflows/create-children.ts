@@ -33,6 +33,7 @@ import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { StepGate } from '../used-days/step-gate.js';
 import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
+import { reserveAliases } from '../../life-cycle/aliases.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.
@@ -248,6 +249,7 @@ function createChild(
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
+  if (spec.spec.alias !== undefined) reserveAliases(state, job);
   if (spec.spec.expiresAtMs !== undefined) job.postponedMs = parent.postponedMs;
   inheritJournal(state, entry, parent, place.index, job);
   budgetFor(state, entry, 'children').spendOn(job);

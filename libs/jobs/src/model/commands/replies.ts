@@ -145,6 +145,8 @@ const commandRefusal = choice('code', {
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** A job can't be retried or moved, because its unique key in `queue` is reserved for the job `jobId`. */
   uniqueKeyReserved: record({ code: only('uniqueKeyReserved'), jobId: text, queue: text }),
+  /** A step's alias belongs to another job, or appears twice in the submission. */
+  aliasTaken: record({ code: only('aliasTaken'), alias: text, queue: text }),
   /**
    * A submission with the policy `cancel` has a key that is reserved for the job `jobId`, or held by that consumer.
    * `jobId` is unset if that job is part of the same submission. Available since feature level 17.

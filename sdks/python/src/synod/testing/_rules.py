@@ -41,6 +41,7 @@ FIELD_RULES: dict[str, dict[str, dict[str, Any]]] = {
         "uniqueKey": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "maxDelayMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "uniqueForMs": {"min": 0, "max": 31622400000, "unit": "ms"},
+        "alias": {"maxCharacters": 256, "pattern": "^[^\\u0000-\\u001f\\u007f]*\\Z", "form": "without control characters"},
         "poll": {"message": "PollPolicy"},
         "cleanUpTimeoutMs": {"min": 0, "max": 31622400000, "unit": "ms"},
         "keep": {"message": "KeepPolicy"},

@@ -63,6 +63,8 @@ def check_workflow(spec: JobSpec) -> None:
 
 def find_obstacle(spec: JobSpec) -> str | None:
     """Says what a test client can't do to run this job, or returns None if it can run all of it."""
+    if spec.get("alias"):
+        return "running a job with an alias"
     if spec.get("broadcast"):
         return "running a broadcast"
     if array_of(spec).get("size", 0) > _MAX_ITEMS:

@@ -79,9 +79,9 @@ function canTakeOver(next: JobEntry, job: JobEntry, passed: readonly MailboxMess
   );
 }
 
-/** Creates a new job from the submitted spec. `runAtMs` and `expiresAtMs` applied only to the original job. */
+/** Creates a new job from the submitted spec. `runAtMs`, `expiresAtMs` and `alias` applied only to the original job. */
 function createSuccessor(state: JobsState, entry: EntryContext, job: JobEntry): JobEntry {
-  const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, ...spec } = submittedSpec(job);
+  const { runAtMs: _runAtMs, expiresAtMs: _expiresAtMs, alias: _alias, ...spec } = submittedSpec(job);
   const { principal, source } = job.submittedBy;
   const next = createJob(state, entry, state.specs.share(spec), state.jobs.origins.of(principal, source));
   replaceJournal(state, next, { ...EMPTY_JOURNAL, scope: scopeOfSuccessor(job) });

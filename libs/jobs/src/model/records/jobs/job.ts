@@ -342,7 +342,10 @@ const cleanUpTimeoutMs = added(since(14, count), 'cleanUpTimeoutMs');
 /** Says when the finished job is removed. */
 const keep = added(since(16, keepPolicy), 'keep');
 
-const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll, cleanUpTimeoutMs, keep });
+/** A further unique key, which names the job until it is removed. */
+const alias = added(since(17, text), 'alias');
+
+const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll, cleanUpTimeoutMs, keep, alias });
 /** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
@@ -410,6 +413,7 @@ export const jobSpec = record({
   /** Set if the job always passes on the unread messages for its unique key. */
   consumer: added(since(16, only(true)), 'consumer'),
   keep,
+  alias,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;

@@ -11,6 +11,7 @@ export const keyReservation = record({
   index: count,
   /** A hash of the job's handler, which reveals a duplicate for another handler after the job has left the state. */
   handlerHash: integer,
+  /** 0 for an alias, which lasts until its job is removed. */
   uniqueForMs: count,
   /** When the key becomes free. Unset while the job is unfinished. */
   expiresAtMs: optional(count),
@@ -19,3 +20,7 @@ export const keyReservation = record({
 });
 /** A unique key that belongs to one job until `uniqueForMs` after that job's end (ADR 0096). */
 export type KeyReservation = ValueOf<typeof keyReservation>;
+
+export function isAlias({ uniqueForMs }: KeyReservation): boolean {
+  return uniqueForMs === 0;
+}

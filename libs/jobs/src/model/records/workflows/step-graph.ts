@@ -23,6 +23,12 @@ export function keyStepOf(steps: readonly Step[]): number | undefined {
   return index < 0 ? undefined : index;
 }
 
+/** Returns those of a job and its steps that have an alias. */
+export function aliasedSpecsOf(spec: JobSpec): readonly JobSpec[] {
+  if (spec.alias !== undefined) return [spec];
+  return stepsOf(spec).flatMap(({ job }) => (job.alias === undefined ? [] : [job]));
+}
+
 /** Returns the queues of a job and of its steps. A caller needs access to all of them to see a workflow. */
 export function queuesOfSpec(spec: JobSpec): readonly string[] {
   return [spec.queue, ...stepsOf(spec).map(({ job }) => job.queue)];

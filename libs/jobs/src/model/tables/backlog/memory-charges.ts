@@ -55,6 +55,7 @@ export function textSurcharge(spec: JobSpec): number {
   if (placementKey !== '') own += extraBytes(placementKey, '');
   if (limitKey !== undefined) own += extraBytes(limitKey, '');
   if (uniqueKey !== undefined) own += extraBytes(uniqueKey, '');
+  if (spec.alias !== undefined) own += extraBytes(spec.alias, '');
   if (constraints !== undefined) own += extraBytes(constraints, '');
   if (inputs !== undefined) own += extraBytes(inputs, '');
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));

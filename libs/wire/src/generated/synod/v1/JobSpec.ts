@@ -57,6 +57,7 @@ export interface JobSpec {
   'uniqueForMs'?: (number | string | Long) | undefined;
   'consumer'?: (boolean) | undefined;
   'keep'?: (_synod_v1_KeepPolicy | null) | undefined;
+  'alias'?: (string) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -103,6 +104,7 @@ export interface JobSpec__Output {
   'uniqueForMs': (string);
   'consumer': (boolean);
   'keep': (_synod_v1_KeepPolicy__Output | null);
+  'alias': (string);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
