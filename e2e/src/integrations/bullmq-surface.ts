@@ -21,11 +21,20 @@ export function readDeclarations(): (typeNames: readonly string[]) => string[] {
     });
 }
 
+function referenceSection(heading: string): string {
+  const sections = readFileSync(join(ROOT, 'docs/reference/bullmq.md'), 'utf8').split('\n## ');
+  return sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
+}
+
+/** Returns the last cell of each row in the reference's table of differences, which says how a program is told. */
+export function documentedMessages(): string[] {
+  const rows = [...referenceSection('Differences').matchAll(/^\| .* \| (.*) \|$/gm)];
+  return rows.slice(1).map(([, message = '']) => message);
+}
+
 /** Returns the status that a section of the reference page gives to each of its names. */
 export function documentedStatuses(heading: string): Map<string, string> {
-  const sections = readFileSync(join(ROOT, 'docs/reference/bullmq.md'), 'utf8').split('\n## ');
-  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
-  const rows = [...section.matchAll(/^\| (.*?) \| (works|no meaning|refused) \|/gm)];
+  const rows = [...referenceSection(heading).matchAll(/^\| (.*?) \| (works|no meaning|refused) \|/gm)];
   return new Map(
     rows.flatMap(([, names = '', status = '']) => (names.match(/\w+/g) ?? []).map((name) => [name, status] as const)),
   );

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { useSynod } from '@synod/client/bullmq';
 import { DelayedError, FlowProducer, Queue, QueueEvents, WaitingError, Worker } from 'bullmq';
@@ -9,6 +9,7 @@ import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
 import { ROOT, runToEnd, untilPasses, type LocalCluster } from '../index.js';
+import { testDifferences } from './bullmq-differences.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
 const HOUR_MS = 3_600_000;
@@ -43,14 +44,17 @@ describe('BullMQ on a cluster that requires tokens', () => {
     return events;
   }
 
-  /** Returns a new directory that has the client's package and BullMQ. */
-  async function installProgram(name: string): Promise<string> {
-    const cwd = join(cluster.directory, name);
-    mkdirSync(cwd);
-    writeFileSync(join(cwd, 'package.json'), '{}');
-    await installClient(cwd);
-    symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
-    return cwd;
+  /** Returns a directory that has the client's package and BullMQ, and the variables that lead to the cluster. */
+  async function programs(): Promise<{ cwd: string; env: NodeJS.ProcessEnv }> {
+    const cwd = join(cluster.directory, 'programs');
+    if (!existsSync(cwd)) {
+      mkdirSync(cwd);
+      writeFileSync(join(cwd, 'package.json'), '{}');
+      await installClient(cwd);
+      symlinkSync(dirname(require.resolve('bullmq/package.json')), join(cwd, 'node_modules/bullmq'));
+    }
+    const access = { SYNOD_TOKEN: tokens.submitter, SYNOD_WORKER_TOKEN: tokens.worker };
+    return { cwd, env: { ...ownEnv(), ...access, SYNOD_ADDRESS: cluster.addresses.join() } };
   }
 
   const read = async ({ id = '' }: Job) => (await queue.getJob(id)) as Job;
@@ -185,7 +189,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
       const queue = new (require('bullmq').Queue)('${queue.name}');
       const add = (_, index) => queue.add('sync', index, { jobId: process.pid + '-' + index, ...${JSON.stringify(options)} });
       Promise.all(Array.from({ length: 30 }, add)).then(() => queue.close());`;
-    const cwd = await installProgram('debounce');
+    const { cwd } = await programs();
     const ends = await Promise.all([1, 2, 3].map(() => runToEnd(process.execPath, ['-e', script], { cwd })));
     expect(ends.map(({ status }) => status)).toEqual([0, 0, 0]);
     const jobs = await queue.getJobs();
@@ -911,6 +915,16 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await read(job)).toMatchObject({ delay: 366 * 24 * HOUR_MS, attemptsMade: 1 });
   });
 
+  testDifferences({
+    cluster: () => cluster,
+    newQueue() {
+      useRole('operator');
+      return open(new Queue(queue.name, { connection }));
+    },
+    open,
+    programs,
+  });
+
   test("the reference gives the status of each of BullMQ's options and methods, and refusals are as it says", async () => {
     const membersOf = readDeclarations();
     const backend = queue.getBackend() as unknown as Record<string, (() => unknown) | undefined>;
@@ -952,16 +966,10 @@ describe('BullMQ on a cluster that requires tokens', () => {
   });
 
   test("the guide's program runs on the package, on Node and Bun, redirected from an ES module or from CommonJS", async () => {
-    const cwd = await installProgram('guide');
+    const { cwd, env } = await programs();
     const guide = readFileSync(join(ROOT, 'docs/using/from-bullmq.md'), 'utf8');
     for (const [, file = '', code = ''] of guide.matchAll(/```js file=(\S+)\n(.*?)```/gs))
       writeFileSync(join(cwd, file), code);
-    const env = {
-      ...ownEnv(),
-      SYNOD_ADDRESS: cluster.addresses.join(),
-      SYNOD_TOKEN: tokens.submitter,
-      SYNOD_WORKER_TOKEN: tokens.worker,
-    };
     const run = (runtime = process.execPath) => runToEnd(runtime, ['mail.mjs'], { cwd, env });
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
     expect(await run(installBun())).toMatchObject({ status: 0, stdout: 'sent to anna\n' });

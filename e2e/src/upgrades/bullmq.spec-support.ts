@@ -45,8 +45,18 @@ class Application {
 }
 
 /** Returns a flow whose root sums to 3. Its children are in the queues `childQueues`. */
-function flowOf(jobId: string, queueName: string, childQueues: readonly [string, string]): FlowJob {
-  const children = childQueues.map((name, index) => ({ name: 'child', queueName: name, data: index + 1 }));
+function flowOf(
+  jobId: string,
+  queueName: string,
+  childQueues: readonly [string, string],
+  childIds: string[] = [],
+): FlowJob {
+  const children = childQueues.map((name, index) => ({
+    name: 'child',
+    queueName: name,
+    data: index + 1,
+    opts: { jobId: childIds[index] ?? '' },
+  }));
   return { name: 'root', queueName, data: 0, opts: { jobId }, children };
 }
 
@@ -161,7 +171,9 @@ export function testBullmqAfterUpgrade(apps: string): void {
     it('released and current workers share a queue, and run each new job once', async () => {
       const queue = current.queue('shared');
       const ids = Array.from({ length: 10 }, (_, index) => `job-${index}`);
-      await queue.addBulk(ids.map((jobId) => ({ name: 'job', data: 1, opts: { jobId } })));
+      await queue.addBulk(
+        ids.map((jobId) => ({ name: 'job', data: 1, opts: { jobId, deduplication: { id: jobId } } })),
+      );
       await current.addFlow(flowOf('root', 'shared', ['shared', 'shared']));
 
       const ran: unknown[] = [];
@@ -185,7 +197,7 @@ export function testBullmqAfterUpgrade(apps: string): void {
       async (version) => {
         const roots = `${version}-roots`;
         const children = `${version}-children`;
-        await current.addFlow(flowOf('root', roots, [children, children]));
+        await current.addFlow(flowOf('root', roots, [children, children], ['first-child']));
         (version === 'released' ? released : current).work(roots, sum);
         (version === 'released' ? current : released).work(children, sum);
         const queue = current.queue(roots);

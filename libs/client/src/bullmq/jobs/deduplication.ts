@@ -9,7 +9,7 @@ import type { Scope } from '../scope.js';
 import { findJob, readEnvelope, readId } from './find.js';
 import { isPrefetched, stateOf } from './json.js';
 import { answerOf, submitJob, type Addition } from './submit.js';
-import { findThrottling, hasStartedTtl, isThrottling, submitThrottled } from './throttle.js';
+import { checkForeignTtl, findThrottling, hasStartedTtl, isThrottling, submitThrottled } from './throttle.js';
 
 /** The range of an idempotency key's lifetime. */
 const MIN_TTL_MS = 1_000;
@@ -31,6 +31,7 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
     warn(
       "On Synod, deduplication with replace ends with its job, even during its ttl. Give it a ttl of at most the job's delay.",
     );
+  if (!hasStartedTtl(scope)) void checkForeignTtl(scope, id);
   if (!replace && !reschedule && !keepLastIfActive && !hasStartedTtl(scope)) return addition;
   return { ...addition, submit: () => inTurn(`${scope.queue} ${id}`, () => submitOrUpdate(scope, addition, options)) };
 }

@@ -9,8 +9,8 @@ import { encode, type Envelope } from './envelope.js';
 const MAX_ATTEMPTS = 1_000;
 export const MAX_DURATION_MS = 366 * 86_400_000;
 /** How long and how many finished jobs the cluster keeps by default. */
-const KEPT_SECONDS = 30 * 86_400;
-const KEPT_JOBS = 500_000;
+export const KEPT_MS = 30 * 86_400_000;
+export const KEPT_JOBS = 500_000;
 
 type Keep = NonNullable<JobOptions['keep']>;
 type Removal = Pick<JobsOptions, 'removeOnComplete' | 'removeOnFail'>;
@@ -69,7 +69,7 @@ function ruleOf(removal: Removal['removeOnFail']): NonNullable<Keep['failed']> {
   const count = limits.count ?? Infinity;
   const age = limits.age ?? Infinity;
   if (count === 0 || age === 0) return { forMs: 0 };
-  if ((limits.age ?? 0) > KEPT_SECONDS || (limits.count ?? 0) > KEPT_JOBS)
+  if ((limits.age ?? 0) * 1_000 > KEPT_MS || (limits.count ?? 0) > KEPT_JOBS)
     warn(`Synod keeps finished jobs for at most their queue's retention or 30 days, and at most ${KEPT_JOBS} of them.`);
   return {
     ...(count > 0 && count < 2 ** 32 && { maxJobs: Math.ceil(count) }),

@@ -11,6 +11,9 @@ const TTL_LABEL = 'bullmq.ttl';
 /** For each queue, when the last `ttl` ends that this process has started. A removed job leaves no other trace of it. */
 const ttlEndsMs = new Map<string, number>();
 
+/** The queues for which {@link checkForeignTtl} is reading. */
+const checkedQueues = new Set<string>();
+
 /** Adds a job, or returns undefined if an earlier job's `ttl` has not passed. */
 export async function submitThrottled(
   { client, queue }: Scope,
@@ -58,6 +61,19 @@ export async function hasRunningTtl(scope: Scope): Promise<boolean> {
 export async function findThrottling(scope: Scope, id: string): Promise<Job | undefined> {
   const job = await newestWithKey(scope, keyOf('throttle', id));
   return job && isThrottling(job) ? job : undefined;
+}
+
+/**
+ * Warns if another process has started a `ttl` for the id of a job that is added without one. A read before each such
+ * job would end batching, so this runs beside the submission, and for one job of a queue at a time.
+ */
+export async function checkForeignTtl(scope: Scope, id: string): Promise<void> {
+  if (checkedQueues.has(scope.queue)) return;
+  checkedQueues.add(scope.queue);
+  const job = await findThrottling(scope, id).catch(() => undefined);
+  checkedQueues.delete(scope.queue);
+  if (job)
+    warn("On Synod, another process's deduplication ttl doesn't stop a job without a ttl. Give both the same ttl.");
 }
 
 export function warnOfLastingTtl(): void {

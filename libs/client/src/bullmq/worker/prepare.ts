@@ -1,10 +1,12 @@
 import type { WorkerOptions } from 'bullmq';
 import type { Attempt, Job } from '../../index.js';
 import { hasCode, warn } from '../errors.js';
+import { isGenerated } from '../flows/ids.js';
 import { START_UNKNOWN, countersNote, hasStalled } from '../jobs/counters.js';
 import { decode, type Child, type Envelope } from '../jobs/envelope.js';
 import { jobJson, newJobJson } from '../jobs/json.js';
 import { NOT_STARTED } from '../jobs/log-lines.js';
+import { warnOfExpiringIds } from '../jobs/retention.js';
 import type { Scope } from '../scope.js';
 import { ActiveJob, type Context } from './active-job.js';
 
@@ -16,9 +18,11 @@ const RECENT_ATTEMPTS = 12;
 export async function prepareJob(
   scope: Scope,
   context: Context,
-  { name, maxStalledCount = 1, skipStalledCheck }: WorkerOptions,
+  { name, maxStalledCount = 1, skipStalledCheck, removeOnComplete }: WorkerOptions,
 ): Promise<ActiveJob> {
   const envelope = decode(context.payload);
+  // The job doesn't depend on this check, so it neither waits for it nor fails with it.
+  if (!removeOnComplete && keepsItsId(envelope)) warnOfExpiringIds(scope).catch(() => undefined);
   const record = context.attempt > 1 ? await readRecord(scope, context, context.jobId) : undefined;
   const json = record
     ? jobJson(record, envelope)
@@ -50,6 +54,11 @@ export async function prepareJob(
   const job = new ActiveJob(context, envelope, json, earlier);
   if (record && context.attempt > RECENT_ATTEMPTS) job.closingNote = countersNote(json);
   return job;
+}
+
+/** Whether the application has chosen the job's id, and never removes the job. */
+function keepsItsId({ opts: { jobId, parent, removeOnComplete } }: Envelope): boolean {
+  return Boolean(jobId && !isGenerated(jobId) && !parent && !removeOnComplete);
 }
 
 /** Warns if a job runs again where Redis would not have let it. */
