@@ -56,7 +56,7 @@ class TestLogs {
       },
     },
     findJob: (jobId) => Promise.resolve(this.state.machine.job(jobId)),
-    session: () => (this.connected ? { tail: () => undefined } : undefined),
+    session: () => (this.connected ? { tail: () => () => undefined } : undefined),
     coordinatorOf: (workerId) => this.state.machine.worker(workerId)?.coordinatorId,
     relay: (coordinatorId, tail, signal) => {
       this.relays.push(coordinatorId);

@@ -44,13 +44,18 @@ class TestReader {
   readonly abort = new AbortController();
   readonly read: string[] = [];
   outcome: string | undefined;
+  endSession: (() => void) | undefined;
 
   start(limit = Infinity): this {
     const run = async (): Promise<void> => {
       const session = {
-        tail: (request: NonNullable<WireSessionResponseInput['tailLogs']>) => this.asked.push(request),
+        tail: (request: NonNullable<WireSessionResponseInput['tailLogs']>, onEnded: () => void) => {
+          this.asked.push(request);
+          this.endSession = onEnded;
+          return () => (this.endSession = undefined);
+        },
       };
-      for await (const { data } of this.tails.read({ tail: (it) => void session.tail(it) }, TAIL, this.abort.signal)) {
+      for await (const { data } of this.tails.read(session, TAIL, this.abort.signal)) {
         this.read.push(data.toString());
         if (this.read.length >= limit) break;
       }
@@ -126,6 +131,14 @@ describe('log tails', () => {
     expect(reader.tails.attach(reader.tailId, new TestPush().log)).toBe(false);
   });
 
+  it('a read fails at once if the session ends before the worker has opened its stream', async () => {
+    const reader = new TestReader().start();
+    await settled();
+    reader.endSession?.();
+    await settled();
+    expect([reader.outcome, reader.tails.count, reader.endSession]).toEqual(['WORKER_SILENT', 0, undefined]);
+  });
+
   it('a read fails if the worker opens no stream in five seconds, and a late stream is rejected', async () => {
     const reader = new TestReader().start();
     await settled();
@@ -149,7 +162,7 @@ describe('log tails', () => {
   it('readers are bounded', async () => {
     const tails = new LogTails(new VirtualClock());
     const aborts = Array.from({ length: 2_001 }, () => new AbortController());
-    const readers = aborts.map(({ signal }) => tails.read({ tail: () => undefined }, TAIL, signal).next());
+    const readers = aborts.map(({ signal }) => tails.read({ tail: () => () => undefined }, TAIL, signal).next());
     expect(await readers.pop()?.catch((error: unknown) => codeOf(error))).toBe('TOO_MANY_LOG_READERS');
     for (const abort of aborts) abort.abort();
     await Promise.all(readers);

@@ -92,6 +92,7 @@ export class LogTails {
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
         cancelTimeout();
+        stopWatchingSession();
         signal.removeEventListener('abort', abandon);
         this.open.delete(tailId);
         act();
@@ -101,11 +102,12 @@ export class LogTails {
           resolve(undefined);
         });
       };
-      const cancelTimeout = this.timers.after(OPEN_TIMEOUT_MS, () => {
+      const giveUp = (): void => {
         settle(() => {
           reject(unavailable('WORKER_SILENT', 'the worker did not send the log in time; try again'));
         });
-      });
+      };
+      const cancelTimeout = this.timers.after(OPEN_TIMEOUT_MS, giveUp);
       signal.addEventListener('abort', abandon);
       this.open.set(tailId, {
         resolve: (log) => {
@@ -114,7 +116,7 @@ export class LogTails {
           });
         },
       });
-      session.tail({
+      const request = {
         tailId,
         jobId: tail.jobId,
         attempt: tail.attempt,
@@ -123,7 +125,9 @@ export class LogTails {
         endsOnly: tail.endsOnly,
         stdoutPosition: String(tail.stdoutPosition),
         stderrPosition: String(tail.stderrPosition),
-      });
+      };
+      // A worker that replaces its session, as it does before it stops, ignores the requests of the old one.
+      const stopWatchingSession = session.tail(request, giveUp);
     });
   }
 }

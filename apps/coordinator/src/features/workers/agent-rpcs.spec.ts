@@ -190,6 +190,7 @@ describe('services over gRPC', () => {
       const session = {
         tail: (request: { tailId?: string }) => {
           tailId = request.tailId ?? '';
+          return () => undefined;
         },
       };
       const chunks = tails.read(session, TAIL, abort.signal);

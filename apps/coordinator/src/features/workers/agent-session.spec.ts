@@ -325,7 +325,7 @@ describe('agent session', () => {
     const written = stream.written.length;
     session.assign(coordinator.state.machine.activeAttempts('w1'));
     session.cancel([{ jobId: 'j', attempt: 1, fencingToken: { generation: 0, counter: 1 } }]);
-    session.tail({ tailId: 't' });
+    session.tail({ tailId: 't' }, () => undefined);
     await session.receive(goodbye);
     expect([stream.written.length, stream.ended, stream.failure]).toEqual([written, true, undefined]);
   });

@@ -180,6 +180,7 @@ export class AgentSession {
   private stoppedHandlers: ReturnType<typeof stoppedHandlersFromHello> = [];
   /** Set if this coordinator copies output, and the worker assists with that. */
   private copier: OutputCopier | undefined;
+  private readonly endListeners = new Set<() => void>();
   /** True if the worker has the feature `values`. */
   private readsValues = false;
   /** True if the worker has the feature `resultCopies`. */
@@ -305,8 +306,11 @@ export class AgentSession {
     this.send([{ keysTaken: { keys } }]);
   }
 
-  tail(request: NonNullable<WireSessionResponseInput['tailLogs']>): void {
+  /** Asks the worker for a log. `onEnded` is called if the session ends before the returned function is called. */
+  tail(request: NonNullable<WireSessionResponseInput['tailLogs']>, onEnded: () => void): () => void {
+    this.endListeners.add(onEnded);
     this.send([{ tailLogs: request }]);
+    return () => this.endListeners.delete(onEnded);
   }
 
   /**
@@ -330,6 +334,7 @@ export class AgentSession {
     this.state = 'ended';
     this.waiting.length = 0;
     this.resume?.();
+    for (const onEnded of this.endListeners) onEnded();
     if (error === undefined) this.stream.end();
     else this.stream.fail(error);
   }

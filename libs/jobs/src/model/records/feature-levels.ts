@@ -200,6 +200,9 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'the reply to a cancellation says whether it has ended the waits for stopped handlers',
       'prefetched attempts are recalled, and one that was given back leaves no trace',
       'a prefetched job keeps its revision, and does not start its parent, until it has started',
+      'the overlap policy skipIfPending, a maximum number of runs of a schedule, and snoozes that give a job back',
+      'jobs and steps can have an alias',
+      "a change can clear the output of a job's finished attempts",
     ],
   },
 ];

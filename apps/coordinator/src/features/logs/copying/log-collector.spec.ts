@@ -39,7 +39,7 @@ class Bench {
   readonly clock = new VirtualClock();
   readonly state = new TestState();
   readonly copies: Copy[] = [];
-  readonly sessions = new Map([['w1', { tail: () => undefined, assistsCopies: true }]]);
+  readonly sessions = new Map([['w1', { tail: () => () => undefined, assistsCopies: true }]]);
   readonly collector: LogCollector;
   /** How often the collector has looked a job up. */
   lookups = 0;
@@ -214,7 +214,7 @@ describe('log collector', () => {
 
   it('follows the long attempts of a worker that announces nothing, once', async () => {
     const bench = new Bench();
-    bench.sessions.set('w1', { tail: () => undefined, assistsCopies: false });
+    bench.sessions.set('w1', { tail: () => () => undefined, assistsCopies: false });
     const jobId = bench.start();
     await advance(bench.clock, LONG_ATTEMPT_MS, 5_000);
     expect(bench.copied).toEqual([]);
