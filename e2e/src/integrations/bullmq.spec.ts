@@ -601,6 +601,29 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobs()).toEqual([]);
   });
 
+  test("a scheduler's next run can't be promoted or removed, and the caller is told", async () => {
+    const next = await queue.upsertJobScheduler('yearly', { pattern: '0 0 1 1 *' });
+    await expect(next.promote()).rejects.toMatchObject({ code: 'SYNOD_UNSUPPORTED' });
+    await expect(next.remove()).rejects.toThrow('belongs to a job scheduler');
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation();
+    await queue.promoteJobs();
+    const warnings = emitWarning.mock.calls.map(([message]) => message);
+    emitWarning.mockRestore();
+    expect(warnings).toEqual([expect.stringContaining("promoteJobs doesn't start a scheduler's next run")]);
+    await queue.removeJobScheduler('yearly');
+    await expect(next.promote()).rejects.toThrow('Missing key');
+  });
+
+  test("updateData fails with BullMQ's error if the finished job is removed meanwhile", async () => {
+    const jobs = await queue.addBulk(Array.from({ length: 10 }, () => ({ name: 'job', data: {} })));
+    work(async () => undefined);
+    await untilCounts({ completed: 10 });
+    for (const job of jobs) {
+      const [, update] = await Promise.allSettled([job.remove(), job.updateData({ isPurged: true })]);
+      expect(update.status === 'rejected' ? String(update.reason) : 'updated').toMatch(/^updated$|Missing key/);
+    }
+  });
+
   test('an upsert converts a scheduler of version 0.6, and leaves one of its two waiting jobs', async () => {
     const upsert = () => queue.upsertJobScheduler('tick', { every: HOUR_MS });
     const { schedules } = cluster.client;

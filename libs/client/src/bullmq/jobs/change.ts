@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { IQueueBackend } from 'bullmq';
 import type { Job } from '../../index.js';
-import { ignoring, refuse, retryOnConflict, warn } from '../errors.js';
+import { hasCode, ignoring, missingJob, refuse, retryOnConflict, warn } from '../errors.js';
 import { checkRetryInFlow } from '../flows/changes.js';
 import { collect, mapInParallel } from '../lists.js';
 import { USE_PRIORITIES } from '../refusals.js';
+import { schedulesOf } from '../schedulers/methods.js';
 import type { Scope } from '../scope.js';
 import { encode, type Envelope } from './envelope.js';
 import { readEnvelope, requireJob } from './find.js';
@@ -72,6 +73,8 @@ export function changeMethods(scope: Scope) {
     },
 
     async promoteJobs() {
+      if ((await schedulesOf(scope)).some(({ nextNominalMs }) => nextNominalMs !== undefined))
+        warn("On Synod, promoteJobs doesn't start a scheduler's next run early. Add a job to run it now.");
       await mapInParallel(await collect(jobsIn(scope, 'delayed')), ({ jobId }) =>
         client.change(jobId, { delayMs: 0 }).catch(ignoring('failedPrecondition', 'notFound')),
       );
@@ -101,7 +104,11 @@ export function changeMethods(scope: Scope) {
         const job = await requireSettledJob(scope, id, 'updateData');
         if (stateOf(job) === 'active')
           refuse("Changing an active job's data from elsewhere than its worker", 'do it in the processor');
-        await rewrite(job, { data });
+        await rewrite(job, { data }).catch((error: unknown) => {
+          throw hasCode(error, 'notFound') && error.facts.reason !== 'VALUE_EXPIRED'
+            ? missingJob(id, 'updateData')
+            : error;
+        });
       });
     },
 

@@ -1,8 +1,9 @@
 import type { JobState } from 'bullmq';
 import { isFinal, type Job } from '../../index.js';
-import { ifExpired, ignoring, missingJob, wrongState } from '../errors.js';
+import { ifExpired, ignoring, missingJob, refuse, wrongState } from '../errors.js';
 import { ROOT_STEP, parseChildId, tokenLabelOf } from '../flows/ids.js';
 import { handlerOf, idOfKey, keyOf } from '../names.js';
+import { isNextRun } from '../schedulers/ids.js';
 import type { Scope } from '../scope.js';
 import { loadEnvelope, type Envelope } from './envelope.js';
 import { idOf, isPrefetched, stateOf } from './json.js';
@@ -36,6 +37,8 @@ async function findRecord(scope: Scope, id: string): Promise<Job | undefined> {
 /** Like {@link findJob}, but throws BullMQ's errors if the job is missing or in another state. */
 export async function requireJob(scope: Scope, id: string, command: string, state?: JobState): Promise<Job> {
   const job = await findJob(scope, id);
+  if (!job && (await isNextRun(scope, id)))
+    refuse("Changing a scheduler's next run before it is due", 'upsert the scheduler, or add a job');
   if (!job) throw missingJob(id, command);
   if (state && stateOf(job) !== state) throw wrongState(id, state, command);
   return job;

@@ -7,6 +7,7 @@ import { FLOW_LABELS } from '../flows/parents.js';
 import { collect, mapInParallel } from '../lists.js';
 import { handlerOf } from '../names.js';
 import { resetSettings } from '../queue-settings.js';
+import { isNextRun } from '../schedulers/ids.js';
 import { schedulesOf } from '../schedulers/methods.js';
 import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
@@ -58,6 +59,7 @@ export function removeMethods(scope: Scope) {
     remove(id, removeChildren) {
       return retryOnConflict(async () => {
         const job = await findJob(scope, id);
+        if (!job && (await isNextRun(scope, id))) throw ownedByScheduler(id);
         if (!job) return 1;
         if (stateOf(job) === 'active') return 0;
         if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);

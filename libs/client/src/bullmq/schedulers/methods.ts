@@ -3,8 +3,9 @@ import type { IQueueBackend, JobSchedulerJobOptions, JobsOptions } from 'bullmq'
 import type { Schedule } from '../../index.js';
 import { ignoring, retryOnConflict } from '../errors.js';
 import { collect, mapInParallel, rangeOf } from '../lists.js';
-import { handlerOf, safeName } from '../names.js';
+import { handlerOf } from '../names.js';
 import type { Scope } from '../scope.js';
+import { scheduleIdOf } from './ids.js';
 import { pendingRuns, removeRun } from './pending-runs.js';
 import type { Repeat } from './times.js';
 import { findSchedule, templateOf, upsertScheduler } from './upsert.js';
@@ -22,9 +23,8 @@ function nextMs({ nextNominalMs, decidedThroughMs }: Schedule): number {
 }
 
 export function schedulerMethods(scope: Scope) {
-  const { client, queue } = scope;
-  const scheduleIdOf = (id: string) => `${queue}/${safeName(id)}`;
-  const find = (id: string) => findSchedule(scope, scheduleIdOf(id));
+  const { client } = scope;
+  const find = (id: string) => findSchedule(scope, scheduleIdOf(scope, id));
 
   async function fieldsOf(schedule: Schedule): Promise<Record<string, string>> {
     const { name, data, opts } = await templateOf(scope, schedule);
@@ -51,7 +51,8 @@ export function schedulerMethods(scope: Scope) {
       // BullMQ numbers the next run from 1, or after the option `count`.
       const { count = 1 } = (nextOptions as JobSchedulerJobOptions).repeat ?? {};
       const limit = Math.floor(repeat.limit ?? Infinity) - count + 1;
-      const jobId = await upsertScheduler(scope, { scheduleId: scheduleIdOf(id), template, repeat, startsNow, limit });
+      const scheduleId = scheduleIdOf(scope, id);
+      const jobId = await upsertScheduler(scope, { scheduleId, template, repeat, startsNow, limit });
       if (jobId) return [jobId, 0];
       const runAtMs = (await find(id))?.nextNominalMs ?? firstMs ?? 0;
       return [`repeat:${id}:${runAtMs}`, Math.max(0, runAtMs - Date.now())];
