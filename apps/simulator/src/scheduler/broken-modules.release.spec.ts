@@ -4,7 +4,7 @@ import { schedulerWorld } from './world.js';
 describe('a broken component is found', () => {
   const found: readonly [name: string, firstSeed: number, invariant: string][] = [
     ['a guard that lets no lease lapse', 29, 'oneLiveHolder: no two live holders'],
-    ['a leader that acknowledges heartbeats without a quorum (P8)', 3, 'P8 no lease is extended by a deposed leader'],
+    ['a leader that acknowledges heartbeats without a quorum (P8)', 5, 'P8 no lease is extended by a deposed leader'],
     ['a leader that counts workers as lost after half the time', 26, 'oneLiveHolder: no two live holders'],
     ['reports that count whatever their token', 27, 'a report with an old token is refused'],
     ['a state machine that forgets idempotency keys', 1, 'one submission for one key'],

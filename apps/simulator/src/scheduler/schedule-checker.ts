@@ -1,4 +1,4 @@
-import { firingTimeMs, ON_TIME_MS } from '@synod/jobs';
+import { firingTimeMs, letsRunsOverlap, ON_TIME_MS } from '@synod/jobs';
 import type {
   AppliedEntry,
   CommandEnvelope,
@@ -198,7 +198,7 @@ export class ScheduleChecker {
     const active = this.activeOf(job);
     // This job was already checked when it first became active. It is ready again only because its retry delay ended.
     if (active.has(jobId)) return;
-    if (overlap !== 'allowAll' && active.size > 0) {
+    if (!letsRunsOverlap(overlap) && active.size > 0) {
       throw new Violation('of a schedule without overlap one job is active', `${jobId} beside ${[...active].join()}`);
     }
     if (waits) this.event('firingWaitedForOthers');

@@ -17,7 +17,15 @@ import { commandLine } from './process-table.js';
 import type { CallEnd } from './streams.js';
 
 const SECOND = 1_000;
-const OVERLAPS = ['skip', 'bufferOne', 'bufferAll', 'cancelOther', 'terminateOther', 'allowAll'] as const;
+const OVERLAPS = [
+  'skip',
+  'bufferOne',
+  'bufferAll',
+  'cancelOther',
+  'terminateOther',
+  'allowAll',
+  'skipIfPending',
+] as const;
 const CATCH_UPS = ['NONE', 'LATEST', 'ALL', 'WINDOW'] as const;
 
 /** The ids of the schedules that every run creates. */

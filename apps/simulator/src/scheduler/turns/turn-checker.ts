@@ -1,3 +1,4 @@
+import { letsRunsOverlap } from '@synod/jobs';
 import type { FiringDecision, JobEvent, JobSpec, OverlapPolicy } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import { Overdue } from '../overdue.js';
@@ -235,7 +236,7 @@ export class TurnChecker {
   }
 
   private allowsOverlap({ scheduleId }: Run): boolean {
-    return this.policyOf(scheduleId) === 'allowAll';
+    return letsRunsOverlap(this.policyOf(scheduleId));
   }
 
   private unfinished(scheduleId: string): Run[] {
