@@ -47,12 +47,7 @@ export const JOBS = [
         "a quarter of the coordinator's JavaScript heap, which is 90,000 steps with 1 GiB of memory",
       ],
       ['Characters in an idempotency key', count(WIRE, 'IDEMPOTENCY_KEY_MAX_CHARACTERS')],
-      [
-        '`--idempotency-key-lifetime`',
-        duration(WIRE, 'KEY_LIFETIME_MIN_MS'),
-        ' to ',
-        duration(WIRE, 'KEY_LIFETIME_MAX_MS'),
-      ],
+      ['`--idempotency-key-lifetime`', duration(WIRE, 'KEY_LIFETIME_MAX_MS')],
       ['Characters in a unique key', count(WIRE, 'UNIQUE_KEY_MAX_CHARACTERS')],
       ['Unfinished jobs in a cluster', count(OPTIONS, 'DEFAULT_JOBS_OPTIONS.maxUnfinishedJobs')],
       [

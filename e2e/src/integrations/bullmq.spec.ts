@@ -675,6 +675,14 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect((await queue.getDelayed()).map(({ name }) => name)).toEqual(['first', 'second']);
   });
 
+  test('a ttl below a second ends while its job is still waiting', async () => {
+    const options = { deduplication: { id: 'a', ttl: 10 } };
+    await queue.add('first', {}, options);
+    await untilPasses('the ttl to pass', async () => expect(await queue.getDeduplicationJobId('a')).toBeNull());
+    await queue.add('second', {}, options);
+    expect(await queue.getWaitingCount()).toBe(2);
+  });
+
   test('freeing a deduplication id succeeds while its job is ending', async () => {
     work(async () => undefined);
     for (let round = 0; round < 20; round += 1) {

@@ -158,7 +158,7 @@ export interface SubmitOptions extends CallOptions {
    * characters. By default, each call generates a new key.
    */
   readonly idempotencyKey?: string;
-  /** How long the cluster remembers `idempotencyKey`, from 1 second to 7 days. Defaults to 24 hours. */
+  /** How long the cluster remembers `idempotencyKey`, for up to 7 days. Defaults to 24 hours. */
   readonly idempotencyKeyLifetimeMs?: number;
   /** The path of the job file that the jobs came from. It is stored with the jobs for information only. */
   readonly file?: string;

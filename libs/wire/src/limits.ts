@@ -214,8 +214,7 @@ export const ON_FAILURE_LABELS_MAX = LABELS_MAX - 1;
 export const ON_FAILURE_ENV_MAX = ENV_MAX - 1;
 export const ON_FAILURE_HEADERS_MAX = HTTP_HEADERS_MAX - 1;
 
-/** The shortest time for which a client may ask the cluster to remember an idempotency key. */
-export const KEY_LIFETIME_MIN_MS = 1_000;
+/** The longest time for which a client may ask the cluster to remember an idempotency key. */
 export const KEY_LIFETIME_MAX_MS = 7 * 86_400_000;
 /** Followed by a UUID, this marks a key that a client generated for its own retries. Such keys never displace users' keys. */
 export const GENERATED_KEY_PREFIX = 'synod-auto-';

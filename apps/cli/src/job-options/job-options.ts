@@ -5,7 +5,6 @@ import { anyDelay, plainName, shellTask } from '@synod/job-file';
 import {
   DELAY_MAX_MS,
   KEY_LIFETIME_MAX_MS,
-  KEY_LIFETIME_MIN_MS,
   KILL_GRACE_MAX_MS,
   LOST_AFTER_MAX_MS,
   LOST_AFTER_MIN_MS,
@@ -61,7 +60,7 @@ export const lostAfter = option.durationMs({ summary: '', minMs: LOST_AFTER_MIN_
 const count = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
 const killGrace = option.durationMs({ summary: '', minMs: 0, maxMs: KILL_GRACE_MAX_MS });
 const cleanUpTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
-const keyLifetime = option.durationMs({ summary: '', minMs: KEY_LIFETIME_MIN_MS, maxMs: KEY_LIFETIME_MAX_MS });
+const keyLifetime = option.durationMs({ summary: '', minMs: 1, maxMs: KEY_LIFETIME_MAX_MS });
 
 const GROUP = 'Job:';
 
@@ -145,7 +144,7 @@ export function addJobFlags(command: Command): Command {
   );
   add(
     '--idempotency-key-lifetime <duration>',
-    'how long the key is remembered: 1s to 7d (default 24h)',
+    'how long the key is remembered: up to 7d (default 24h)',
     checked('--idempotency-key-lifetime', keyLifetime),
   );
   addKeepFlag(command);

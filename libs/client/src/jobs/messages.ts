@@ -13,7 +13,7 @@ export interface SendOptions extends CallOptions {
    * call generates a new key.
    */
   readonly idempotencyKey?: string | undefined;
-  /** How long the cluster remembers `idempotencyKey`, from 1 second to 7 days. Defaults to 24 hours. */
+  /** How long the cluster remembers `idempotencyKey`, for up to 7 days. Defaults to 24 hours. */
   readonly idempotencyKeyLifetimeMs?: number | undefined;
   /** The message's data as JSON text, in place of `data`. Use it for numbers with more digits than JavaScript holds. */
   readonly dataText?: string | undefined;

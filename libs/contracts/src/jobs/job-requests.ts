@@ -27,7 +27,6 @@ import { CLUSTER_DEFAULTS, readJobSpec } from '../specs/job-spec.js';
 import type { SpecDefaults } from '../specs/job-spec.js';
 import {
   KEY_LIFETIME_MAX_MS,
-  KEY_LIFETIME_MIN_MS,
   PAGE_DEFAULT_JOBS,
   PAGE_MAX_JOBS,
   DELAY_MAX_MS,
@@ -200,8 +199,8 @@ export function readKey(
   const field = 'idempotency_key_lifetime_ms';
   const lifetimeMs = violations.unsigned('', field, request.idempotencyKeyLifetimeMs);
   if (lifetimeMs === 0) return { idempotencyKey };
-  if (lifetimeMs < KEY_LIFETIME_MIN_MS || lifetimeMs > KEY_LIFETIME_MAX_MS) {
-    violations.add('', field, `must be from ${KEY_LIFETIME_MIN_MS} to ${KEY_LIFETIME_MAX_MS} ms, not ${lifetimeMs}`);
+  if (lifetimeMs > KEY_LIFETIME_MAX_MS) {
+    violations.add('', field, `must be at most ${KEY_LIFETIME_MAX_MS} ms, not ${lifetimeMs}`);
   }
   if (idempotencyKey === '') violations.add('', field, 'is given without idempotency_key: give the key, too');
   return { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs };

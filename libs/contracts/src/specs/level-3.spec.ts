@@ -109,7 +109,7 @@ describe('requests of level 3', () => {
     expect(request({ idempotencyKeyLifetimeMs: '60000' })()).toMatchObject({ idempotencyKeyLifetimeMs: 60_000 });
     expect(request({})()).not.toHaveProperty('idempotencyKeyLifetimeMs');
     const field = ['idempotency_key_lifetime_ms'];
-    expect(violatedFields(request({ idempotencyKeyLifetimeMs: '10' }))).toEqual(field);
+    expect(violatedFields(request({ idempotencyKeyLifetimeMs: '604800001' }))).toEqual(field);
     expect(violatedFields(request({ idempotencyKeyLifetimeMs: '60000', idempotencyKey: '' }))).toEqual(field);
   });
 

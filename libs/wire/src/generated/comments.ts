@@ -987,7 +987,7 @@ export const comments: Readonly<Record<string, string>> = {
   "JobService.CheckFence": "Checks whether an attempt may still write to an external system, given the attempt's fencing token. It may if it is the job's newest attempt and has not finished. The check is linearizable: the answer was true at some moment during the call. Fails with NOT_FOUND if the job doesn't exist.",
   "JobService.GetJobLogs": "Streams a command's output or a handler's log. The output comes from the worker while the worker is alive. After that, only the end of the output is available, from the job's record.",
   "SubmitJobRequest.idempotencyKey": "A repeated request with the same key returns the original response instead of creating another job. At most 256 characters. Empty means no key. A key that a client generates only for its own retries starts with `synod-auto-` and a UUID.",
-  "SubmitJobRequest.idempotencyKeyLifetimeMs": "How long the cluster remembers the idempotency key, from 1 second to 7 days. The default (0) is 24 hours. With exactly one hour, the key counts as generated, and may be dropped sooner.",
+  "SubmitJobRequest.idempotencyKeyLifetimeMs": "How long the cluster remembers the idempotency key, for up to 7 days. The default (0) is 24 hours. With exactly one hour, the key counts as generated, and may be dropped sooner.",
   "SubmitJobRequest.submitter": "Who submits the job, such as `anna@web1`. Stored with the job for information only. At most 256 characters.",
   "SubmitJobRequest.file": "The file that defines the job. Stored with the job for information only. At most 1,024 characters.",
   "SubmitJobResponse.replayed": "True if the idempotency key was used before, and this is the original response.",

@@ -90,7 +90,7 @@ describe('jobs over HTTP', () => {
       409,
       'IDEMPOTENCY_KEY_REUSED',
     ]);
-    const badLife = await bench.post('/v1/jobs', body, { ...headers, 'Idempotency-Key-Lifetime-Ms': '5' });
+    const badLife = await bench.post('/v1/jobs', body, { ...headers, 'Idempotency-Key-Lifetime-Ms': '604800001' });
     expect(problem(badLife)).toEqual([400, 'INVALID_REQUEST']);
     expect(fieldsOf(badLife)).toEqual(['Idempotency-Key-Lifetime-Ms']);
   });

@@ -11,8 +11,7 @@ import { isPrefetched, stateOf } from './json.js';
 import { answerOf, submitJob, type Addition } from './submit.js';
 import { checkForeignTtl, findThrottling, hasStartedTtl, isThrottling, submitThrottled } from './throttle.js';
 
-/** The range of an idempotency key's lifetime. */
-const MIN_TTL_MS = 1_000;
+/** The longest lifetime of an idempotency key. */
 const MAX_TTL_MS = 7 * 86_400_000;
 
 /** The latest call of this process that may update the job of a deduplication id, by queue and id. */
@@ -23,8 +22,7 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
   const addition: Addition = { ...job, spec: { uniqueKey: keyOf('dedup', id), onDuplicate: 'drop', ...job.spec } };
   if (ttl > 0 && !replace && !keepLastIfActive) {
     if (extend) refuse('Deduplication with extend but without replace', 'add replace and a delay, or leave extend out');
-    if (ttl < MIN_TTL_MS || ttl > MAX_TTL_MS)
-      refuse('A deduplication ttl below 1 second or above 7 days', 'use a ttl in that range, or a jobId');
+    if (ttl > MAX_TTL_MS) refuse('A deduplication ttl above 7 days', 'use a shorter ttl, or a jobId');
     return { ...addition, submit: () => throttle(scope, addition, options, Math.ceil(ttl)) };
   }
   if (ttl > Math.max(0, delayMs) && !keepLastIfActive)

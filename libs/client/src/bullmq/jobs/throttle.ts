@@ -1,6 +1,6 @@
 // A deduplication id that lasts for a time, whatever becomes of its job, is an idempotency key.
 import { SynodClientError, type Job, type SubmitResult } from '../../index.js';
-import { warn } from '../errors.js';
+import { hasCode, refuse, warn } from '../errors.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
 import { newestWithKey } from './find.js';
@@ -33,6 +33,11 @@ export async function submitThrottled(
     return result;
   } catch (error) {
     if (error instanceof SynodClientError && error.facts.reason === 'IDEMPOTENCY_KEY_REUSED') return undefined;
+    if (hasCode(error, 'invalidArgument') && error.message.includes('must be from 1000'))
+      refuse(
+        'In a cluster older than 0.7, a deduplication ttl below 1 second',
+        'upgrade the cluster, or use a longer ttl',
+      );
     return refusingOldCluster([spec])(error);
   }
 }
