@@ -200,10 +200,11 @@ export function testDifferences(suite: Suite): void {
       },
     ],
     [
-      'a pattern with several times in a skipped hour',
-      ['the hour that daylight saving time skips'],
+      "a scheduler's skipped hour, and its next run",
+      ['the hour that daylight saving time skips', "doesn't start a scheduler's next run early"],
       async () => {
         await queue.upsertJobScheduler('a', { pattern: '0,30 2 * * *', tz: 'Europe/Berlin' });
+        await queue.promoteJobs();
         await queue.removeJobScheduler('a');
       },
     ],

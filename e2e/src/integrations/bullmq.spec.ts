@@ -605,11 +605,6 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const next = await queue.upsertJobScheduler('yearly', { pattern: '0 0 1 1 *' });
     await expect(next.promote()).rejects.toMatchObject({ code: 'SYNOD_UNSUPPORTED' });
     await expect(next.remove()).rejects.toThrow('belongs to a job scheduler');
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation();
-    await queue.promoteJobs();
-    const warnings = emitWarning.mock.calls.map(([message]) => message);
-    emitWarning.mockRestore();
-    expect(warnings).toEqual([expect.stringContaining("promoteJobs doesn't start a scheduler's next run")]);
     await queue.removeJobScheduler('yearly');
     await expect(next.promote()).rejects.toThrow('Missing key');
   });
