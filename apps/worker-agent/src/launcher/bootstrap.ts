@@ -17,13 +17,11 @@ import { Heartbeats, ReportOutbox, WorkerSession, type RpcSecurity } from '@syno
 import { GPUS_MAX, services } from '@synod/wire';
 import type { WirePodOrder } from '@synod/wire';
 import { messageOf } from '../shared/platform/platform.js';
-import { KubernetesApi } from './kubernetes/api.js';
 import type { Pod } from './kubernetes/objects.js';
-import { PodWatch } from './kubernetes/pod-watch.js';
 import { LauncherSession } from './launcher-session.js';
 import { podManifest, secretManifest } from './manifests.js';
+import { Namespaces } from './namespaces.js';
 import { launcherOptions, type LauncherOptions } from './options.js';
-import { PodWriter } from './pod-writer.js';
 import { readTemplates, type PodTemplate } from './templates.js';
 import { Wakeup } from './wakeup.js';
 
@@ -43,7 +41,7 @@ const FEATURES: readonly WorkerFeature[] = [
 /** Kubernetes decides whether a pod fits, so the launcher offers the most that a worker can. */
 const RESOURCES = { cpu: CPUS_MAX, memory: AMOUNT_MAX, gpu: GPUS_MAX };
 
-/** Starts a launcher. It takes jobs once it has listed the pods of its namespace. */
+/** Starts a launcher. It takes jobs once the API server has answered. */
 export async function bootstrap(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -56,15 +54,15 @@ export async function bootstrap(
   followCertificate(security, log);
   const templates = readTemplates(options.templates);
   const { namespace, serviceAccountDir: accountDirectory } = options;
-  const api = new KubernetesApi({ server: apiServerIn(env), namespace, accountDirectory });
+  const apiSettings = { server: apiServerIn(env), namespace, accountDirectory };
   log.info({ options: launcherOptions.describe(options) }, 'starting');
 
   const changes = new Wakeup();
   const onChange = (): void => changes.wake();
-  const watch = new PodWatch(api, { log, onChange });
-  const writer = new PodWriter({ api, pods: watch.pods, ...manifestsOf(options, templates, security), log, onChange });
+  const manifests = manifestsOf(options, templates, security);
+  const namespaces = new Namespaces(apiSettings, templates, { ...manifests, log, onChange });
   const { owner, session, heartbeats } = sessionOf(options, templates, {
-    writer,
+    writer: namespaces,
     changes,
     security,
     log,
@@ -73,8 +71,8 @@ export async function bootstrap(
 
   const stopping = new AbortController();
   const { signal } = stopping;
-  for (const loop of [watch, writer, owner]) loop.run(signal).catch(fail);
-  void watch.untilListed.then(() => session.start());
+  for (const loop of [namespaces, owner]) loop.run(signal).catch(fail);
+  void namespaces.untilAnswered().then(() => session.start());
   return {
     id: options.id,
     stop: async () => {
@@ -105,7 +103,7 @@ function sessionOf(
   options: LauncherOptions,
   templates: ReadonlyMap<string, PodTemplate>,
   modules: {
-    writer: PodWriter;
+    writer: Namespaces;
     changes: Wakeup;
     security: RpcSecurity;
     log: Logger;

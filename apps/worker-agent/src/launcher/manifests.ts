@@ -1,7 +1,7 @@
 import type { WirePodOrder } from '@synod/wire';
 import { CA_FILE, NODE_VARIABLE, POD_ROOT, RUNTIME_DIRECTORY } from '../shared/pods/pod-layout.js';
 import { SECRET_DIRECTORY, SETTINGS_FILE, type PodSettings } from '../shared/pods/pod-layout.js';
-import { JOB_CONTAINER, MANAGED_BY } from './kubernetes/objects.js';
+import { CREDENTIAL_VOLUME, JOB_CONTAINER, MANAGED_BY } from './kubernetes/objects.js';
 import type { Container, Pod } from './kubernetes/objects.js';
 import type { PodTemplate } from './templates.js';
 
@@ -35,7 +35,7 @@ const CONTAINER_DEFAULTS = {
 };
 
 const SHARED_MOUNT = { name: 'synod', mountPath: POD_ROOT };
-const SECRET_MOUNT = { name: 'synod-credential', mountPath: SECRET_DIRECTORY, readOnly: true };
+const SECRET_MOUNT = { name: CREDENTIAL_VOLUME, mountPath: SECRET_DIRECTORY, readOnly: true };
 
 /** Builds the pod for an attempt. The job decides only its image and its resources, and no secret appears in it. */
 export function podManifest(order: WirePodOrder, { metadata, spec = {} }: PodTemplate, runtimeImage: string): Pod {

@@ -23,7 +23,11 @@ const DEFINITIONS = {
     group: 'Work',
   }),
   labels: option.keyValues({ summary: 'Labels that jobs can ask for', group: 'Work' }),
-  namespace: option.string({ summary: 'Kubernetes namespace of the pods', required: true, group: 'Work' }),
+  namespace: option.string({
+    summary: 'Kubernetes namespace of the pods whose template names none',
+    required: true,
+    group: 'Work',
+  }),
   templates: option.string({ summary: 'JSON file with the pod templates by name', valueName: 'file', group: 'Work' }),
   runtimeImage: option.string({
     summary: 'Image of the worker agent, from which each pod copies its runtime',

@@ -2,15 +2,16 @@ import { assert } from '@synod/base';
 import type { Logger } from '@synod/base';
 import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
 import { messageOf } from '../shared/platform/platform.js';
-import { isRefusal, KubernetesError, type KubernetesApi } from './kubernetes/api.js';
+import { isRefusal, type KubernetesApi } from './kubernetes/api.js';
 import type { Pod } from './kubernetes/objects.js';
+import type { PodWatch } from './kubernetes/pod-watch.js';
 import { observePod } from './pod-status.js';
 import { Wakeup } from './wakeup.js';
 
 export interface PodWriterModules {
   readonly api: Pick<KubernetesApi, 'call'>;
-  /** The pods that exist, by name. The writer adds a pod as soon as it has created it. */
-  readonly pods: Map<string, Pod>;
+  /** The writer adds a pod to the watch's copy as soon as it has created it. */
+  readonly watch: Pick<PodWatch, 'pods' | 'problem'>;
   readonly podOf: (order: WirePodOrder) => Pod;
   readonly secretOf: (order: WirePodOrder, pod: Pod) => object;
   readonly log: Logger;
@@ -21,6 +22,8 @@ interface PendingPod {
   readonly order: WirePodOrder;
   /** What the cluster is told about the pod after a failed request. */
   problem?: Omit<WireObservedPodInput, 'name'>;
+  /** Set after a failed request that may still have created its object. */
+  mayExist?: true;
 }
 
 /** The pause after a failed request. It is shared by all pods, so a quota costs one request a second. */
@@ -38,7 +41,7 @@ export class PodWriter {
 
   /** Lists the pods that exist, and those that are still to be created. */
   observed(): WireObservedPodInput[] {
-    const observed = new Map([...this.modules.pods].map(([name, pod]) => [name, observePod(pod)]));
+    const observed = new Map([...this.modules.watch.pods].map(([name, pod]) => [name, observePod(pod)]));
     for (const [name, { problem }] of this.#pending) observed.set(name, problem ?? {});
     return [...observed].map(([name, observation]) => ({ name, ...observation }));
   }
@@ -47,7 +50,7 @@ export class PodWriter {
     for (const order of orders) this.#pending.set(order.name, { order });
     for (const name of finished) {
       this.#pending.delete(name);
-      const pod = this.modules.pods.get(name);
+      const pod = this.modules.watch.pods.get(name);
       if (pod !== undefined && pod.metadata.deletionTimestamp === undefined) this.#finished.add(name);
     }
     this.#wakeup.wake();
@@ -66,9 +69,11 @@ export class PodWriter {
   }
 
   async #create(pending: PendingPod): Promise<void> {
-    const { api, pods, podOf, secretOf, log, onChange } = this.modules;
+    const { api, watch, podOf, secretOf, log, onChange } = this.modules;
+    const { pods } = watch;
     const { order } = pending;
     try {
+      if (watch.problem !== undefined) throw new Error(`the pods of its namespace can't be watched: ${watch.problem}`);
       if (!pods.has(order.name)) {
         const created = await api.call<Pod>('POST', 'pods?fieldValidation=Strict', podOf(order));
         if (!pods.has(order.name)) pods.set(order.name, created);
@@ -76,16 +81,18 @@ export class PodWriter {
       const pod = pods.get(order.name);
       assert(pod !== undefined, 'a pod is known once it is created');
       await api.call('POST', 'secrets', secretOf(order, pod)).catch((error: unknown) => {
-        if (!isRefusal(error, 'AlreadyExists')) throw error;
+        if (!isRefusal(error, 'AlreadyExists') || !pending.mayExist) throw error;
       });
       this.#pending.delete(order.name);
     } catch (error) {
-      const status =
-        error instanceof KubernetesError ? error.message : `the API server doesn't answer: ${messageOf(error)}`;
+      const status = messageOf(error);
       if (pending.problem?.status !== status) log.warn({ pod: order.name, error: status }, 'a pod was not created');
       pending.problem = isRefusal(error, 'Invalid', 'BadRequest')
         ? { outcome: 'POD_OUTCOME_FAILED', status }
         : { status };
+      // The name is taken, so the attempt is taken back. The next attempt has another name.
+      if (isRefusal(error, 'AlreadyExists')) pending.problem = { outcome: 'POD_OUTCOME_ABANDONED', status };
+      if (watch.problem === undefined && !isRefusal(error, 'Forbidden', 'Conflict')) pending.mayExist = true;
       if (this.#pending.delete(order.name)) this.#pending.set(order.name, pending);
       this.#retryAtMs = performance.now() + RETRY_MS;
     }
@@ -94,12 +101,13 @@ export class PodWriter {
 
   /** A deletion that fails is not repeated here, because the cluster names the pod again. */
   async #delete(name: string): Promise<void> {
-    const { api, pods, log } = this.modules;
+    const { api, watch, log } = this.modules;
+    const { pods } = watch;
     try {
-      await api.call('DELETE', `pods/${name}`);
+      await api.call('DELETE', `pods/${name}`, { preconditions: { uid: pods.get(name)?.metadata.uid ?? '' } });
       this.#finished.delete(name);
     } catch (error) {
-      if (isRefusal(error, 'NotFound')) {
+      if (isRefusal(error, 'NotFound', 'Conflict')) {
         this.#finished.delete(name);
         pods.delete(name);
       } else {

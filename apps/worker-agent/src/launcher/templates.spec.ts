@@ -20,6 +20,7 @@ it.each([
   [{}, 'must be granted to queues'],
   [{ queues: [] }, 'must be granted to queues'],
   [{ queues: ['*'], nodeSelector: {} }, 'has the unknown key nodeSelector'],
+  [{ queues: ['*'], namespace: 'shop/pods' }, 'needs a namespace of up to 63 lowercase letters'],
   [{ queues: ['*'], spec: { hostPID: true } }, 'sets hostPID'],
   [{ queues: ['*'], spec: { restartPolicy: 'OnFailure' } }, 'sets restartPolicy'],
   [{ queues: ['*'], spec: { containers: { name: 'job' } } }, 'needs a list of objects as spec.containers'],

@@ -9,12 +9,15 @@ import type { Metadata, PodSpec } from './kubernetes/objects.js';
 export interface PodTemplate {
   /** The queues whose jobs may use the template. Empty means all queues. */
   readonly queues: readonly string[];
+  /** The Kubernetes namespace of the pods. The default is the launcher's `--namespace`. */
+  readonly namespace?: string;
   readonly metadata?: Pick<Metadata, 'labels' | 'annotations'>;
   readonly spec?: PodSpec;
 }
 
-const KEYS = ['queues', 'metadata', 'spec'];
+const KEYS = ['queues', 'namespace', 'metadata', 'spec'];
 const NAME = /^[A-Za-z0-9][\w.-]{0,62}$/;
+const NAMESPACE = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 const ALL_QUEUES = '*';
 /** The lease can end a container only if it has its own first process, and never restarts. */
 const REFUSED_IN_SPEC = ['hostPID', 'shareProcessNamespace', 'restartPolicy'];
@@ -45,6 +48,10 @@ function checkedTemplate(name: string, template: unknown): PodTemplate {
     queues.some((queue) => typeof queue !== 'string' || queue === '')
   ) {
     throw refusal(`must be granted to queues: write queues: [NAME], or ["${ALL_QUEUES}"] for all`);
+  }
+  const { namespace } = template;
+  if (namespace !== undefined && (typeof namespace !== 'string' || !NAMESPACE.test(namespace))) {
+    throw refusal('needs a namespace of up to 63 lowercase letters, digits and dashes');
   }
   const problem = problemOfSpec(spec);
   if (problem !== undefined) throw refusal(problem);

@@ -46,12 +46,17 @@ export class KubernetesApi {
     // The kubelet replaces both files before they expire.
     const token = await readFile(join(accountDirectory, 'token'), 'utf8');
     const ca = await readFile(join(accountDirectory, 'ca.crt'), 'utf8');
-    const headers = { authorization: `Bearer ${token.trim()}`, 'content-type': 'application/json' };
+    const json = body === undefined ? '' : JSON.stringify(body);
+    const headers = {
+      authorization: `Bearer ${token.trim()}`,
+      'content-type': 'application/json',
+      'content-length': Buffer.byteLength(json),
+    };
     const url = `https://${server}/api/v1/namespaces/${namespace}/${path}`;
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { method, headers, ca, signal }, resolve)
-        .on('error', reject)
-        .end(body && JSON.stringify(body));
+        .on('error', (cause) => reject(new Error(`the API server doesn't answer: ${cause.message}`, { cause })))
+        .end(json);
     });
     const { statusCode = 0 } = response;
     if (statusCode >= 300) throw refusalOf(statusCode, await text(response));

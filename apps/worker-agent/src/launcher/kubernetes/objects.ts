@@ -23,7 +23,11 @@ export interface Container {
 export interface PodSpec {
   readonly containers?: readonly Container[];
   readonly initContainers?: readonly Container[];
-  readonly volumes?: readonly object[];
+  readonly volumes?: readonly {
+    readonly name: string;
+    readonly secret?: { readonly secretName?: string };
+    readonly [field: string]: unknown;
+  }[];
   readonly [field: string]: unknown;
 }
 
@@ -52,6 +56,9 @@ export interface Pod {
 
 /** The label of all pods and Secrets that launchers create. */
 export const MANAGED_BY = { key: 'app.kubernetes.io/managed-by', value: 'synod' } as const;
+
+/** The name of the volume with a pod's credential. Its Secret has the pod's name. */
+export const CREDENTIAL_VOLUME = 'synod-credential';
 
 /** The name of the container that runs the job. */
 export const JOB_CONTAINER = 'job';

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import { messageOf } from '../../shared/platform/platform.js';
-import type { KubernetesApi } from './api.js';
-import { MANAGED_BY } from './objects.js';
+import { isRefusal, type KubernetesApi } from './api.js';
+import { CREDENTIAL_VOLUME, MANAGED_BY } from './objects.js';
 import type { Metadata, Pod } from './objects.js';
 
 type WatchEvent =
@@ -22,10 +22,11 @@ const RETRY_MS = 1_000;
 /** Keeps a copy of Synod's pods in the namespace. Its requests don't depend on the number of pods. */
 export class PodWatch {
   readonly pods = new Map<string, Pod>();
-  private lastProblem: string | undefined;
-  private listed: () => void = () => undefined;
-  /** Resolves when the pods have been listed once. */
-  readonly untilListed = new Promise<void>((resolve) => (this.listed = resolve));
+  /** Why {@link pods} may be out of date, or undefined while the watch works. */
+  problem: string | undefined = 'the API server has not answered yet';
+  private answered: () => void = () => undefined;
+  /** Resolves when the API server has first listed the pods, or has forbidden that. */
+  readonly untilAnswered = new Promise<void>((resolve) => (this.answered = resolve));
 
   constructor(
     private readonly api: Pick<KubernetesApi, 'call' | 'watch'>,
@@ -37,13 +38,13 @@ export class PodWatch {
     while (!signal.aborted) {
       try {
         let version = await this.list();
-        this.lastProblem = undefined;
         for (;;) version = await this.follow(version, signal);
       } catch (error) {
         if (signal.aborted) return;
         const problem = messageOf(error);
-        if (problem !== this.lastProblem) this.modules.log.warn({ error: problem }, "the pods can't be watched");
-        this.lastProblem = problem;
+        if (problem !== this.problem) this.modules.log.warn({ error: problem }, "the pods can't be watched");
+        this.problem = problem;
+        if (isRefusal(error, 'Forbidden')) this.answered();
         await pause(RETRY_MS);
       }
     }
@@ -52,8 +53,9 @@ export class PodWatch {
   private async list(): Promise<string> {
     const { items, metadata } = await this.api.call<{ items: Pod[]; metadata: Metadata }>('GET', PODS);
     this.pods.clear();
-    for (const pod of items) this.pods.set(pod.metadata.name, pod);
-    this.listed();
+    for (const pod of items.filter(isFromLauncher)) this.pods.set(pod.metadata.name, pod);
+    this.problem = undefined;
+    this.answered();
     this.modules.onChange();
     return metadata.resourceVersion ?? '';
   }
@@ -68,10 +70,15 @@ export class PodWatch {
       const { name, resourceVersion = latest } = event.object.metadata;
       latest = resourceVersion;
       if (event.type === 'BOOKMARK') continue;
-      if (event.type === 'DELETED') this.pods.delete(name);
+      if (event.type === 'DELETED' || !isFromLauncher(event.object)) this.pods.delete(name);
       else this.pods.set(name, event.object);
       this.modules.onChange();
     }
     return latest;
   }
+}
+
+/** An application's pod, or a copy of one of Synod's, may have the label too. It has no credential under its own name. */
+function isFromLauncher({ metadata, spec: { volumes = [] } }: Pod): boolean {
+  return volumes.some(({ name, secret }) => name === CREDENTIAL_VOLUME && secret?.secretName === metadata.name);
 }

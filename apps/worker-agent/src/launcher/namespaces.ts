@@ -1,0 +1,60 @@
+import { assert } from '@synod/base';
+import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
+import { KubernetesApi, type ApiSettings } from './kubernetes/api.js';
+import { PodWatch } from './kubernetes/pod-watch.js';
+import { PodWriter, type PodWriterModules } from './pod-writer.js';
+import type { PodTemplate } from './templates.js';
+
+interface Namespace {
+  readonly api: KubernetesApi;
+  readonly watch: PodWatch;
+  readonly writer: PodWriter;
+}
+
+/** The launcher's default namespace and those of its templates. Each has its own loops, so none holds up another. */
+export class Namespaces {
+  readonly #byName = new Map<string, Namespace>();
+
+  constructor(
+    private readonly settings: ApiSettings,
+    private readonly templates: ReadonlyMap<string, PodTemplate>,
+    modules: Omit<PodWriterModules, 'api' | 'watch'>,
+  ) {
+    const named = [...templates.values()].flatMap(({ namespace }) => namespace ?? []);
+    for (const namespace of new Set([settings.namespace, ...named])) {
+      const log = modules.log.child({ namespace });
+      const api = new KubernetesApi({ ...settings, namespace });
+      const watch = new PodWatch(api, { log, onChange: modules.onChange });
+      this.#byName.set(namespace, { api, watch, writer: new PodWriter({ ...modules, api, watch, log }) });
+    }
+  }
+
+  /** Returns the namespace in which the pods of this template run. */
+  of(templateName: string): Namespace {
+    const namespace = this.#byName.get(this.templates.get(templateName)?.namespace ?? this.settings.namespace);
+    assert(namespace !== undefined, 'the namespace of each template is known');
+    return namespace;
+  }
+
+  /** Resolves when the API server has listed the pods of any namespace, or has forbidden that. */
+  untilAnswered(): Promise<void> {
+    return Promise.race([...this.#byName.values()].map(({ watch }) => watch.untilAnswered));
+  }
+
+  observed(): WireObservedPodInput[] {
+    return [...this.#byName.values()].flatMap(({ writer }) => writer.observed());
+  }
+
+  update(orders: readonly WirePodOrder[], finished: readonly string[]): void {
+    for (const namespace of this.#byName.values()) {
+      const own = orders.filter(({ podTemplate }) => this.of(podTemplate) === namespace);
+      namespace.writer.update(own, finished);
+    }
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all(
+      [...this.#byName.values()].flatMap(({ watch, writer }) => [watch.run(signal), writer.run(signal)]),
+    );
+  }
+}
