@@ -16,3 +16,5 @@ for library in $(LD_TRACE_LOADED_OBJECTS=1 "$node" | grep -o '/[^ ]*'); do
     *) cp "$library" "$target/lib" ;;
   esac
 done
+# The job's container may run as another user.
+chmod -R a+rX "$target"

@@ -2,16 +2,39 @@ import type { WirePodOrder } from '@synod/wire';
 import { CA_FILE, NODE_VARIABLE, POD_ROOT, RUNTIME_DIRECTORY } from '../shared/pods/pod-layout.js';
 import { SECRET_DIRECTORY, SETTINGS_FILE, type PodSettings } from '../shared/pods/pod-layout.js';
 import { CREDENTIAL_VOLUME, JOB_CONTAINER, MANAGED_BY } from './kubernetes/objects.js';
-import type { Container, Pod } from './kubernetes/objects.js';
+import type { Container, Pod, PodSpec, Resources } from './kubernetes/objects.js';
 import type { PodTemplate } from './templates.js';
 
 /** What the runtime needs beside the job. It is added to the job's requests and limits. */
 export const OVERHEAD = { memoryMiB: 112, milliCpus: 100 } as const;
 
+/**
+ * The settings that Synod prefers, but leaves out where a policy refuses them: the overhead on each request and limit,
+ * and a user and a pull policy of the init container's own.
+ */
+export const PREFERENCES = [
+  'limits.memory',
+  'requests.memory',
+  'limits.cpu',
+  'requests.cpu',
+  'installUser',
+  'installPullPolicy',
+] as const;
+export type Preference = (typeof PREFERENCES)[number];
+
+/** The part of an order that decides what the pod looks like. */
+export type PodOrder = Omit<WirePodOrder, 'credential' | 'podTemplate'>;
+
 /** How long a stopping pod gets for its report and its output, after the job's own grace period. */
 const REPORT_SECONDS = 10;
 const INSTALL_SCRIPT = '/opt/synod/worker-agent/pod-scripts/install.sh';
 const GPU_RESOURCE = 'nvidia.com/gpu';
+/** All other resources are devices or huge pages, which only the job needs. */
+const INSTALL_RESOURCES = ['cpu', 'memory', 'ephemeral-storage'];
+const DEFAULT_USER = 1000;
+const MIB = 2 ** 20;
+const JOB_LABEL = 'synod/job';
+const QUEUE_LABEL = 'synod/queue';
 const LABEL_VALUE = /^[A-Za-z0-9]([\w.-]{0,61}[A-Za-z0-9])?$/;
 const PULL_POLICIES: Partial<Record<WirePodOrder['pull'], string>> = {
   PULL_POLICY_ALWAYS: 'Always',
@@ -24,8 +47,8 @@ const POD_DEFAULTS = {
   enableServiceLinks: false,
   securityContext: {
     runAsNonRoot: true,
-    runAsUser: 1000,
-    runAsGroup: 1000,
+    runAsUser: DEFAULT_USER,
+    runAsGroup: DEFAULT_USER,
     seccompProfile: { type: 'RuntimeDefault' },
   },
 };
@@ -38,30 +61,24 @@ const SHARED_MOUNT = { name: 'synod', mountPath: POD_ROOT };
 const SECRET_MOUNT = { name: CREDENTIAL_VOLUME, mountPath: SECRET_DIRECTORY, readOnly: true };
 
 /** Builds the pod for an attempt. The job decides only its image and its resources, and no secret appears in it. */
-export function podManifest(order: WirePodOrder, { metadata, spec = {} }: PodTemplate, runtimeImage: string): Pod {
+export function podManifest(
+  order: PodOrder,
+  { metadata, spec: given }: PodTemplate,
+  runtimeImage: string,
+  preferences: readonly Preference[] = PREFERENCES,
+): Pod {
+  const spec: PodSpec = { ...POD_DEFAULTS, ...given };
   const { containers = [], initContainers = [], volumes = [] } = spec;
-  const given = containers.find(({ name }) => name === JOB_CONTAINER) ?? { name: JOB_CONTAINER };
-  const job = jobContainer(order, given);
-  // A quota may demand that every container has resources. An init container's don't add to those of the job.
-  const { [GPU_RESOURCE]: _gpus, ...limits } = job.resources?.limits ?? {};
-  const install = {
-    ...CONTAINER_DEFAULTS,
-    name: 'synod-install',
-    image: runtimeImage,
-    imagePullPolicy: 'IfNotPresent',
-    command: ['sh', INSTALL_SCRIPT],
-    resources: { requests: job.resources?.requests ?? {}, limits },
-    volumeMounts: [SHARED_MOUNT],
-  };
+  const givenJob = jobContainerOf(spec);
+  const job = { ...jobContainer(order, givenJob), resources: resourcesOf(order, spec, preferences) };
   return {
     metadata: { ...metadata, name: order.name, labels: { ...metadata?.labels, ...labelsOf(order) } },
     spec: {
-      ...POD_DEFAULTS,
       terminationGracePeriodSeconds: Math.ceil(Number(order.killGraceMs) / 1_000) + REPORT_SECONDS,
       ...spec,
       restartPolicy: 'Never',
-      initContainers: [install, ...initContainers],
-      containers: [job, ...containers.filter((container) => container !== given)],
+      initContainers: [installContainer(job, spec, runtimeImage, preferences), ...initContainers],
+      containers: [job, ...containers.filter((container) => container !== givenJob)],
       volumes: [
         ...volumes,
         { name: SHARED_MOUNT.name, emptyDir: {} },
@@ -85,59 +102,100 @@ export function secretManifest({ metadata }: Pod, settings: PodSettings, ca: str
   };
 }
 
-function jobContainer(order: WirePodOrder, given: Container): Container {
-  const { env = [], volumeMounts = [] } = given;
+/** Lists the fields of a template that have no effect, because every pod gets Synod's own value. */
+export function replacedFields({ metadata, spec = {} }: PodTemplate): string[] {
+  const names = ['name', 'generateName'].filter((key) => Object.keys(metadata ?? {}).includes(key));
+  const labels = [JOB_LABEL, QUEUE_LABEL, MANAGED_BY.key].filter((key) => metadata?.labels?.[key] !== undefined);
+  const hasNodeVariable = listOf(jobContainerOf(spec).env).some(({ name }) => name === NODE_VARIABLE);
+  return [
+    ...names.map((key) => `metadata.${key}`),
+    ...labels.map((key) => `the label ${key}`),
+    ...(hasNodeVariable ? [`the variable ${NODE_VARIABLE}`] : []),
+  ];
+}
+
+function jobContainerOf({ containers }: PodSpec): Container {
+  return containers?.find(({ name }) => name === JOB_CONTAINER) ?? { name: JOB_CONTAINER };
+}
+
+/** A template's value that is no list becomes an item, so that the API server names the mistake. */
+function listOf<Item>(value: readonly Item[] | undefined): Item[] {
+  return [value].flat().filter(Boolean) as Item[];
+}
+
+function jobContainer(order: PodOrder, given: Container): Container {
   return {
     ...CONTAINER_DEFAULTS,
     ...given,
     image: order.image,
     imagePullPolicy: PULL_POLICIES[order.pull] ?? 'IfNotPresent',
     command: [`${RUNTIME_DIRECTORY}/busybox`, 'sh', `${RUNTIME_DIRECTORY}/init.sh`],
-    env: [...env, { name: NODE_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
-    volumeMounts: [...volumeMounts, SHARED_MOUNT, SECRET_MOUNT],
-    resources: resourcesOf(order, given.resources),
-  };
-}
-
-function resourcesOf(order: WirePodOrder, given: Container['resources']): NonNullable<Container['resources']> {
-  const { cpu = 0, memory = 0, gpu = 0 } = order.resources;
-  const toMemory = (bytes: number) => `${Math.ceil(bytes / 2 ** 20) + OVERHEAD.memoryMiB}Mi`;
-  const toCpu = (cpus: number) => `${Math.round(cpus * 1_000) + OVERHEAD.milliCpus}m`;
-  const memorySettings = settingsOf('memory', memory, Number(order.memoryMaxBytes), toMemory, given);
-  const cpuSettings = settingsOf('cpu', cpu, order.cpuMaxPercent / 100, toCpu, given);
-  return {
-    requests: { ...given?.requests, ...memorySettings.request, ...cpuSettings.request },
-    limits: {
-      ...given?.limits,
-      ...memorySettings.limit,
-      ...cpuSettings.limit,
-      ...(gpu > 0 && { [GPU_RESOURCE]: String(gpu) }),
-    },
+    env: [...listOf(given.env), { name: NODE_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
+    volumeMounts: [...listOf(given.volumeMounts), SHARED_MOUNT, SECRET_MOUNT],
   };
 }
 
 /**
- * Returns the request and the limit of one resource, as far as they replace the template's. A job with only a limit
- * requests that much, as is usual in Kubernetes. A job with neither gets what the template says, or else the overhead.
+ * Policies apply to every container, so the init container has the job's settings, without its privileges and devices.
+ * An init container's resources don't add to those of the job.
  */
-function settingsOf(
-  name: string,
-  requested: number,
-  limit: number,
-  toQuantity: (amount: number) => string,
-  given: Container['resources'],
-): { readonly request?: Record<string, string>; readonly limit?: Record<string, string> } {
-  if (limit > 0) {
-    return {
-      request: { [name]: toQuantity(Math.min(requested || limit, limit)) },
-      limit: { [name]: toQuantity(limit) },
-    };
-  }
-  const isInTemplate = (given?.requests?.[name] ?? given?.limits?.[name]) !== undefined;
-  return requested === 0 && isInTemplate ? {} : { request: { [name]: toQuantity(requested) } };
+function installContainer(job: Container, pod: PodSpec, image: string, preferences: readonly Preference[]): Container {
+  const { securityContext: context, resources } = job;
+  const hasUser = (context?.runAsUser ?? pod.securityContext?.runAsUser) !== undefined;
+  const withoutDevices = (amounts: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(amounts).filter(([name]) => INSTALL_RESOURCES.includes(name)));
+  return {
+    ...CONTAINER_DEFAULTS,
+    name: 'synod-install',
+    image,
+    imagePullPolicy: preferences.includes('installPullPolicy') ? 'IfNotPresent' : job['imagePullPolicy'],
+    command: ['sh', INSTALL_SCRIPT],
+    securityContext: {
+      ...context,
+      ...(context?.privileged && { privileged: false }),
+      // The agent's image names no user, so the kubelet would refuse it under `runAsNonRoot`.
+      ...(!hasUser && preferences.includes('installUser') && { runAsUser: DEFAULT_USER }),
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: context?.capabilities?.drop ?? ['ALL'] },
+    },
+    resources: { requests: withoutDevices(resources?.requests), limits: withoutDevices(resources?.limits) },
+    volumeMounts: [SHARED_MOUNT],
+  };
 }
 
-function labelsOf({ attempt, queue }: WirePodOrder): Record<string, string> {
-  const labels = { 'synod/job': attempt?.jobId ?? '', 'synod/queue': queue, [MANAGED_BY.key]: MANAGED_BY.value };
+/**
+ * The job's requests and limits replace the template's. A job with only a limit requests that much, as is usual in
+ * Kubernetes. A job with neither gets what the template says, or else requests the overhead.
+ */
+function resourcesOf(order: PodOrder, spec: PodSpec, preferences: readonly Preference[]): Resources {
+  const given = jobContainerOf(spec).resources;
+  const requests = { ...given?.requests };
+  const limits = { ...given?.limits };
+  const jobLimits = { memory: Number(order.memoryMaxBytes), cpu: order.cpuMaxPercent / 100 };
+  for (const name of ['memory', 'cpu'] as const) {
+    const limit = jobLimits[name];
+    const request = Math.min(order.resources[name] || limit, limit || Infinity);
+    const isInTemplate = [given, spec.resources].some(
+      (it) => (it?.requests?.[name] ?? it?.limits?.[name]) !== undefined,
+    );
+    const hasOverhead = preferences.includes(`requests.${name}`);
+    if (request > 0 || (hasOverhead && !isInTemplate)) requests[name] = quantityOf(name, request, hasOverhead);
+    if (limit > 0) limits[name] = quantityOf(name, limit, preferences.includes(`limits.${name}`));
+  }
+  const { gpu = 0 } = order.resources;
+  // A device's request must equal its limit.
+  const gpus = gpu > 0 && { [GPU_RESOURCE]: String(gpu) };
+  return { ...given, requests: { ...requests, ...gpus }, limits: { ...limits, ...gpus } };
+}
+
+/** Without the overhead, memory is not rounded up, because the amount may be exactly what a policy allows. */
+function quantityOf(name: 'memory' | 'cpu', amount: number, hasOverhead: boolean): string {
+  if (name === 'cpu') return `${Math.round(amount * 1_000) + (hasOverhead ? OVERHEAD.milliCpus : 0)}m`;
+  if (hasOverhead) return `${Math.ceil(amount / MIB) + OVERHEAD.memoryMiB}Mi`;
+  return amount % MIB === 0 ? `${amount / MIB}Mi` : String(Math.ceil(amount));
+}
+
+function labelsOf({ attempt, queue }: PodOrder): Record<string, string> {
+  const labels = { [JOB_LABEL]: attempt?.jobId ?? '', [QUEUE_LABEL]: queue, [MANAGED_BY.key]: MANAGED_BY.value };
   return Object.fromEntries(Object.entries(labels).filter(([, value]) => LABEL_VALUE.test(value)));
 }

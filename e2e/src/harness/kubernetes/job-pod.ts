@@ -14,6 +14,9 @@ export interface JobPodOptions {
   readonly service: { readonly name: string; readonly ports: readonly number[] };
 }
 
+/** No image names a user. */
+const IMAGE_USER = { runAsUser: 0, runAsGroup: 0 };
+
 /** The containers of a pod that never restarts. The pod reaches its service through proxies on an address of its own. */
 export class JobPod {
   readonly containers = new Map<string, ContainerProcess>();
@@ -123,7 +126,7 @@ export class JobPod {
       volumes: Object.fromEntries(volumeMounts.map((mount) => [mount.mountPath, this.volumes.get(mount.name) ?? ''])),
       env,
       command: [...command, ...args],
-      user: pod.spec.securityContext,
+      user: { ...IMAGE_USER, ...pod.spec.securityContext, ...container.securityContext },
       logFile: join(plane.directory, `${pod.metadata.name}.${name}.log`),
     });
     this.containers.set(name, started);

@@ -9,20 +9,33 @@ export interface Metadata {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
+export interface Resources {
+  readonly requests?: Readonly<Record<string, string>>;
+  readonly limits?: Readonly<Record<string, string>>;
+  readonly [field: string]: unknown;
+}
+
+export interface SecurityContext {
+  readonly runAsUser?: number;
+  readonly privileged?: boolean;
+  readonly capabilities?: { readonly add?: readonly string[]; readonly drop?: readonly string[] };
+  readonly [field: string]: unknown;
+}
+
 export interface Container {
   readonly name: string;
-  readonly env?: readonly object[];
+  readonly env?: readonly { readonly name: string; readonly [field: string]: unknown }[];
   readonly volumeMounts?: readonly object[];
-  readonly resources?: {
-    readonly requests?: Readonly<Record<string, string>>;
-    readonly limits?: Readonly<Record<string, string>>;
-  };
+  readonly resources?: Resources;
+  readonly securityContext?: SecurityContext;
   readonly [field: string]: unknown;
 }
 
 export interface PodSpec {
   readonly containers?: readonly Container[];
   readonly initContainers?: readonly Container[];
+  readonly resources?: Resources;
+  readonly securityContext?: SecurityContext;
   readonly volumes?: readonly {
     readonly name: string;
     readonly secret?: { readonly secretName?: string };
