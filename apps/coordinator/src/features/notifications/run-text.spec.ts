@@ -23,7 +23,8 @@ const describeWaits = (scheduleId: string) => (scheduleId === 'revenue' ? ['Step
 function message(changes: Partial<IncidentRecord>, phase: OutboxMessage['phase'] = 'began', cron = DAILY) {
   const incident = { order: 1, subject: FAILED, sinceMs: 0, count: 1, ...changes } as IncidentRecord;
   const timing = formatTiming({ kind: 'cron', expression: cron, timeZone: 'Europe/Berlin', dst: 'cron' });
-  const view = { schedule: () => ({ spec: { timing } }) as ScheduleRecord, workdaySet: () => undefined };
+  const schedule = { spec: { timing }, counts: { fired: 1, caughtUp: 0 } } as ScheduleRecord;
+  const view = { schedule: () => schedule, workdaySet: () => undefined };
   const source = { clusterId: 'test', consoleUrl: () => undefined, findScheduleDay: scheduleDays(view), describeWaits };
   return messageOf({ order: 2, phase, incident } as OutboxMessage, source);
 }

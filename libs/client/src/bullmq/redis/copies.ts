@@ -1,3 +1,4 @@
+/* eslint-disable no-restricted-imports, no-restricted-syntax -- only the module cache shows the other copies (ADR 0100) */
 // A framework that pins BullMQ brings a copy of its own. That copy is never redirected unasked, because its Redis may
 // hold jobs.
 import Module from 'node:module';
