@@ -100,6 +100,8 @@ pods:
   createNamespace: true
   # Settings for the jobs' pods, by name. The template `default` always exists, and all queues may use it unless it has
   # `queues`. For example: { gpu: { queues: [training], spec: { nodeSelector: { pool: gpu } } } }
+  # A template with a `namespace` runs its pods there. That namespace must exist, and needs the pull secrets too. The
+  # launchers, and whoever may submit to the template's queues, get access to it: read the guide first.
   templates: {}
   # How many launchers run.
   replicas: 2

@@ -1,6 +1,7 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '@synod/conformance';
+import { parseAllDocuments } from 'yaml';
 import { ControlPlane } from '../harness/kubernetes/control-plane.js';
 import type { PodSpec } from '../harness/kubernetes/objects.js';
 import { snippetsOf } from '../harness/snippets.js';
@@ -31,6 +32,7 @@ const CUSTOMIZED = [
   ),
 ].join(',');
 const PODS = 'pods.enabled=true,pods.namespace=jobs,pods.createNamespace=false';
+const IN_SHOP = 'pods.templates.report.queues={shop},pods.templates.report.namespace=shop';
 const CUSTOMIZED_PODS = [
   'pods.replicas=3,pods.capacity=7,pods.startTimeout=1h,pods.labels.zone=a,pods.labels.disk=ssd',
   'pods.launcher.extraArgs[0]=--log-level=debug,pods.launcher.podAnnotations.a=b,pods.launcher.podLabels.a=b',
@@ -41,6 +43,7 @@ interface Rendered {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly data?: Readonly<Record<string, string>>;
+  readonly rules?: readonly object[];
   readonly spec: Readonly<Record<string, unknown>> & {
     readonly template?: { readonly spec: Omit<PodSpec, 'volumes'> & Partial<Pick<PodSpec, 'volumes'>> };
   };
@@ -124,6 +127,7 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     await plane.call('POST', '/api/v1/namespaces/restricted/serviceaccounts', { metadata: { name: 'default' } });
     // A dry run doesn't create the chart's namespace for pods, which the objects in that namespace need.
     await plane.call('POST', '/api/v1/namespaces', { metadata: { name: 'jobs' } });
+    await plane.call('POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
     await defineKind('cert-manager.io', 'v1', 'Issuer');
     await defineKind('cert-manager.io', 'v1', 'Certificate');
     await defineKind('monitoring.coreos.com', 'v1', 'ServiceMonitor');
@@ -294,6 +298,28 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(bindings).toMatchObject([{ kind: 'RoleBinding', metadata: { namespace: 'jobs' } }]);
   });
 
+  it('a template’s namespace gets the launchers’ role and its binding once, and nothing else', async () => {
+    const others = 'pods.templates.mail.queues={shop},pods.templates.mail.namespace=shop';
+    const objects = await accepted(`${PODS},${IN_SHOP},${others},pods.templates.default.namespace=jobs`);
+    const objectsIn = (name: string) => objects.filter(({ metadata }) => metadata.namespace === name);
+    expect(objectsIn('jobs').map(({ kind }) => kind)).toEqual(['Role', 'RoleBinding']);
+    expect(objectsIn('shop')).toMatchObject([
+      { kind: 'Role', metadata: { name: 'synod-launcher.restricted' }, rules: objectsIn('jobs')[0]?.rules },
+      {
+        kind: 'RoleBinding',
+        roleRef: { kind: 'Role', name: 'synod-launcher.restricted' },
+        subjects: [{ kind: 'ServiceAccount', name: 'synod-launcher', namespace: 'restricted' }],
+      },
+    ]);
+    expect(objects.filter(({ metadata }) => metadata.namespace === undefined)).toEqual([]);
+    expect(podTemplatesIn(objects)).toMatchObject({ report: { queues: ['shop'], namespace: 'shop' } });
+  });
+
+  it('creates no namespace for a template', async () => {
+    const { stdout } = await template(`pods.enabled=true,${IN_SHOP}`);
+    expect(stdout.match(/^kind: Namespace\n.*\n.*/gm)).toEqual([expect.stringContaining('restricted-pods')]);
+  });
+
   it('pods are sent to the token listener of each coordinator, which gets no account token for that', async () => {
     const objects = await accepted(PODS);
     const members = objects.find(({ metadata }) => metadata.name === 'synod-members');
@@ -319,6 +345,21 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(podTemplatesIn(objects)).toEqual({
       default: { spec: { imagePullSecrets, securityContext } },
       own: { queues: ['a'], spec: { imagePullSecrets, securityContext: { runAsUser: 7 } } },
+    });
+  });
+
+  it('image.pullSecrets joins a template’s own list in any namespace, and empty settings stay empty', async () => {
+    const templates = {
+      own: { queues: ['a'], namespace: 'shop', spec: { imagePullSecrets: [{ name: 'own' }] } },
+      same: { queues: ['a'], spec: { imagePullSecrets: [{ name: 'login' }] } },
+      empty: { queues: ['a'], namespace: 'shop', spec: { imagePullSecrets: [], securityContext: {} } },
+    };
+    const values = JSON.stringify({ image: { pullSecrets: [{ name: 'login' }] }, pods: { templates } });
+    const { stdout } = await templateWith(values, CHART, `--set=${PODS}`);
+    expect(podTemplatesIn(parseAllDocuments(stdout).map((document) => document.toJS() as Rendered))).toEqual({
+      ...templates,
+      own: { ...templates.own, spec: { imagePullSecrets: [{ name: 'own' }, { name: 'login' }] } },
+      default: { spec: { imagePullSecrets: [{ name: 'login' }] } },
     });
   });
 
@@ -457,6 +498,10 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     ['agents.replica=2', 'replica'],
     ['agents.drainSeconds=7200', 'drainSeconds'],
     ['pods.enabled=true,pods.namespace=restricted', 'controls Synod'],
+    [`${PODS},${IN_SHOP},pods.templates.report.namespace=restricted`, 'pods.templates.report.namespace must not be'],
+    [`${PODS},pods.templates.default.namespace=restricted`, 'controls Synod'],
+    ['pods.templates.default.namespace=Shop', 'namespace'],
+    ['pods.templates.default.namespace=', 'namespace'],
     ['pods.templates.gpu.spec.priorityClassName=high', 'queues'],
     ['pods.templates.default.nodeSelector.a=b', 'nodeSelector'],
     ['serviceMonitor.enabled=true', 'tokenSecret'],

@@ -1,4 +1,4 @@
-{{/* The namespace of the jobs' pods. */}}
+{{/* The namespace of the jobs' pods, unless their template names another. */}}
 {{- define "synod.podNamespace" -}}
 {{- $namespace := .Values.pods.namespace | default (printf "%s-pods" .Release.Namespace) -}}
 {{- if eq $namespace .Release.Namespace -}}
@@ -10,22 +10,34 @@
 {{- $namespace -}}
 {{- end }}
 
-{{/* The launchers' file of pod templates. Each template gets what other values imply, unless it has its own setting. */}}
+{{/* All namespaces in which the launchers create pods, separated by spaces. */}}
+{{- define "synod.podNamespaces" -}}
+{{- $namespaces := list (include "synod.podNamespace" .) -}}
+{{- range $name, $template := .Values.pods.templates -}}
+{{- with $template.namespace -}}
+{{- if eq . $.Release.Namespace -}}
+{{- fail (printf "pods.templates.%s.namespace must not be Synod's own namespace, because whoever starts pods there controls Synod: install Synod in a namespace of its own" $name) -}}
+{{- end -}}
+{{- $namespaces = append $namespaces . -}}
+{{- end -}}
+{{- end -}}
+{{- $namespaces | uniq | join " " -}}
+{{- end }}
+
+{{/* The launchers' file of pod templates. Each template also gets what other values imply. */}}
 {{- define "synod.podTemplates" -}}
-{{- $implied := dict -}}
-{{- with .Values.image.pullSecrets -}}
-{{- $_ := set $implied "imagePullSecrets" . -}}
-{{- end -}}
-{{- if .Values.platformUser -}}
-{{- $_ := set $implied "securityContext" (dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault")) -}}
-{{- end -}}
 {{- $templates := merge (deepCopy (.Values.pods.templates | default dict)) (dict "default" dict) -}}
 {{- range $template := $templates -}}
-{{- range $key, $value := $implied -}}
 {{- $spec := $template.spec | default dict -}}
-{{- if not (hasKey $spec $key) -}}
-{{- $_ := set $template "spec" (set $spec $key $value) -}}
+{{- /* Every pod pulls the runtime's image. An empty list is kept, so that Kubernetes takes the service account's list. */ -}}
+{{- if and $.Values.image.pullSecrets (or $spec.imagePullSecrets (not (hasKey $spec "imagePullSecrets"))) -}}
+{{- $_ := set $spec "imagePullSecrets" (concat ($spec.imagePullSecrets | default list) $.Values.image.pullSecrets | uniq) -}}
 {{- end -}}
+{{- if and $.Values.platformUser (not (hasKey $spec "securityContext")) -}}
+{{- $_ := set $spec "securityContext" (dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault")) -}}
+{{- end -}}
+{{- if $spec -}}
+{{- $_ := set $template "spec" $spec -}}
 {{- end -}}
 {{- end -}}
 {{- toPrettyJson $templates -}}
