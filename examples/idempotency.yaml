@@ -1,5 +1,5 @@
 # Submitting this file again within an hour, from any client and to any coordinator, returns the original job ids.
-# Nothing runs twice.
+# No job is created twice.
 idempotencyKey: report-of-2026-11-25
 idempotencyKeyLifetime: 1h
 jobs:

@@ -17,6 +17,14 @@ export const DEFAULTS = [
       ['Time between two checks of a job that polls', duration(WIRE, 'POLL_EVERY_DEFAULT_MS')],
       ['Timeout of a job that polls', duration(WIRE, 'POLL_TIMEOUT_DEFAULT_MS')],
       [
+        'Lifetime of an idempotency key',
+        duration('libs/jobs/src/model/records/options.ts', 'DEFAULT_JOBS_OPTIONS.idempotencyKeyLifetimeMs'),
+      ],
+      [
+        'Time for which a [keep policy](storage.md#keep-policies) keeps a job, in a queue without a retention',
+        duration('libs/jobs/src/life-cycle/keep-jobs.ts', 'DEFAULT_KEPT_FOR_MS'),
+      ],
+      [
         'Load factor of `boundedHash`',
         count('libs/scheduling/src/policies/bounded-hash.ts', 'DEFAULT_LOAD_FACTOR_PERCENT'),
         ' %',

@@ -34,7 +34,7 @@ export const JOBS = [
     rows: [
       ['Jobs in one submission', count(WIRE, 'SUBMIT_MAX_JOBS')],
       [
-        'Jobs in one submission that has unique keys',
+        'Jobs in one submission that has unique keys or aliases',
         count('apps/coordinator/src/features/jobs/submissions.ts', 'MAX_UNSTAGED_JOBS'),
       ],
       [

@@ -1,6 +1,7 @@
 import { bytes, count, WIRE } from './figures.mjs';
 
 const ROUTE = 'apps/coordinator/src/api/http/route.ts';
+const PREFETCH = 'libs/jobs/src/features/placement/prefetch.ts';
 
 export const WORKERS = [
   {
@@ -13,6 +14,22 @@ export const WORKERS = [
       ],
       ['Handlers that one worker offers', count(WIRE, 'HANDLERS_MAX')],
       ['Capacity of one worker', count(WIRE, 'CAPACITY_MAX')],
+      [
+        'Jobs that a TypeScript or BullMQ worker [prefetches](queues.md#prefetching) by default',
+        count(PREFETCH, 'PREFETCHED_PER_CAPACITY'),
+        ' for each slot, and at most ',
+        count(PREFETCH, 'MAX_PREFETCHED'),
+      ],
+      [
+        'Jobs that a Python worker, or a worker with `prefetch: true`, prefetches',
+        count(PREFETCH, 'MAX_WITH_PREFETCH_FEATURE'),
+      ],
+      [
+        'Jobs that an agent prefetches',
+        count(PREFETCH, 'PREFETCHED_PER_CAPACITY'),
+        ' for each slot, and at most ',
+        count(PREFETCH, 'MAX_WITH_PREFETCH_FEATURE'),
+      ],
       [
         'Message of a worker. A larger message ends the session.',
         bytes('libs/rpc/src/limits.ts', 'MAX_MESSAGE_BYTES'),
