@@ -63,7 +63,7 @@ export const JOBS = [
     rows: [
       ['Tries of a job, including the first', count(WIRE, 'RETRY_ATTEMPTS_MAX')],
       [
-        'Attempts that a job may lose to drains and shutdowns of hosts or container engines. Further losses to shutdowns count towards `maxLostAttempts`.',
+        'Attempts that a job may lose to drains, to shutdowns of hosts or container engines, and to disruptions of pods. Further losses to shutdowns and disruptions count towards `maxLostAttempts`.',
         count('libs/jobs/src/model/records/options.ts', 'MAX_EXCUSED_LOSSES'),
       ],
       ['`--retry-initial`', duration(WIRE, 'BACKOFF_INITIAL_MAX_MS')],

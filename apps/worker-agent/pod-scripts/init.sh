@@ -23,12 +23,22 @@ watch_lease() {
     "$busybox" sleep "0.${hundredths#1}"
   done
   echo 'its worker lease lapsed' >&2
-  kill -s USR1 1
+  kill -s ALRM 1
 }
 
-trap 'exit 137' USR1
-trap '[ -n "$node" ] || exit 143; interrupted=true; kill -s TERM "$node"' TERM
+# The runtime gets SIGTERM only once, because a second one would end it before its report.
+stop() {
+  [ -n "$node" ] || exit 143
+  interrupted=true
+  [ -n "$stopping" ] || kill -s TERM "$node"
+  stopping=true
+}
+
 node=
+stopping=
+trap 'exit 137' ALRM
+# Kubernetes stops a container with its image's STOPSIGNAL. The numbers are the real-time signals.
+trap stop HUP INT QUIT ABRT USR1 USR2 TERM WINCH PWR $("$busybox" seq 35 64)
 watch_lease &
 
 # The image's variables, such as NODE_OPTIONS and LD_PRELOAD, are for the job alone. It gets them from /proc/1/environ.
@@ -43,4 +53,6 @@ while [ "$interrupted" = true ]; do
   wait "$node"
   status=$?
 done
+# After the status 0, the kubelet would call the pod succeeded, and drop the reason for which it has stopped the pod.
+[ -z "$stopping" ] || status=143
 exit "$status"

@@ -7,6 +7,7 @@ import { METHODS } from '../harness/raw-caller.js';
 import { until, untilPasses } from '../index.js';
 import { checkUnderKills } from './chaos.spec-support.js';
 import { greedyHello, startCuriousJob } from './credential.spec-support.js';
+import { describeEnds } from './ends.spec-support.js';
 import { podsMissing, startPodCluster } from './pod-cluster.js';
 import type { PodCluster } from './pod-cluster.js';
 import { inPod, PodJobs, statesOf, UNTIL_RELEASED } from './pod-jobs.js';
@@ -299,6 +300,8 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
     });
   });
 
+  describeEnds(() => pods);
+
   describe('faults', () => {
     /** Lets the second attempt run, and checks that the first one was lost and had stopped before. */
     async function expectSuccessorWithoutOverlap(jobId: string): Promise<Job> {
@@ -316,7 +319,8 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
       await pods.plane.call('POST', `${API}/pods/${name}/eviction`, eviction);
       const job = await expectSuccessorWithoutOverlap(jobId);
-      expect(job.attempts[0]?.message).toMatch(/eviction/i);
+      expect(job.attempts[0]?.message).toContain('EvictionByEvictionAPI');
+      expect(job.lostAttempts).toBe(0);
     });
 
     it.each(['running', 'frozen'])(

@@ -7,6 +7,7 @@ const SECOND_CONTAINER = {
   command: ['sh', '-c', 'trap exit TERM; while :; do sleep 0.1; done'],
   securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
 };
+const FAILING_MIGRATION = { ...SECOND_CONTAINER, name: 'migrate', command: ['sh', '-c', 'echo no table; exit 1'] };
 const WITH_SHARED_VOLUME = {
   securityContext: {
     runAsNonRoot: true,
@@ -27,5 +28,6 @@ export const TEMPLATES = {
   /** Only its pods count towards a quota with the scope `Terminating`. */
   terminating: { queues: ALL_QUEUES, spec: { activeDeadlineSeconds: 3_600 } },
   meshed: { queues: ALL_QUEUES, spec: { containers: [SECOND_CONTAINER] } },
+  migrating: { queues: ALL_QUEUES, spec: { initContainers: [FAILING_MIGRATION] } },
   payroll: { queues: ['payroll'] },
 };

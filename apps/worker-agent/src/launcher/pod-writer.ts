@@ -11,7 +11,7 @@ import { Wakeup } from './wakeup.js';
 export interface PodWriterModules {
   readonly api: Pick<KubernetesApi, 'call'>;
   /** The writer adds a pod to the watch's copy as soon as it has created it. */
-  readonly watch: Pick<PodWatch, 'pods' | 'problem'>;
+  readonly watch: Pick<PodWatch, 'pods' | 'deleted' | 'problem'>;
   readonly podOf: (order: WirePodOrder) => Pod;
   readonly secretOf: (order: WirePodOrder, pod: Pod) => object;
   readonly log: Logger;
@@ -42,6 +42,7 @@ export class PodWriter {
   /** Lists the pods that exist, and those that are still to be created. */
   observed(): WireObservedPodInput[] {
     const observed = new Map([...this.modules.watch.pods].map(([name, pod]) => [name, observePod(pod)]));
+    for (const [name, pod] of this.modules.watch.deleted) observed.set(name, observePod(pod, true));
     for (const [name, { problem }] of this.#pending) observed.set(name, problem ?? {});
     return [...observed].map(([name, observation]) => ({ name, ...observation }));
   }
@@ -50,6 +51,7 @@ export class PodWriter {
     for (const order of orders) this.#pending.set(order.name, { order });
     for (const name of finished) {
       this.#pending.delete(name);
+      this.modules.watch.deleted.delete(name);
       const pod = this.modules.watch.pods.get(name);
       if (pod !== undefined && pod.metadata.deletionTimestamp === undefined) this.#finished.add(name);
     }

@@ -26,7 +26,7 @@ const MEMORY_EVENT_FILES = ['/sys/fs/cgroup/memory.events', '/sys/fs/cgroup/memo
 
 /** Runs a guard in the agent's own process, and passes the messages between the two. */
 export class PodGuard {
-  /** Once Kubernetes is stopping the pod, no command starts, and a loss is not the job's fault. */
+  /** Once Kubernetes is stopping the pod, no command starts, and a launcher decides whose fault a loss is. */
   isStopping = false;
   readonly #guard: Guard;
   readonly #memoryKillsBefore = memoryKills();

@@ -15,7 +15,7 @@ export interface PodSessionModules extends Omit<SessionOwnerModules, 'onWelcome'
 /** How long a finished pod tries to deliver its report to a cluster that doesn't answer. */
 const REPORT_WAIT_MS = 3_600_000;
 
-const INTERRUPTED = 'Kubernetes stopped its pod, as it does for an eviction';
+const INTERRUPTED = 'Kubernetes stopped its pod';
 
 /** The statuses and reasons with which a coordinator says that it has no further use for this pod. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set([
@@ -27,7 +27,7 @@ const FINAL_ERRORS: ReadonlySet<string> = new Set([
 
 /**
  * The session of a pod. Opening it claims the pod's attempt. The pod stays until a coordinator closes it, which happens
- * once the attempt has ended and its output is copied.
+ * once the job has stopped and its output is copied.
  */
 export class PodSession extends AgentSessionOwner {
   #hasEnded = false;

@@ -17,6 +17,7 @@ export interface ObservedPod {
   /** See `PodOutcome` in agent_service.proto. */
   readonly outcome: 'failed' | 'stopped' | 'abandoned' | undefined;
   readonly status: string;
+  readonly disrupted: boolean;
 }
 
 export interface PodSync {
@@ -32,6 +33,9 @@ const OUTCOMES = {
   POD_OUTCOME_STOPPED: 'stopped',
   POD_OUTCOME_ABANDONED: 'abandoned',
 } as const;
+
+/** A launcher of version 0.6 shows a disruption only by beginning the status with its reason. */
+const DISRUPTION_STATUS = /^((Eviction|Preemption|Deletion|Termination)By|Evicted: The node)/;
 
 export function readPodLauncher(wire: WirePodLauncher, prefix: string, violations: Violations): PodLauncher {
   violations.list(prefix, 'templates', wire.templates, POD_TEMPLATES_MAX);
@@ -56,9 +60,10 @@ export function podSyncFromWire(request: WireSyncPodsRequest): PodSync {
   const incarnation = violations.unsigned('', 'incarnation', request.incarnation, 1);
   violations.list('', 'pods', request.pods, OBSERVED_PODS_MAX);
   violations.throwIfAny();
-  const pods = request.pods.map(({ name, outcome, status }) => ({
+  const pods = request.pods.map(({ name, outcome, status, disrupted }) => ({
     name,
     outcome: OUTCOMES[outcome],
+    disrupted: disrupted ?? DISRUPTION_STATUS.test(status),
     status: status
       .replaceAll(/[\s\p{Cc}]+/gu, ' ')
       .trim()

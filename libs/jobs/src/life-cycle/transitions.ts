@@ -29,6 +29,7 @@ import {
   uncatchableFailure,
 } from './clean-up-journal.js';
 import { isUnclaimed, nextPod, releasePod } from './attempt-pods.js';
+import { isExcusedByDisruption, withInterruption } from './pod-interruptions.js';
 import { forgetAttempt, returnToQueue } from './forget-attempt.js';
 import { releaseWorker } from './release-worker.js';
 import { createJob } from './create-job.js';
@@ -337,7 +338,7 @@ export function finishAttempt(
   finishedAtMs: number | undefined,
   advice?: RetryAdvice,
 ): void {
-  closeActiveAttempt(state, entry, job, end, finishedAtMs ?? entry.timeMs);
+  closeActiveAttempt(state, entry, job, withInterruption(state, job, end), finishedAtMs ?? entry.timeMs);
   if (job.cancelRequested && job.awaitsCleanUp) {
     const hasDoneAll = end.outcome === 'succeeded' && !hasCancelledEntry(job.journal);
     if (!hasDoneAll) return beginCleanUp(state, entry, job);
@@ -432,7 +433,8 @@ export function loseAttempt(
 ): void {
   assert(end.outcome === 'lost', 'a lost attempt ends lost', () => job.jobId);
   if (isUnclaimed(job.activeAttempt)) return takeBackAttempt(state, entry, job, end);
-  const isDrained = drained || job.activeAttempt?.evicting === true;
+  end = withInterruption(state, job, end);
+  const isDrained = drained || job.activeAttempt?.evicting === true || isExcusedByDisruption(state, job);
   const isNewer = state.featureLevel >= LOSS_BACK_OFF_LEVEL;
   const hasNotStarted = isNewer && end.errorType === 'notStarted' && job.activeAttempt?.startedAtMs === undefined;
   const isGivenBack = job.activeAttempt?.prefetched === true && (neverBegun || hasNotStarted);

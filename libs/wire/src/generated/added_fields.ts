@@ -553,6 +553,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "NotKept.reason",
   "NotKept.setting",
   "Notification.set",
+  "ObservedPod.disrupted",
   "ObservedPod.name",
   "ObservedPod.outcome",
   "ObservedPod.status",

@@ -6927,6 +6927,13 @@ const schema: unknown = {
               }
             },
             "ObservedPod": {
+              "oneofs": {
+                "_disrupted": {
+                  "oneof": [
+                    "disrupted"
+                  ]
+                }
+              },
               "fields": {
                 "name": {
                   "type": "string",
@@ -6939,6 +6946,13 @@ const schema: unknown = {
                 "status": {
                   "type": "string",
                   "id": 3
+                },
+                "disrupted": {
+                  "type": "bool",
+                  "id": 400,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

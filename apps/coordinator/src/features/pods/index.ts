@@ -22,9 +22,11 @@ export function podsFeature(kernel: Kernel, { workers }: PodsOptions) {
   const { view, reads, identity, clock, logger } = kernel;
   const propose = (command: Command, timeoutMs: number) => kernel.propose(command, { sheddable: false, timeoutMs });
 
-  /** Closes a pod whose attempt has ended, once its output is copied. The pod then exits, and a launcher deletes it. */
+  /** Lets a pod whose job has stopped exit, once its output is copied. A launcher deletes the pod when it is closed. */
   async function release(workerId: string, incarnation: number): Promise<void> {
     await workers.sessions.outputCopier?.untilCopied(workerId, COPY_WAIT_MS);
+    // An interrupted pod must exit before the kubelet writes the reason for which its attempt waits.
+    if (view.activeAttempts(workerId).length > 0) return workers.sessions.session(workerId)?.workerClosed();
     await propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
   }
 
@@ -32,7 +34,8 @@ export function podsFeature(kernel: Kernel, { workers }: PodsOptions) {
     for (const event of events) {
       // A pod whose coordinator has died opens a session with another one, which then takes over.
       if (event.type !== 'attemptFinished' && event.type !== 'workerChanged') continue;
-      if (view.access.pod(event.workerId)?.endedAtMs === undefined) continue;
+      const pod = view.access.pod(event.workerId);
+      if (pod?.endedAtMs === undefined && pod?.interruption === undefined) continue;
       const worker = view.worker(event.workerId);
       if (worker?.coordinatorId !== identity.nodeId) continue;
       // After a failure, the pod's credential expires, and the leader closes the pod as it does a silent worker.

@@ -1,8 +1,9 @@
 import type { ObservedPod, PodSync } from '@synod/contracts';
 import { splitBySize } from '@synod/base';
+import { POD_REASONS_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, Command, JobsView } from '@synod/jobs';
 
-type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts'>;
+type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts' | 'featureLevel'>;
 
 /** What follows from a launcher's list of pods. */
 export interface PodChanges {
@@ -27,7 +28,7 @@ export function podChanges(view: PodsView, { workerId, incarnation, pods }: PodS
     if (report !== undefined) reports.push(report);
     else if (attempt.pod?.name === '') unlaunched.push(attempt);
   }
-  const notes = pods.filter((pod) => hasNewStatus(view, pod)).map(({ name, status }) => ({ name, status }));
+  const notes = pods.flatMap((pod) => noteOf(view, pod));
   const commands: Command[] = [
     ...inChunks(notes).map((chunk) => ({ type: 'notePods', pods: chunk }) as const),
     ...inChunks(reports).map((chunk) => ({ type: 'reportAttempts', workerId, incarnation, reports: chunk }) as const),
@@ -55,20 +56,28 @@ function endOfUnclaimed(
   return hasVanished ? reportOf(attempt, 'lost', 'its pod was deleted before the job started') : undefined;
 }
 
-/** Only a container that has certainly ended frees its job. A pod that has merely vanished keeps it for its lease. */
+/** Only a job that has certainly stopped runs again. A pod that has merely vanished keeps its job for its lease. */
 function endOfClaimed(view: PodsView, { name, outcome, status }: ObservedPod): Command[] {
-  const worker = outcome === 'failed' || outcome === 'stopped' ? view.worker(name) : undefined;
+  const worker = outcome === undefined ? undefined : view.worker(name);
   if (worker?.pod?.claimedBy === undefined) return [];
+  const isInterrupted = worker.pod.interruption !== undefined;
+  if (outcome === 'abandoned' && !isInterrupted) return [];
   const { workerId, incarnation } = worker;
-  const close: Command = { type: 'closeWorker', workerId, incarnation, cause: 'left' };
+  const message = outcome === 'failed' || isInterrupted ? status : `its pod ended without a report: ${status}`;
   const reports = view
     .activeAttempts(name)
-    .map((attempt) =>
-      outcome === 'failed'
-        ? reportOf(attempt, 'failed', status)
-        : reportOf(attempt, 'lost', `its pod ended without a report: ${status}`),
-    );
-  return reports.length === 0 ? [close] : [{ type: 'reportAttempts', workerId, incarnation, reports }, close];
+    .map((attempt) => reportOf(attempt, outcome === 'failed' ? 'failed' : 'lost', message || 'it gave no reason'));
+  const commands: Command[] = reports.length === 0 ? [] : [{ type: 'reportAttempts', workerId, incarnation, reports }];
+  // An abandoned pod may still be sending its output.
+  if (outcome !== 'abandoned') commands.push({ type: 'closeWorker', workerId, incarnation, cause: 'left' });
+  return commands;
+}
+
+function noteOf(view: PodsView, pod: ObservedPod): { name: string; status: string; disrupted?: true }[] {
+  const { name, status } = pod;
+  const known = pod.disrupted && view.featureLevel >= POD_REASONS_LEVEL ? view.worker(name)?.pod : undefined;
+  if (known !== undefined && !known.disrupted) return [{ name, status, disrupted: true }];
+  return hasNewStatus(view, pod) ? [{ name, status }] : [];
 }
 
 /** An empty status is not noted, because the last problem is the best explanation of a missed deadline. */

@@ -1,4 +1,4 @@
-import { workerDescriptionFromHello } from '@synod/contracts';
+import { attemptRefToWire, attemptReportsFromWire, workerDescriptionFromHello } from '@synod/contracts';
 import type { ObservedPod } from '@synod/contracts';
 import { podChanges } from '@synod/coordinator';
 import type { JobRecord, JobsView } from '@synod/jobs';
@@ -61,7 +61,12 @@ export const POD_ACTIONS: ActionTypes = {
     draw: ({ dice, jobs }) => ({
       listed: jobs
         .filter((job) => hasPod(job) && dice.chance(0.9))
-        .map(({ jobId }) => ({ jobId, outcome: dice.pick(OUTCOMES), status: dice.pick(['', 'no node fits']) })),
+        .map(({ jobId }) => ({
+          jobId,
+          outcome: dice.pick(OUTCOMES),
+          status: dice.pick(['', 'no node fits']),
+          disrupted: dice.chance(0.3),
+        })),
     }),
     async run(cluster, { listed }) {
       const { machine, step } = cluster;
@@ -85,6 +90,23 @@ export const POD_ACTIONS: ActionTypes = {
     draw: (situation) => ({ jobId: idOf(someJob(situation, hasPod)), incarnation: situation.dice.pick([5, 5, 5, 6]) }),
     run: (cluster, { jobId, incarnation }) =>
       cluster.propose({ type: 'claimPod', workerId: podOf(cluster.machine, jobId), incarnation, host: 'node' }),
+  }),
+
+  interruptPod: action({
+    weight: ({ view }) => (view.claimedPods().length > 0 ? 8 : 0),
+    draw: (situation) => ({ jobId: idOf(someJob(situation, hasPod)), hasStarted: situation.dice.chance(0.7) }),
+    run(cluster, { jobId, hasStarted }) {
+      const { machine } = cluster;
+      const pod = machine.worker(podOf(machine, jobId));
+      if (pod === undefined) return undefined;
+      const { workerId, incarnation } = pod;
+      const end = { outcome: 'ATTEMPT_STATE_LOST', errorType: hasStarted ? '' : 'notStarted' } as const;
+      const wires = machine
+        .activeAttempts(workerId)
+        .map((attempt) => ({ ...attemptRefToWire(attempt), end, causedByHost: true }));
+      const reports = attemptReportsFromWire(received('Reports', { reports: wires }).reports, 'reports');
+      return cluster.propose({ type: 'reportAttempts', workerId, incarnation, reports });
+    },
   }),
 };
 

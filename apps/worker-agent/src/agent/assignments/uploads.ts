@@ -37,14 +37,20 @@ export class Uploads {
   }
 
   /** Ends the attempt with the order's outcome, if its uploads are running. */
-  stop(held: HeldAttempt, { outcome, message }: StopOrder): void {
+  stop(held: HeldAttempt, { outcome, message, causedByHost }: StopOrder): void {
     const running = this.#running.get(held);
     if (running === undefined) return;
     this.#running.delete(held);
     running.abort.abort();
     const { result: _result, ...ending } = running.pending;
     const cause = joinMessages(`${message} before its outputs or result were stored`, ending.toStore?.message ?? '');
-    this.modules.onEnded(held, { ...ending, outcome, message: cause, exitCode: null });
+    this.modules.onEnded(held, {
+      ...ending,
+      outcome,
+      message: cause,
+      exitCode: null,
+      ...(causedByHost && { causedByHost }),
+    });
   }
 
   /** Aborts all uploads, and leaves their attempts to the next agent. No callback follows. */

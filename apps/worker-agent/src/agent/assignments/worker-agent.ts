@@ -336,7 +336,8 @@ export class WorkerAgent {
   interrupt(message: string): void {
     for (const held of this.#held.all()) {
       if (held.phase === 'waiting') this.#endWithoutGuard(held, 'lost', message, HOST_CANNOT_START);
-      else if (held.phase !== 'ended') this.#stop(held, { outcome: 'lost', message, immediate: false });
+      else if (held.phase !== 'ended')
+        this.#stop(held, { outcome: 'lost', message, immediate: false, causedByHost: true });
     }
   }
 

@@ -51,7 +51,11 @@ export interface Cause {
 
 export interface ContainerStatus {
   readonly name: string;
-  readonly state?: { readonly waiting?: Cause; readonly terminated?: Cause & { readonly exitCode: number } };
+  readonly state?: {
+    readonly running?: object;
+    readonly waiting?: Cause;
+    readonly terminated?: Cause & { readonly exitCode: number };
+  };
 }
 
 export interface PodStatus extends Cause {

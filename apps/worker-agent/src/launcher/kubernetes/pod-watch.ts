@@ -18,10 +18,14 @@ const PODS = `pods?labelSelector=${encodeURIComponent(`${MANAGED_BY.key}=${MANAG
 const WATCH_SECONDS = 4;
 const WATCH_DEADLINE_MS = 7_000;
 const RETRY_MS = 1_000;
+/** How long a deleted pod is remembered, in case no coordinator can be told about it at once. */
+const DELETED_KEPT_MS = 60_000;
 
 /** Keeps a copy of Synod's pods in the namespace. Its requests don't depend on the number of pods. */
 export class PodWatch {
   readonly pods = new Map<string, Pod>();
+  /** The last states of the pods that were deleted recently. They say why those pods have ended. */
+  readonly deleted = new Map<string, Pod>();
   /** Why {@link pods} may be out of date, or undefined while the watch works. */
   problem: string | undefined = 'the API server has not answered yet';
   private answered: () => void = () => undefined;
@@ -70,6 +74,10 @@ export class PodWatch {
       const { name, resourceVersion = latest } = event.object.metadata;
       latest = resourceVersion;
       if (event.type === 'BOOKMARK') continue;
+      if (event.type === 'DELETED' && this.pods.has(name)) {
+        this.deleted.set(name, event.object);
+        setTimeout(() => this.deleted.delete(name), DELETED_KEPT_MS).unref();
+      }
       if (event.type === 'DELETED' || !isFromLauncher(event.object)) this.pods.delete(name);
       else this.pods.set(name, event.object);
       this.modules.onChange();

@@ -193,6 +193,8 @@ export interface StopOrder {
   readonly message: string;
   /** If true, the processes get SIGKILL at once, without a SIGTERM and a grace period first. */
   readonly immediate: boolean;
+  /** Set if the host is stopping. The guard ignores this, but an upload that is cut short reports it. */
+  readonly causedByHost?: true;
 }
 
 export type EndOutcome = 'succeeded' | 'failed' | 'timedOut' | 'cancelled' | 'lost';

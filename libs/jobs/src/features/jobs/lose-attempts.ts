@@ -3,6 +3,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
+import { missingReason } from '../../life-cycle/pod-interruptions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { recordLoss } from '../workers/record-loss.js';
 import { budgetFor } from '../../model/entry-budget.js';
@@ -19,7 +20,8 @@ export function loseAttempts(state: JobsState, entry: EntryContext, command: Los
     const job = state.jobs.find(ref.jobId);
     const attempt = job?.activeAttempt;
     if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
-    budget.spend(job, () => loseAttempt(state, entry, job, lostEnd(command.reason), undefined));
+    const end = lostEnd(missingReason(state, job) ?? command.reason);
+    budget.spend(job, () => loseAttempt(state, entry, job, end, undefined));
     recordLoss(state, entry, state.workers.get(attempt.workerId), [job]);
     lost += 1;
   }

@@ -11,6 +11,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { notYetAnswer } from '../../life-cycle/not-yet.js';
+import { deferInterruption } from '../../life-cycle/pod-interruptions.js';
 import { finishCheck } from '../../life-cycle/poll.js';
 import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
 import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
@@ -101,6 +102,7 @@ function applyToActive(
   if (imageDigest !== undefined && (starts || end !== undefined)) attempt.imageDigest = imageDigest;
   if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
   if (end === undefined) return starts ? 'applied' : 'duplicate';
+  if (deferInterruption(state, entry, attempt.workerId, report)) return 'applied';
   if (end.outcome === 'lost') {
     // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. So tell
     // `loseAttempt` whether the worker is being drained.

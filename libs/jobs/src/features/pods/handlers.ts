@@ -73,9 +73,11 @@ function takeAttempt(state: JobsState, entry: EntryContext, worker: WorkerEntry,
 }
 
 export function notePods(state: JobsState, { pods }: NotePods): StoredReply {
-  for (const { name, status } of pods) {
-    const jobId = state.workers.get(name)?.pod?.jobId;
-    const job = jobId === undefined ? undefined : state.jobs.find(jobId);
+  for (const { name, status, disrupted } of pods) {
+    const worker = state.workers.get(name);
+    if (worker?.pod === undefined) continue;
+    if (disrupted) state.workers.setPod(worker, { ...worker.pod, disrupted });
+    const job = state.jobs.find(worker.pod.jobId);
     const attempt = job?.attempts.find(({ pod }) => pod?.name === name);
     if (job === undefined || attempt?.pod === undefined || FINAL_JOB_STATES.has(job.state)) continue;
     attempt.pod = { ...attempt.pod, status };

@@ -1,4 +1,4 @@
-import type { ExecTask, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import type { AttemptEnd, ExecTask, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, aWorker, anEnd, Driver, refused, reported } from '../../testing/machine.spec-support.js';
 import { featureLabels, neededFeatures } from '../placement/worker-features.js';
 
@@ -126,6 +126,62 @@ describe('an attempt of a launcher', () => {
     expect(refusalOf(third)).toBe('workerFull');
     driver.finish('pod-1', ref);
     expect(refusalOf(third)).toBeUndefined();
+  });
+});
+
+describe('an attempt whose pod Kubernetes has stopped', () => {
+  const WITHOUT_OUTPUT = { exitCode: undefined, stdoutTail: '', message: 'a reason' };
+
+  function interrupt(changes: Partial<JobSpec> = {}, ofEnd: Partial<AttemptEnd> = {}) {
+    const jobId = submit({ maxLostAttempts: 1, ...changes });
+    const ref = launch(jobId);
+    claim();
+    const report = () => driver.report('pod-1', ref, { causedByHost: true, end: anEnd('lost', ofEnd) });
+    report();
+    return {
+      jobId,
+      report,
+      endAs: (outcome: 'failed' | 'lost') => driver.report('pod-1', ref, { end: anEnd(outcome, WITHOUT_OUTPUT) }),
+      passLostAfter: () => driver.command({ type: 'loseAttempts', attempts: [ref], reason: 'silent' }),
+    };
+  }
+
+  it("waits for the launcher's reason, even if the pod repeats its report, and keeps the pod's output", () => {
+    const { jobId, report, endAs } = interrupt({ maxLostAttempts: 3 });
+    report();
+    expect(driver.machine.activeAttempts('pod-1')).toHaveLength(1);
+    endAs('failed');
+    const end = { outcome: 'failed', message: 'Kubernetes stopped its pod: a reason', stdoutTail: 'b2s=' };
+    expect(driver.job(jobId)).toMatchObject({ state: 'failed', lostAttempts: 0, attempts: [{ end }] });
+  });
+
+  it('counts as lost if no reason arrives within lostAfter', () => {
+    const { jobId, passLostAfter } = interrupt();
+    passLostAfter();
+    expect(driver.job(jobId)).toMatchObject({ state: 'failed', lostAttempts: 1 });
+    expect(driver.job(jobId).attempts[0]?.end?.message).toContain('no launcher reported the reason');
+  });
+
+  it.each(['its launcher', 'lostAfter'])('is lost at no cost after a known disruption, when %s ends it', (ender) => {
+    const { jobId, endAs, passLostAfter } = interrupt();
+    driver.command({ type: 'notePods', pods: [{ name: 'pod-1', status: 'a reason', disrupted: true }] });
+    if (ender === 'lostAfter') passLostAfter();
+    else endAs('lost');
+    const end = { outcome: 'lost', message: 'Kubernetes stopped its pod: a reason' };
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 0, attempts: [{ end }] });
+  });
+
+  it('runs again in the mode atMostOnce if its command had not started', () => {
+    const { jobId, endAs } = interrupt({ mode: 'atMostOnce', maxLostAttempts: 3 }, { errorType: 'notStarted' });
+    endAs('lost');
+    expect(driver.job(jobId).state).toBe('ready');
+  });
+
+  it('is lost at once and at no cost at feature level 16', () => {
+    driver = new Driver();
+    driver.raiseLevel(16);
+    openLauncher();
+    expect(driver.job(interrupt().jobId)).toMatchObject({ state: 'ready', lostAttempts: 0 });
   });
 });
 

@@ -1,8 +1,8 @@
-import { count, only, text } from '../../record-declarations/cells.js';
+import { added, count, only, text } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
-import { PODS_LEVEL } from '../records/feature-levels.js';
+import { POD_REASONS_LEVEL, PODS_LEVEL } from '../records/feature-levels.js';
 import { fencingToken } from '../records/jobs/job.js';
 
 const addPods = record({
@@ -25,8 +25,11 @@ const claimPod = record({
 /** Opens a pod's session. The first session moves the attempt from the launcher to the pod. */
 export type ClaimPod = ValueOf<typeof claimPod>;
 
-const notePods = record({ type: only('notePods'), pods: list(record({ name: text, status: text })) });
-/** Records what Kubernetes says about pods, so that users can see it. */
+const notePods = record({
+  type: only('notePods'),
+  pods: list(record({ name: text, status: text, disrupted: added(since(POD_REASONS_LEVEL, only(true))) })),
+});
+/** Records what Kubernetes says about pods, so that users can see it and a disruption costs a job nothing. */
 export type NotePods = ValueOf<typeof notePods>;
 
 export const POD_COMMANDS = {

@@ -438,5 +438,8 @@ export const PENDING_RUNS_LEVEL = 17;
 /** The feature level from which launchers run jobs in Kubernetes pods. */
 export const PODS_LEVEL = 16;
 
+/** The feature level from which the attempt of a pod that Kubernetes has stopped waits for a launcher to say why. */
+export const POD_REASONS_LEVEL = 17;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 17;

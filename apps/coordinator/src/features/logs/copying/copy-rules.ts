@@ -8,7 +8,7 @@ import { MAX_TAIL_BYTES } from '../recorded-output.js';
 /** The length in base64 of a tail that has `MAX_TAIL_BYTES`. Any shorter tail has a lower length. */
 const FULL_TAIL_CHARACTERS = 4 * Math.ceil(MAX_TAIL_BYTES / 3);
 
-export function hasOutput({ stdoutTail, stderrTail }: AttemptEnd): boolean {
+export function hasOutput({ stdoutTail, stderrTail }: Pick<AttemptEnd, 'stdoutTail' | 'stderrTail'>): boolean {
   return stdoutTail !== '' || stderrTail !== '';
 }
 

@@ -99,6 +99,14 @@ export class LogCollector implements OutputCopier {
     for (const event of events) {
       if (event.type === 'jobFinished') {
         if (event.scheduleId !== undefined && event.jobId === short?.jobId) this.consider(short, findJob(event.jobId));
+      } else if (event.type === 'workerChanged' && event.isPod) {
+        // An interrupted pod exits before its attempt ends.
+        const { workerId } = event;
+        const interruption = view.worker(workerId)?.pod?.interruption;
+        if (interruption === undefined || !hasOutput(interruption)) continue;
+        for (const { jobId, attempt } of view.activeAttempts(workerId)) {
+          this.consider({ jobId, attempt, workerId }, findJob(jobId));
+        }
       } else if (event.type === 'attemptFinished') {
         const isInPod = view.worker(event.workerId)?.pod !== undefined;
         // A pod that was killed reports no output, but may have sent some.
@@ -138,7 +146,10 @@ export class LogCollector implements OutputCopier {
     cancel();
   }
 
-  private consider({ jobId, attempt, workerId }: AttemptFinished, job: JobRecord | undefined): void {
+  private consider(
+    { jobId, attempt, workerId }: LogId & { readonly workerId: string },
+    job: JobRecord | undefined,
+  ): void {
     const { archive } = this.modules;
     const record = job?.attempts.find((it) => it.attempt === attempt);
     const log = archive.index.get({ jobId, attempt });
@@ -244,6 +255,7 @@ export class LogCollector implements OutputCopier {
     }
     // A stream that the worker has cancelled can seem to end normally, so a running attempt's log is never complete.
     const isRunning = this.modules.view.job(jobId)?.attempts.some((it) => it.attempt === attempt && !it.end);
-    return hasLog && !signal.aborted && isRunning !== true;
+    const isInterrupted = !follow && this.modules.view.worker(source)?.pod?.interruption !== undefined;
+    return hasLog && !signal.aborted && (isRunning !== true || isInterrupted);
   }
 }

@@ -1,4 +1,4 @@
-import { added, count, only, orUndefined, text, texts } from '../../../record-declarations/cells.js';
+import { added, count, flag, only, orUndefined, text, texts } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
 
@@ -36,6 +36,10 @@ export const podWorker = record({
   claimedBy: orUndefined(count),
   /** When the attempt ended. The pod stays until its output is copied. */
   endedAtMs: orUndefined(count),
+  /** Set if Kubernetes has signalled the pod, and the pod has stopped its job. The attempt waits for the reason. */
+  interruption: added(record({ hasStarted: flag, stdoutTail: text, stderrTail: text }), 'interruption'),
+  /** Set if a launcher has seen that the cluster takes the pod away, as for a drain or the pressure on a node. */
+  disrupted: added(only(true), 'disrupted'),
 });
 /** Marks a worker as a pod, which runs one attempt and is then forgotten. Its worker id is the pod's name. */
 export type PodWorker = ValueOf<typeof podWorker>;

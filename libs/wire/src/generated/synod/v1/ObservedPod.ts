@@ -6,10 +6,14 @@ export interface ObservedPod {
   'name'?: (string) | undefined;
   'outcome'?: (_synod_v1_PodOutcome) | undefined;
   'status'?: (string) | undefined;
+  'disrupted'?: (boolean) | undefined;
+  '_disrupted'?: "disrupted" | undefined;
 }
 
 export interface ObservedPod__Output {
   'name': (string);
   'outcome': (_synod_v1_PodOutcome__Output);
   'status': (string);
+  'disrupted'?: (boolean);
+  '_disrupted'?: "disrupted";
 }

@@ -403,7 +403,8 @@ class ObservedPod(Message):
     name: str
     outcome: int
     status: str
-    def __init__(self, *, name: str | None = ..., outcome: int | None = ..., status: str | None = ...) -> None: ...
+    disrupted: bool
+    def __init__(self, *, name: str | None = ..., outcome: int | None = ..., status: str | None = ..., disrupted: bool | None = ...) -> None: ...
 
 class Output(Message):
     path: str
