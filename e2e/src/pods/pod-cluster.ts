@@ -18,6 +18,7 @@ import { BUSYBOX, TEMPLATES } from './templates.js';
 export type PodCluster = Awaited<ReturnType<typeof startPodCluster>>;
 
 const AGENT_IMAGE = 'images.test/synod-worker-agent';
+const EARLIER_AGENT_IMAGE = `${AGENT_IMAGE}:earlier`;
 const SERVICE_NAME = 'coordinators.test';
 /** Starts the launcher, which is a second program in the worker agent's folder, in place of the agent. */
 const AS_LAUNCHER = ['sh', '-c', 'main=$1; shift; exec "$0" "${main%/*}/launcher.cjs" "$@"'];
@@ -36,20 +37,28 @@ const programs = findPrograms();
 export const podsMissing = 'missing' in programs ? programs.missing : undefined;
 if (podsMissing !== undefined) process.stderr.write(`skipped: jobs in pods: ${podsMissing}\n`);
 
+interface PodClusterOptions {
+  /** The built apps of an earlier release. Launchers and their pods' runtime are its own until `cluster.apps` changes. */
+  readonly apps?: string | undefined;
+  /** Default: true. */
+  readonly hasValueStore?: boolean;
+}
+
 /** Starts three coordinators with TLS and tokens, a real API server and a stand-in node. It starts no launcher. */
-export async function startPodCluster() {
+export async function startPodCluster(options: PodClusterOptions = {}) {
   if ('missing' in programs) throw new Error(programs.missing);
   const { busybox } = programs;
   const namespace = await startPodNamespace(programs.kubernetes);
   const { plane } = namespace;
   const authority = await Authority.create([SERVICE_NAME]);
-  const { cluster, tokenPorts } = await startCoordinators(authority);
+  const { cluster, tokenPorts } = await startCoordinators(authority, options);
   const [apiPort = 0] = await freePorts(1);
   const apiProxy = await StallingProxy.open('127.0.0.1', apiPort, plane.port);
   const images = new Map([
     [AGENT_IMAGE, agentImage(busybox)],
     [BUSYBOX, busyboxImage(busybox)],
   ]);
+  if (options.apps !== undefined) images.set(EARLIER_AGENT_IMAGE, agentImage(busybox, options.apps));
   const node = new JobNode(plane, { images, service: { name: SERVICE_NAME, ports: tokenPorts } });
 
   async function startLauncher(id: string, flags: readonly string[] = [], templates: object = TEMPLATES) {
@@ -62,13 +71,14 @@ export async function startPodCluster() {
       `--pod-coordinators=${tokenPorts.map((port) => `${SERVICE_NAME}:${port}`).join()}`,
       `--namespace=${NAMESPACE}`,
       `--templates=${templatesFile}`,
-      `--runtime-image=${AGENT_IMAGE}`,
+      `--runtime-image=${cluster.apps === undefined ? AGENT_IMAGE : EARLIER_AGENT_IMAGE}`,
       `--service-account-dir=${namespace.accountDirectory}`,
       ...authority.flagsOf(id),
       ...flags,
     ];
     const wrapper = ['env', 'KUBERNETES_SERVICE_HOST=127.0.0.1', `KUBERNETES_SERVICE_PORT=${apiPort}`, ...AS_LAUNCHER];
-    const launcher = new AppProcess('worker-agent', id, args, join(cluster.directory, 'logs', `${id}.log`), wrapper);
+    const logFile = join(cluster.directory, 'logs', `${id}.log`);
+    const launcher = new AppProcess('worker-agent', id, args, logFile, wrapper, cluster.apps);
     cluster.processes.set(id, launcher);
     await launcher.ready();
     await until(`the session of ${id}`, () => launcher.stderr.includes('session open') || undefined);
@@ -104,18 +114,20 @@ export async function startPodCluster() {
   };
 }
 
-async function startCoordinators(authority: Authority) {
+async function startCoordinators(authority: Authority, { apps, hasValueStore = true }: PodClusterOptions) {
   const ids = ['c1', 'c2', 'c3'];
   for (const id of ids) await authority.issue('coordinator', id);
   const keyFile = join(createWorkDirectory('synod-key-'), 'secrets.key');
   writeFileSync(keyFile, randomBytes(32).toString('base64'), { mode: 0o600 });
   const tokenPorts = await freePorts(ids.length);
+  const valueStore = hasValueStore ? ['--value-store', createWorkDirectory('synod-values-')] : [];
   const cluster = await LocalCluster.start({
+    apps,
     coordinators: ids.length,
     agents: 0,
     security: await authority.issue('client', 'ann'),
     needsTokens: true,
-    coordinatorArgs: ['--value-store', createWorkDirectory('synod-values-'), '--secrets-key-file', keyFile],
+    coordinatorArgs: [...valueStore, '--secrets-key-file', keyFile],
     argsOf: (id) => [...authority.flagsOf(id), `--token-listen=127.0.0.1:${tokenPorts[ids.indexOf(id)]}`],
   });
   return { cluster, tokenPorts };

@@ -12,14 +12,14 @@ export interface BareImage {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** The worker agent's image: this machine's programs, the built apps, and the static BusyBox at this path. */
-export function agentImage(busybox: string): BareImage {
+/** The worker agent's image: this machine's programs, a folder of built apps, and the static BusyBox at this path. */
+export function agentImage(busybox: string, apps = join(ROOT, 'dist/apps')): BareImage {
   return {
     mounts: {
       ...Object.fromEntries(SYSTEM_FOLDERS.map((folder) => [folder, folder])),
       '/opt/bin/node': process.execPath,
       '/opt/bin/busybox': busybox,
-      '/opt/synod': join(ROOT, 'dist/apps'),
+      '/opt/synod': apps,
     },
     env: { PATH: '/opt/bin:/usr/bin:/bin' },
   };

@@ -47,6 +47,7 @@ export interface Variable {
   readonly value?: string;
   readonly valueFrom?: {
     readonly fieldRef?: { readonly fieldPath: string };
+    readonly secretKeyRef?: { readonly name: string; readonly key: string };
     readonly configMapKeyRef?: { readonly name: string; readonly key: string };
   };
 }

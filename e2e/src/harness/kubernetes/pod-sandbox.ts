@@ -97,6 +97,10 @@ export async function valueOf(plane: ControlPlane, pod: Pod, { name, value, valu
   if (value !== undefined) return value;
   if (valueFrom?.fieldRef?.fieldPath === 'metadata.name') return pod.metadata.name;
   if (valueFrom?.fieldRef?.fieldPath === 'spec.nodeName') return pod.spec.nodeName ?? '';
+  if (valueFrom?.secretKeyRef !== undefined) {
+    const { data } = await plane.call<WithData>('GET', pathOf(pod, 'secrets', valueFrom.secretKeyRef.name));
+    return Buffer.from(data[valueFrom.secretKeyRef.key] ?? '', 'base64').toString();
+  }
   const reference = valueFrom?.configMapKeyRef;
   if (reference === undefined) throw new Error(`the source of ${name} is not supported`);
   const { data } = await plane.call<WithData>('GET', pathOf(pod, 'configmaps', reference.name));
