@@ -18,6 +18,7 @@ const LONGEST = [
   'e2e/src/durable-steps/messages.spec.ts',
   'e2e/src/pods/pods.spec.ts',
   'e2e/src/pods/pods.release.spec.ts',
+  'e2e/src/pods/guide.release.spec.ts',
   'e2e/src/manual/python.spec.ts',
   'e2e/src/manual/airflow.spec.ts',
   'e2e/src/jobs/counts.spec.ts',
@@ -34,6 +35,7 @@ const LONGEST = [
   'e2e/src/upgrades/from-level-14.release.spec.ts',
   'e2e/src/upgrades/from-level-15.release.spec.ts',
   'e2e/src/upgrades/from-level-16.spec.ts',
+  'e2e/src/upgrades/pods-from-level-16.release.spec.ts',
   'e2e/src/recovery/each-file-removed.release.spec.ts',
   'e2e/src/recovery/removed-files.release.spec.ts',
 ].map((name) => join(__dirname, '../..', name));
