@@ -3,10 +3,13 @@ import { ControlPlane } from '../harness/kubernetes/control-plane.js';
 import { BUSYBOX_IMAGE } from '../harness/podman.js';
 import { outputOf } from './guest.js';
 import type { Guest } from './guest.js';
+import { diagnosed } from './kubernetes/diagnosis.js';
 import { API_SERVER_FLAGS, startNode } from './kubernetes/guest-node.js';
-import { BARE_IMAGE, buildJobImages, saveImages } from './kubernetes/node-images.js';
+import { JOB_TEMPLATES, SHOP_NAMESPACE, SHOP_SECRET } from './kubernetes/job-templates.js';
+import { BARE_IMAGE, buildJobImages, NOBODY_IMAGE, saveImages, SIGINT_IMAGE } from './kubernetes/node-images.js';
 import { assignUser, POLICY_FLAGS } from './kubernetes/platform-user.js';
 import { ServiceClient } from './kubernetes/service-client.js';
+import type { Job } from './kubernetes/service-client.js';
 
 const CHART = 'deploy/helm/synod';
 const POD_NAMESPACE = 'synod-pods';
@@ -17,24 +20,13 @@ const TIMEOUT = '--timeout=30m';
 /** No lease lapses during a test, so each end of an attempt is one that the pod or the launcher has reported. */
 const LOST_AFTER_MS = 60 * 60_000;
 
-const SIDECAR = {
-  name: 'sidecar',
-  image: BUSYBOX_IMAGE,
-  command: ['sleep', '365d'],
-  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-};
-
 /** The node has one processor and no registry. With one coordinator, its own volume can be the value store. */
 const VALUES = {
   image: { registry: 'localhost', tag: 'test', pullPolicy: 'Never' },
   coordinators: { replicas: 1, resources: { requests: { cpu: '100m' } } },
   valueStore: { location: '/data/values' },
   agents: { replicas: 0 },
-  pods: {
-    enabled: true,
-    replicas: 1,
-    templates: { sidecar: { queues: ['default'], spec: { containers: [SIDECAR] } } },
-  },
+  pods: { enabled: true, replicas: 1, templates: JOB_TEMPLATES },
 };
 
 function inBusybox(script: string, settings: object = {}): object {
@@ -78,19 +70,32 @@ describe('jobs in pods on a real kubelet', () => {
     return { jobId, pod: attempts[0]?.pod?.name ?? '' };
   }
 
+  async function evict(pod: string): Promise<void> {
+    await plane.call('POST', `/api/v1/namespaces/${POD_NAMESPACE}/pods/${pod}/eviction`, {
+      apiVersion: 'policy/v1',
+      kind: 'Eviction',
+      metadata: { name: pod },
+    });
+  }
+
   beforeAll(async () => {
     const programs = await outputOf(process.execPath, ['tools/kubernetes.mjs']);
     plane = await ControlPlane.start(programs, [...API_SERVER_FLAGS, ...POLICY_FLAGS]);
     const images = join(plane.directory, 'images.tar');
     await saveImages(images, buildJobImages);
     guest = await startNode(plane, images, {});
+    await kubectl('create', 'namespace', SHOP_NAMESPACE);
     await deploy(VALUES);
     client = await logIn();
   });
 
-  // Each test ends when Kubernetes has removed its pods and their Secrets.
+  // Each test ends when Kubernetes has removed its pods and their Secrets. A test that has failed may have left a job.
   afterEach(async () => {
-    await inPodNamespace('wait', '--for=delete', 'pods,secrets', '--all', '--timeout=5m');
+    for (const jobId of client.submitted.splice(0)) {
+      if ((await client.job(jobId)).finishedAtMs === undefined) await client.cancel(jobId);
+    }
+    const ofJobs = ['pods,secrets', '--all-namespaces', '--selector=app.kubernetes.io/managed-by=synod'];
+    await run('kubectl', ['wait', '--for=delete', ...ofJobs, '--timeout=10m']);
     expect(await inPodNamespace('get', 'pods,secrets', '-o=name')).toBe('');
     const restarts = await kubectl('get', 'pods', '-o=jsonpath={.items[*].status.containerStatuses[*].restartCount}');
     expect(restarts).toMatch(/^0( 0)*$/);
@@ -99,6 +104,72 @@ describe('jobs in pods on a real kubelet', () => {
   afterAll(async () => {
     await guest.close();
     await plane.stop();
+  });
+
+  describe('the rules of Kubernetes', () => {
+    const itDiagnosed = (name: string, test: () => Promise<void>) =>
+      it(name, () => diagnosed({ plane, guest, client }, test));
+
+    /** Waits for the end of a job, but not for more attempts than it should need. */
+    const untilFinished = (jobId: string, attemptCount: number) =>
+      client.untilFinishedOr(jobId, ({ attempts }) => attempts.length > attemptCount);
+
+    /** An attempt's worker is its pod only once the job has started there. */
+    function expectOneFailureInPod(job: Job, reason: RegExp): void {
+      expect(job).toMatchObject({ state: 'failed', lostAttempts: 0, attempts: [{ state: 'failed' }] });
+      expect(job.attempts[0]?.message).toMatch(reason);
+      expect(job.attempts[0]?.workerId).toBe(job.attempts[0]?.pod?.name);
+    }
+
+    itDiagnosed(
+      'a job reads a Secret in its template’s namespace, as its image’s user with a read-only root',
+      async () => {
+        const inShop = (...args: string[]) => run('kubectl', [`--namespace=${SHOP_NAMESPACE}`, ...args]);
+        await inShop('create', 'secret', 'generic', SHOP_SECRET, '--from-literal=user=ann', '--from-literal=pin=1234');
+        const secretBefore = await inShop('get', 'secret', SHOP_SECRET, '-o=json');
+        const script = `
+        echo "$LOGIN $(cat /login/pin) $(cat /var/run/secrets/kubernetes.io/serviceaccount/namespace) $(id -u)"
+        touch file
+        touch /tmp/file 2>&1 || true`;
+        const spec = inBusybox(script, { image: NOBODY_IMAGE, podTemplate: 'shop' });
+        const jobId = await client.submitSpec({ ...spec, queue: 'shop' });
+        expect(await untilFinished(jobId, 1)).toMatchObject({ state: 'succeeded', attempts: [{ state: 'succeeded' }] });
+        expect(await client.outputOfJob(jobId)).toBe('ann 1234 shop 65534\ntouch: /tmp/file: Read-only file system\n');
+        await inShop('wait', '--for=delete', 'pods', '--all', '--timeout=10m');
+        expect(await inShop('get', 'secret', SHOP_SECRET, '-o=json')).toBe(secretBefore);
+      },
+    );
+
+    itDiagnosed('a job whose image has another STOPSIGNAL is told of an eviction, which costs it nothing', async () => {
+      const script = `
+        test "$SYNOD_ATTEMPT" = 1 || exit 0
+        trap "echo told to stop; exit 1" TERM
+        echo ready
+        sleep 365d & wait`;
+      const jobId = await client.submitSpec(inBusybox(script, { image: SIGINT_IMAGE }));
+      const started = await client.untilFinishedOr(jobId, ({ attempts }) => attempts[0]?.state === 'running');
+      await client.untilPrinted(jobId, 'ready');
+      await evict(started.attempts[0]?.pod?.name ?? '');
+      const job = await untilFinished(jobId, 2);
+      expect(job).toMatchObject({ lostAttempts: 0, attempts: [{ state: 'lost' }, { state: 'succeeded' }] });
+      expect(job.attempts[0]?.message).toContain('Eviction API: evicting');
+      expect(await client.get(`jobs/${jobId}/logs?attempt=1`)).toContain('told to stop');
+    });
+
+    itDiagnosed('a job that exceeds its disk limit fails once, with the kubelet’s reason', async () => {
+      // The working directory is in a volume. This node measures a container's own files only every ten minutes.
+      const script = 'dd if=/dev/zero of=file bs=1M count=400; sleep 365d';
+      const jobId = await client.submitSpec(inBusybox(script, { podTemplate: 'small-disk' }));
+      expectOneFailureInPod(await untilFinished(jobId, 1), /Evicted.*ephemeral local storage usage exceeds/);
+    });
+
+    itDiagnosed(
+      'a job that outlasts its template’s activeDeadlineSeconds fails once, with the kubelet’s reason',
+      async () => {
+        const jobId = await client.submitSpec(inBusybox('sleep 365d', { podTemplate: 'deadline' }));
+        expectOneFailureInPod(await untilFinished(jobId, 1), /DeadlineExceeded.*longer than the specified deadline/);
+      },
+    );
   });
 
   it('a workflow passes a file to a step whose image has neither a shell nor a C library', async () => {
@@ -137,11 +208,7 @@ describe('jobs in pods on a real kubelet', () => {
       trap "exit 0" TERM
       echo ready
       sleep 365d & wait`);
-    await plane.call('POST', `/api/v1/namespaces/${POD_NAMESPACE}/pods/${pod}/eviction`, {
-      apiVersion: 'policy/v1',
-      kind: 'Eviction',
-      metadata: { name: pod },
-    });
+    await evict(pod);
     const { attempts } = await client.untilState(jobId, 'succeeded');
     expect(attempts.map(({ state }) => state)).toEqual(['lost', 'succeeded']);
   });

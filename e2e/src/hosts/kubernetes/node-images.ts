@@ -8,6 +8,10 @@ import { outputOf } from '../guest.js';
 export const PAUSE_IMAGE = 'localhost/pause:test';
 /** An image without a shell or a C library. Its only file is the static program `awk`. */
 export const BARE_IMAGE = 'localhost/bare:test';
+/** BusyBox with the `STOPSIGNAL` of Postgres' image. */
+export const SIGINT_IMAGE = 'localhost/sigint:test';
+/** BusyBox with a `USER`, whose id is 65534. */
+export const NOBODY_IMAGE = 'localhost/nobody:test';
 
 const CHART_TARGETS = ['coordinator', 'worker-agent', 'cli'] as const;
 
@@ -56,13 +60,15 @@ export async function buildReleaseImages(podman: TestPodman, release: string): P
   return CHART_TARGETS.map((target) => imageOf(target, 'released'));
 }
 
-/** Builds {@link BARE_IMAGE}, and returns the names of the images for jobs. */
+/** Builds the images for jobs, and returns their names. */
 export async function buildJobImages(podman: TestPodman): Promise<string[]> {
   const context = join(podman.directory, 'bare');
   mkdirSync(context);
   writeFileSync(join(context, 'Dockerfile'), `FROM scratch\nCOPY --from=${BUSYBOX_IMAGE} /bin/busybox /bin/awk\n`);
   await buildImage(podman, [`--tag=${BARE_IMAGE}`, context]);
-  return [BUSYBOX_IMAGE, BARE_IMAGE];
+  await podman.addImage(SIGINT_IMAGE, 'STOPSIGNAL SIGINT');
+  await podman.addImage(NOBODY_IMAGE, 'USER 65534:65534');
+  return [BUSYBOX_IMAGE, BARE_IMAGE, SIGINT_IMAGE, NOBODY_IMAGE];
 }
 
 /**

@@ -44,6 +44,8 @@ export function nodeSettings(kubeletPort: number): Record<string, string> {
     // The kubelet would otherwise generate RSA keys, which is slow under emulation.
     tlsCertFile: `${SETTINGS}/kubelet.crt`,
     tlsPrivateKeyFile: `${SETTINGS}/kubelet.key`,
+    // By default, the kubelet may need three minutes to notice that a pod has filled a volume.
+    volumeStatsAggPeriod: '15s',
     clusterDNS: [NODE_IP],
     clusterDomain: 'cluster.local',
   };

@@ -1,5 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Guest } from '../guest.js';
+
+/** Ends the wait for a job that hangs. It is measured on this machine's clock. */
+const JOB_HANG_LIMIT_MS = 20 * 60_000;
+const POLL_MS = 5_000;
 
 interface Attempt {
   readonly state: string;
@@ -9,8 +14,10 @@ interface Attempt {
   readonly pod?: { readonly name: string; readonly status: string };
 }
 
-interface Job {
+export interface Job {
   readonly state: string;
+  readonly finishedAtMs?: number;
+  readonly lostAttempts: number;
   readonly attempts: readonly Attempt[];
 }
 
@@ -24,6 +31,9 @@ interface ClusterStatus {
  * emulation, curl starts much faster than Synod's command line.
  */
 export class ServiceClient {
+  /** The ids of the jobs that this client has submitted. */
+  readonly submitted: string[] = [];
+
   constructor(
     private readonly guest: Guest,
     private readonly serviceIp: string,
@@ -38,7 +48,32 @@ export class ServiceClient {
   async submitSpec(spec: object): Promise<string> {
     const job = JSON.stringify(spec);
     const answer = await this.guest.until(`${this.curl('jobs')} -H 'Idempotency-Key: ${randomUUID()}' --json '${job}'`);
-    return (JSON.parse(answer) as { jobId: string }).jobId;
+    const { jobId } = JSON.parse(answer) as { jobId: string };
+    this.submitted.push(jobId);
+    return jobId;
+  }
+
+  /** Gets a path below `/v1`, and returns the answer as text. */
+  get(path: string): Promise<string> {
+    return this.guest.until(this.curl(path), 60);
+  }
+
+  async job(jobId: string): Promise<Job> {
+    return JSON.parse(await this.get(`jobs/${jobId}`)) as Job;
+  }
+
+  /**
+   * Waits until a job has finished, or `isReached` accepts it. This machine does the waiting, so it may take longer than
+   * a script in the guest may.
+   */
+  async untilFinishedOr(jobId: string, isReached: (job: Job) => boolean): Promise<Job> {
+    const deadlineMs = Date.now() + JOB_HANG_LIMIT_MS;
+    while (Date.now() < deadlineMs) {
+      const job = await this.job(jobId);
+      if (job.finishedAtMs !== undefined || isReached(job)) return job;
+      await pause(POLL_MS);
+    }
+    throw new Error(`timed out after ${JOB_HANG_LIMIT_MS} ms waiting for the job ${jobId}`);
   }
 
   async cancel(jobId: string): Promise<void> {
