@@ -7,7 +7,6 @@ import { until } from '../index.js';
 
 export const NAMESPACE = 'jobs';
 export const API = `/api/v1/namespaces/${NAMESPACE}`;
-const RBAC = `/apis/rbac.authorization.k8s.io/v1/namespaces/${NAMESPACE}`;
 
 const LAUNCHER_RIGHTS = [
   { apiGroups: [''], resources: ['pods'], verbs: ['create', 'list', 'watch', 'delete'] },
@@ -60,16 +59,23 @@ export async function startPodNamespace(programs: string) {
   };
 }
 
-async function createLauncherAccount(plane: ControlPlane, directory: string): Promise<void> {
+/** Lets the launchers run pods in this namespace. */
+export async function grantLauncherRights(plane: ControlPlane, namespace: string): Promise<void> {
   const metadata = { name: 'launcher' };
-  const accounts = '/api/v1/namespaces/default/serviceaccounts';
-  await plane.call('POST', accounts, { metadata });
-  await plane.call('POST', `${RBAC}/roles`, { metadata, rules: LAUNCHER_RIGHTS });
-  await plane.call('POST', `${RBAC}/rolebindings`, {
+  const rbac = `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}`;
+  await plane.call('POST', `${rbac}/roles`, { metadata, rules: LAUNCHER_RIGHTS });
+  await plane.call('POST', `${rbac}/rolebindings`, {
     metadata,
     roleRef: { kind: 'Role', name: 'launcher' },
     subjects: [{ kind: 'ServiceAccount', name: 'launcher', namespace: 'default' }],
   });
+}
+
+async function createLauncherAccount(plane: ControlPlane, directory: string): Promise<void> {
+  const metadata = { name: 'launcher' };
+  const accounts = '/api/v1/namespaces/default/serviceaccounts';
+  await plane.call('POST', accounts, { metadata });
+  await grantLauncherRights(plane, NAMESPACE);
   const { status } = await plane.call<{ status: { token: string } }>('POST', `${accounts}/launcher/token`, {
     spec: {},
   });

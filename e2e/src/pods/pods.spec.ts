@@ -13,6 +13,7 @@ import type { PodCluster } from './pod-cluster.js';
 import { inPod, PodJobs, statesOf, UNTIL_RELEASED } from './pod-jobs.js';
 import { API } from './pod-namespace.js';
 import { BUSYBOX } from './templates.js';
+import { describeWaiting } from './waiting.spec-support.js';
 
 const SHORT_LEASE_MS = 5_000;
 const describeWithPods = podsMissing === undefined ? describe : describe.skip;
@@ -228,6 +229,8 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
       await client.cancel(jobId);
     });
   });
+
+  describeWaiting(() => pods);
 
   describe("a pod's credential", () => {
     let scene: Awaited<ReturnType<typeof startCuriousJob>>;

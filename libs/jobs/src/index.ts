@@ -73,6 +73,7 @@ export {
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
   MAX_FEATURE_LEVEL,
+  POD_QUOTAS_LEVEL,
   CARRIED_INPUTS_LEVEL,
   RUN_TURNS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
@@ -94,7 +95,7 @@ export { refusalToEndWait } from './features/jobs/unskippable-waits.js';
 export { checkFence } from './features/jobs/fence.js';
 export type { FenceCheck } from './features/jobs/fence.js';
 export type { StateChange, StateRecord } from './model/rows/state-record.js';
-export { mintJobId, parseJobId } from './model/records/jobs/job-id.js';
+export { JOB_ID_LENGTH, mintJobId, parseJobId } from './model/records/jobs/job-id.js';
 export { FINAL_JOB_STATES, jobRecord } from './model/records/jobs/job.js';
 export { laneOf, maxRunningOf } from './model/records/schedules/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
@@ -462,5 +463,5 @@ export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle
 export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';
 export { HOST_LABEL, launcherRefusal, podObstacle } from './features/placement/pod-fit.js';
 export { POD_TEMPLATE_FEATURE_PREFIX } from './features/placement/worker-features.js';
-export { awaitsPod, DEFAULT_POD_TEMPLATE } from './model/records/workers/pod.js';
+export { afterQuota, awaitsPod, DEFAULT_POD_TEMPLATE } from './model/records/workers/pod.js';
 export type { AttemptPod, PodLauncher, PodWorker } from './model/records/workers/pod.js';

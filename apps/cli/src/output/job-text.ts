@@ -233,8 +233,8 @@ function attemptText(job: Job, attempt: Attempt, paint: Paint): string {
 function podText({ pod, workerId, finishedAtMs }: Attempt): string {
   if (pod === undefined || pod.name === '') return '';
   const isAwaited = workerId !== pod.name && finishedAtMs === undefined;
-  const deadline = isAwaited ? ` (must start by ${localTime(pod.startByMs)})` : '';
-  return `\n  pod ${pod.name}${deadline}${pod.status === '' ? '' : `: ${pod.status}`}`;
+  const wait = pod.quota ? `waits for the quota ${pod.quota.name}` : `must start by ${localTime(pod.startByMs)}`;
+  return `\n  pod ${pod.name}${isAwaited ? ` (${wait})` : ''}${pod.status === '' ? '' : `: ${pod.status}`}`;
 }
 
 function exitText(exitCode: number | undefined): string {

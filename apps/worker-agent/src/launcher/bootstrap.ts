@@ -7,6 +7,7 @@ import { AMOUNT_MAX, CPUS_MAX } from '@synod/contracts';
 import type { WorkerFeature } from '@synod/jobs';
 import {
   createLogger,
+  createMetrics,
   systemClock as clock,
   systemRandom as random,
   systemTimers as timers,
@@ -20,6 +21,7 @@ import { messageOf } from '../shared/platform/platform.js';
 import type { Pod } from './kubernetes/objects.js';
 import { LauncherSession } from './launcher-session.js';
 import { podManifest, secretManifest } from './manifests.js';
+import { serveMonitoring } from './monitoring.js';
 import { Namespaces } from './namespaces.js';
 import { launcherOptions, type LauncherOptions } from './options.js';
 import { readTemplates, type PodTemplate } from './templates.js';
@@ -59,8 +61,9 @@ export async function bootstrap(
 
   const changes = new Wakeup();
   const onChange = (): void => changes.wake();
+  const metrics = createMetrics();
   const manifests = manifestsOf(options, templates, security);
-  const namespaces = new Namespaces(apiSettings, templates, { ...manifests, log, onChange });
+  const namespaces = new Namespaces(apiSettings, templates, { ...manifests, metrics, log, onChange });
   const { owner, session, heartbeats } = sessionOf(options, templates, {
     writer: namespaces,
     changes,
@@ -68,6 +71,9 @@ export async function bootstrap(
     log,
     onOutdated: fail,
   });
+
+  const { httpListen } = options;
+  const server = httpListen === undefined ? undefined : await serveMonitoring(httpListen, metrics, () => owner.isOpen);
 
   const stopping = new AbortController();
   const { signal } = stopping;
@@ -80,6 +86,7 @@ export async function bootstrap(
       // The cluster takes back the attempts whose pods have not started. Running pods need no launcher.
       await session.goodbye();
       heartbeats.stop();
+      server?.close();
     },
   };
 }

@@ -34,6 +34,10 @@ export class LauncherSession implements SessionOwner {
     private readonly modules: LauncherSessionModules,
   ) {}
 
+  get isOpen(): boolean {
+    return this.#client !== undefined;
+  }
+
   hello(): WireHelloInput {
     return this.description;
   }
@@ -74,8 +78,10 @@ export class LauncherSession implements SessionOwner {
     const { writer } = this.modules;
     const { workerId, incarnation } = this.description;
     const request = { workerId, incarnation, pods: writer.observed() };
-    const { orders, finished } = await callUnary(this.#client, 'syncPods', request, { deadlineMs: SYNC_DEADLINE_MS });
-    writer.update(orders, finished);
+    const { orders, finished, waiting } = await callUnary(this.#client, 'syncPods', request, {
+      deadlineMs: SYNC_DEADLINE_MS,
+    });
+    writer.update(orders, finished, waiting);
   }
 
   #warn({ message }: Error, what: string): void {

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import type { ExposedMetrics } from '@synod/observability';
 import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
 import { KubernetesApi, type ApiSettings } from './kubernetes/api.js';
 import { PodWatch } from './kubernetes/pod-watch.js';
@@ -18,15 +19,28 @@ export class Namespaces {
   constructor(
     private readonly settings: ApiSettings,
     private readonly templates: ReadonlyMap<string, PodTemplate>,
-    modules: Omit<PodWriterModules, 'api' | 'watch'>,
+    { metrics, ...modules }: Omit<PodWriterModules, 'api' | 'watch'> & { readonly metrics: ExposedMetrics },
   ) {
     const named = [...templates.values()].flatMap(({ namespace }) => namespace ?? []);
     for (const namespace of new Set([settings.namespace, ...named])) {
       const log = modules.log.child({ namespace });
-      const api = new KubernetesApi({ ...settings, namespace });
+      const api = new KubernetesApi({ ...settings, namespace }, metrics);
       const watch = new PodWatch(api, { log, onChange: modules.onChange });
       this.#byName.set(namespace, { api, watch, writer: new PodWriter({ ...modules, api, watch, log }) });
     }
+    const gauge = (name: string, help: string, read: (namespace: Namespace) => number) =>
+      metrics.observed(name, help, ['namespace'], () =>
+        [...this.#byName].map(([namespace, it]) => ({ labels: { namespace }, value: read(it) })),
+      );
+    gauge('synod_launcher_pods', "Synod's pods that exist", ({ watch }) => watch.pods.size);
+    gauge(
+      'synod_launcher_quota_waiting_pods',
+      'Pods that wait for room in a quota',
+      ({ writer }) => writer.observed().filter(({ quota }) => quota).length,
+    );
+    gauge('synod_launcher_watching', '1 while the watch of the pods works', ({ watch }) =>
+      watch.problem === undefined ? 1 : 0,
+    );
   }
 
   /** Returns the namespace in which the pods of this template run. */
@@ -45,10 +59,11 @@ export class Namespaces {
     return [...this.#byName.values()].flatMap(({ writer }) => writer.observed());
   }
 
-  update(orders: readonly WirePodOrder[], finished: readonly string[]): void {
+  update(orders: readonly WirePodOrder[], finished: readonly string[], waiting: readonly WirePodOrder[]): void {
     for (const namespace of this.#byName.values()) {
       const own = orders.filter(({ podTemplate }) => this.of(podTemplate) === namespace);
-      namespace.writer.update(own, finished);
+      const waitingHere = waiting.filter(({ quota }) => quota.startsWith(`${namespace.api.namespace}/`));
+      namespace.writer.update(own, finished, waitingHere);
     }
   }
 

@@ -8,6 +8,9 @@ const DEFINITIONS = {
     default: hostname(),
     defaultText: 'name of the host',
   }),
+  httpListen: option.address({
+    summary: 'Address at which to serve /healthz, /readyz and /metrics, over plain HTTP; default: none',
+  }),
   coordinators: option.addresses({ summary: 'Coordinators', required: true, group: 'Cluster' }),
   podCoordinators: option.addresses({
     summary: 'Addresses at which pods call the coordinators: those of --token-listen',

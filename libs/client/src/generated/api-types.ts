@@ -193,6 +193,15 @@ export interface Attempt {
          * none.
          */
         readonly status: string;
+        /** Set while the pod waits for room in a quota. That time is added to `startByMs` when the wait ends. */
+        readonly quota:
+          | {
+              /** The quota, as NAMESPACE/NAME. */
+              readonly name: string;
+              /** When `startByMs` was last brought up to date, in Unix milliseconds. */
+              readonly sinceMs: number;
+            }
+          | undefined;
       }
     | undefined;
   /** True if the attempt's output was cleared. `stdoutTail` and `stderrTail` then hold all that is left of it. */

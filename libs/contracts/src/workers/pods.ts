@@ -18,6 +18,8 @@ export interface ObservedPod {
   readonly outcome: 'failed' | 'stopped' | 'abandoned' | undefined;
   readonly status: string;
   readonly disrupted: boolean;
+  /** The quota in which the pod waits for room. */
+  readonly quota?: string;
 }
 
 export interface PodSync {
@@ -60,8 +62,9 @@ export function podSyncFromWire(request: WireSyncPodsRequest): PodSync {
   const incarnation = violations.unsigned('', 'incarnation', request.incarnation, 1);
   violations.list('', 'pods', request.pods, OBSERVED_PODS_MAX);
   violations.throwIfAny();
-  const pods = request.pods.map(({ name, outcome, status, disrupted }) => ({
+  const pods = request.pods.map(({ name, outcome, status, disrupted, quota }) => ({
     name,
+    ...(quota !== '' && { quota: quota.slice(0, POD_STATUS_MAX_CHARACTERS) }),
     outcome: OUTCOMES[outcome],
     disrupted: disrupted ?? DISRUPTION_STATUS.test(status),
     status: status

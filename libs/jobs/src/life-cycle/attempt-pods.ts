@@ -1,6 +1,6 @@
 import type { JobsState } from '../model/jobs-state.js';
 import { lossBackOffMs } from '../model/records/jobs/job-times.js';
-import { awaitsPod } from '../model/records/workers/pod.js';
+import { afterQuota, awaitsPod } from '../model/records/workers/pod.js';
 import type { AttemptPod, PodLauncher } from '../model/records/workers/pod.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -15,8 +15,14 @@ export function nextPod(job: JobEntry, { startTimeoutMs }: PodLauncher, nowMs: n
   const last = job.attempts.at(-1);
   const wasTakenBack = last?.end?.errorType === 'undelivered' && last.assignedAtMs >= (job.retriedAtMs ?? 0);
   if (!wasTakenBack || last.pod === undefined) return { name: '', startByMs: nowMs + startTimeoutMs, status: '' };
-  const readyAtMs = (last.finishedAtMs ?? nowMs) + lossBackOffMs(last.attempt + 1);
-  return { name: '', startByMs: last.pod.startByMs + Math.max(0, nowMs - readyAtMs), status: last.pod.status };
+  const readyAtMs = (last.finishedAtMs ?? nowMs) + takeBackWaitMs(last.attempt, last.pod);
+  const { startByMs, status } = afterQuota(last.pod, Math.min(readyAtMs, nowMs));
+  return { name: '', startByMs: startByMs + Math.max(0, nowMs - readyAtMs), status };
+}
+
+/** Returns how long a job waits after this attempt was taken back. Behind a quota, a wait would cost it its place. */
+export function takeBackWaitMs(attempt: number, pod: AttemptPod | undefined): number {
+  return pod?.quota === undefined ? lossBackOffMs(attempt + 1) : 0;
 }
 
 /** Whether the attempt certainly hasn't started, because no pod has claimed it. */

@@ -28,7 +28,7 @@ import {
   suspendOnStoppingCall,
   uncatchableFailure,
 } from './clean-up-journal.js';
-import { isUnclaimed, nextPod, releasePod } from './attempt-pods.js';
+import { isUnclaimed, nextPod, releasePod, takeBackWaitMs } from './attempt-pods.js';
 import { isExcusedByDisruption, withInterruption } from './pod-interruptions.js';
 import { forgetAttempt, returnToQueue } from './forget-attempt.js';
 import { releaseWorker } from './release-worker.js';
@@ -469,7 +469,7 @@ export function takeBackAttempt(state: JobsState, entry: EntryContext, job: JobE
   closeActiveAttempt(state, entry, job, { ...end, errorType: 'undelivered' }, entry.timeMs);
   if (job.awaitsCleanUp) return beginCleanUp(state, entry, job);
   if (job.isAttemptCancelled) return finishJob(state, entry, job, 'cancelled');
-  runAgain(state, entry, job, lossBackOffMs(job.lastAttemptNumber + 1));
+  runAgain(state, entry, job, takeBackWaitMs(job.lastAttemptNumber, job.attempts.at(-1)?.pod));
 }
 
 /**

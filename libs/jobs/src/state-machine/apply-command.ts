@@ -105,7 +105,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'claimPod':
       return claimPod(state, entry, body, envelope);
     case 'notePods':
-      return notePods(state, body);
+      return notePods(state, entry, body);
     case 'closeWorker':
       return closeWorker(state, entry, body);
     case 'loseAttempts':

@@ -6,7 +6,15 @@ import type { PendingReason } from './pending-reason.js';
 export function podReason({ attempts }: JobRecord): PendingReason | undefined {
   const attempt = attempts.at(-1);
   if (attempt?.pod === undefined || attempt.end !== undefined || !awaitsPod(attempt)) return undefined;
-  const { name, status } = attempt.pod;
+  const { name, status, quota } = attempt.pod;
+  if (quota !== undefined) {
+    return {
+      code: 'pod',
+      message: `its pod ${name} waits for room in the quota ${quota.name}: ${status}`,
+      remedy: 'wait for other pods to end, or raise the quota; its start timeout stands still meanwhile',
+      untilMs: undefined,
+    };
+  }
   const waiting = name === '' ? `${attempt.workerId} is about to create its pod` : `its pod ${name} has not started`;
   return {
     code: 'pod',

@@ -94,6 +94,7 @@ import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output
 import type { QueuePendingReason as _synod_v1_QueuePendingReason, QueuePendingReason__Output as _synod_v1_QueuePendingReason__Output } from './synod/v1/QueuePendingReason.js';
 import type { QueueServiceClient as _synod_v1_QueueServiceClient, QueueServiceDefinition as _synod_v1_QueueServiceDefinition } from './synod/v1/QueueService.js';
 import type { QueueSettings as _synod_v1_QueueSettings, QueueSettings__Output as _synod_v1_QueueSettings__Output } from './synod/v1/QueueSettings.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { RateLimit as _synod_v1_RateLimit, RateLimit__Output as _synod_v1_RateLimit__Output } from './synod/v1/RateLimit.js';
 import type { RecentRuns as _synod_v1_RecentRuns, RecentRuns__Output as _synod_v1_RecentRuns__Output } from './synod/v1/RecentRuns.js';
 import type { RedriveQueueRequest as _synod_v1_RedriveQueueRequest, RedriveQueueRequest__Output as _synod_v1_RedriveQueueRequest__Output } from './synod/v1/RedriveQueueRequest.js';
@@ -266,6 +267,7 @@ export interface ProtoGrpcType {
       QueuePendingReason: MessageTypeDefinition<_synod_v1_QueuePendingReason, _synod_v1_QueuePendingReason__Output>
       QueueService: SubtypeConstructor<typeof grpc.Client, _synod_v1_QueueServiceClient> & { service: _synod_v1_QueueServiceDefinition }
       QueueSettings: MessageTypeDefinition<_synod_v1_QueueSettings, _synod_v1_QueueSettings__Output>
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       RateLimit: MessageTypeDefinition<_synod_v1_RateLimit, _synod_v1_RateLimit__Output>
       RecentRuns: MessageTypeDefinition<_synod_v1_RecentRuns, _synod_v1_RecentRuns__Output>
       RedriveQueueRequest: MessageTypeDefinition<_synod_v1_RedriveQueueRequest, _synod_v1_RedriveQueueRequest__Output>

@@ -117,6 +117,7 @@ import type { PodTemplateGrant as _synod_v1_PodTemplateGrant, PodTemplateGrant__
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
 import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
 import type { Recall as _synod_v1_Recall, Recall__Output as _synod_v1_Recall__Output } from './synod/v1/Recall.js';
 import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from './synod/v1/Receive.js';
@@ -337,6 +338,7 @@ export interface ProtoGrpcType {
       PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
       Recall: MessageTypeDefinition<_synod_v1_Recall, _synod_v1_Recall__Output>
       Receive: MessageTypeDefinition<_synod_v1_Receive, _synod_v1_Receive__Output>

@@ -128,6 +128,8 @@ import type {
   WireQueueInput,
   WireQueueSettings,
   WireQueueSettingsInput,
+  WireQuotaWait,
+  WireQuotaWaitInput,
   WireRateLimit,
   WireRateLimitInput,
   WireRecordedOutcome,
@@ -1356,6 +1358,7 @@ export interface ReadAttemptPod {
   readonly name: string;
   readonly startByMs: number;
   readonly status: string;
+  readonly quota: ReadQuotaWait | undefined;
 }
 
 export function readAttemptPod(wire: WireAttemptPod): ReadAttemptPod {
@@ -1363,6 +1366,19 @@ export function readAttemptPod(wire: WireAttemptPod): ReadAttemptPod {
     name: wire.name,
     startByMs: Number(wire.startByMs),
     status: wire.status,
+    quota: wire.quota ? readQuotaWait(wire.quota) : undefined,
+  };
+}
+
+export interface ReadQuotaWait {
+  readonly name: string;
+  readonly sinceMs: number;
+}
+
+export function readQuotaWait(wire: WireQuotaWait): ReadQuotaWait {
+  return {
+    name: wire.name,
+    sinceMs: Number(wire.sinceMs),
   };
 }
 
@@ -4321,6 +4337,7 @@ export interface GivenAttemptPod {
   readonly name?: string | undefined;
   readonly startByMs?: number | string | undefined;
   readonly status?: string | undefined;
+  readonly quota?: GivenQuotaWait | null | undefined;
 }
 
 export function writeAttemptPod(given: GivenAttemptPod): WireAttemptPodInput {
@@ -4328,6 +4345,20 @@ export function writeAttemptPod(given: GivenAttemptPod): WireAttemptPodInput {
     name: given.name,
     startByMs: given.startByMs,
     status: given.status,
+    quota: given.quota && writeQuotaWait(given.quota),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenQuotaWait {
+  readonly name?: string | undefined;
+  readonly sinceMs?: number | string | undefined;
+}
+
+export function writeQuotaWait(given: GivenQuotaWait): WireQuotaWaitInput {
+  return {
+    name: given.name,
+    sinceMs: given.sinceMs,
   };
 }
 

@@ -2603,6 +2603,22 @@ const schema: unknown = {
                 "status": {
                   "type": "string",
                   "id": 3
+                },
+                "quota": {
+                  "type": "QuotaWait",
+                  "id": 420
+                }
+              }
+            },
+            "QuotaWait": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sinceMs": {
+                  "type": "int64",
+                  "id": 2
                 }
               }
             },
@@ -6953,6 +6969,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "quota": {
+                  "type": "string",
+                  "id": 420
                 }
               }
             },
@@ -6975,6 +6995,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 2
+                },
+                "waiting": {
+                  "rule": "repeated",
+                  "type": "PodOrder",
+                  "id": 420
                 }
               }
             },
@@ -7024,6 +7049,14 @@ const schema: unknown = {
                 "killGraceMs": {
                   "type": "uint64",
                   "id": 11
+                },
+                "priority": {
+                  "type": "sint32",
+                  "id": 420
+                },
+                "quota": {
+                  "type": "string",
+                  "id": 421
                 }
               }
             },

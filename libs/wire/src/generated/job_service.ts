@@ -84,6 +84,7 @@ import type { PlanJobsRequest as _synod_v1_PlanJobsRequest, PlanJobsRequest__Out
 import type { PlanJobsResponse as _synod_v1_PlanJobsResponse, PlanJobsResponse__Output as _synod_v1_PlanJobsResponse__Output } from './synod/v1/PlanJobsResponse.js';
 import type { PlannedJob as _synod_v1_PlannedJob, PlannedJob__Output as _synod_v1_PlannedJob__Output } from './synod/v1/PlannedJob.js';
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
 import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from './synod/v1/ResubmitJobRequest.js';
@@ -241,6 +242,7 @@ export interface ProtoGrpcType {
       PlannedJob: MessageTypeDefinition<_synod_v1_PlannedJob, _synod_v1_PlannedJob__Output>
       PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PullPolicy: EnumTypeDefinition
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>

@@ -200,6 +200,7 @@ import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, Prev
 import type { Promised as _synod_v1_Promised, Promised__Output as _synod_v1_Promised__Output } from './synod/v1/Promised.js';
 import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
 import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { ReadIndex as _synod_v1_ReadIndex, ReadIndex__Output as _synod_v1_ReadIndex__Output } from './synod/v1/ReadIndex.js';
 import type { ReadIndexed as _synod_v1_ReadIndexed, ReadIndexed__Output as _synod_v1_ReadIndexed__Output } from './synod/v1/ReadIndexed.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
@@ -546,6 +547,7 @@ export interface ProtoGrpcType {
       PullPolicy: EnumTypeDefinition
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       ReadIndex: MessageTypeDefinition<_synod_v1_ReadIndex, _synod_v1_ReadIndex__Output>
       ReadIndexed: MessageTypeDefinition<_synod_v1_ReadIndexed, _synod_v1_ReadIndexed__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>

@@ -33,6 +33,7 @@ import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__
 import type { PlacementServiceClient as _synod_v1_PlacementServiceClient, PlacementServiceDefinition as _synod_v1_PlacementServiceDefinition } from './synod/v1/PlacementService.js';
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PreferredWorker as _synod_v1_PreferredWorker, PreferredWorker__Output as _synod_v1_PreferredWorker__Output } from './synod/v1/PreferredWorker.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { ShowPlacementRequest as _synod_v1_ShowPlacementRequest, ShowPlacementRequest__Output as _synod_v1_ShowPlacementRequest__Output } from './synod/v1/ShowPlacementRequest.js';
@@ -104,6 +105,7 @@ export interface ProtoGrpcType {
       PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PreferredWorker: MessageTypeDefinition<_synod_v1_PreferredWorker, _synod_v1_PreferredWorker__Output>
       PullPolicy: EnumTypeDefinition
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       ShowPlacementRequest: MessageTypeDefinition<_synod_v1_ShowPlacementRequest, _synod_v1_ShowPlacementRequest__Output>

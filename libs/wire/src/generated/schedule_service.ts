@@ -66,6 +66,7 @@ import type { PlannedRun as _synod_v1_PlannedRun, PlannedRun__Output as _synod_v
 import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PreviewScheduleRequest as _synod_v1_PreviewScheduleRequest, PreviewScheduleRequest__Output as _synod_v1_PreviewScheduleRequest__Output } from './synod/v1/PreviewScheduleRequest.js';
 import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, PreviewScheduleResponse__Output as _synod_v1_PreviewScheduleResponse__Output } from './synod/v1/PreviewScheduleResponse.js';
+import type { QuotaWait as _synod_v1_QuotaWait, QuotaWait__Output as _synod_v1_QuotaWait__Output } from './synod/v1/QuotaWait.js';
 import type { RecentRuns as _synod_v1_RecentRuns, RecentRuns__Output as _synod_v1_RecentRuns__Output } from './synod/v1/RecentRuns.js';
 import type { RefusedDelivery as _synod_v1_RefusedDelivery, RefusedDelivery__Output as _synod_v1_RefusedDelivery__Output } from './synod/v1/RefusedDelivery.js';
 import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
@@ -194,6 +195,7 @@ export interface ProtoGrpcType {
       PreviewScheduleRequest: MessageTypeDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleRequest__Output>
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
       PullPolicy: EnumTypeDefinition
+      QuotaWait: MessageTypeDefinition<_synod_v1_QuotaWait, _synod_v1_QuotaWait__Output>
       RecentRuns: MessageTypeDefinition<_synod_v1_RecentRuns, _synod_v1_RecentRuns__Output>
       RefusedDelivery: MessageTypeDefinition<_synod_v1_RefusedDelivery, _synod_v1_RefusedDelivery__Output>
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>

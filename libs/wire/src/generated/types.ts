@@ -82,6 +82,7 @@ export type { JobState as WireJobStateInput, JobState__Output as WireJobState } 
 export type { AttemptState as WireAttemptStateInput, AttemptState__Output as WireAttemptState } from './synod/v1/AttemptState.js';
 export type { Attempt as WireAttemptInput, Attempt__Output as WireAttempt } from './synod/v1/Attempt.js';
 export type { AttemptPod as WireAttemptPodInput, AttemptPod__Output as WireAttemptPod } from './synod/v1/AttemptPod.js';
+export type { QuotaWait as WireQuotaWaitInput, QuotaWait__Output as WireQuotaWait } from './synod/v1/QuotaWait.js';
 export type { Job as WireJobInput, Job__Output as WireJob } from './synod/v1/Job.js';
 export type { Journal as WireJournalInput, Journal__Output as WireJournal } from './synod/v1/Journal.js';
 export type { MailboxMessage as WireMailboxMessageInput, MailboxMessage__Output as WireMailboxMessage } from './synod/v1/MailboxMessage.js';

@@ -1931,6 +1931,18 @@ class AttemptPod:
     status: str = ""
     """What Kubernetes last said about a problem of the pod, such as an image that it can't pull. Empty if
     there is none."""
+    quota: QuotaWait | None = None
+    """Set while the pod waits for room in a quota. That time is added to `start_by` when the wait ends."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class QuotaWait:
+    """A pod's wait for room in a Kubernetes ResourceQuota."""
+
+    name: str = ""
+    """The quota, as NAMESPACE/NAME."""
+    since: dt.datetime = EPOCH
+    """When `start_by` was last brought up to date."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -1,9 +1,10 @@
 import type { ObservedPod, PodSync } from '@synod/contracts';
 import { splitBySize } from '@synod/base';
-import { POD_REASONS_LEVEL } from '@synod/jobs';
+import { afterQuota, POD_QUOTAS_LEVEL, POD_REASONS_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, Command, JobsView } from '@synod/jobs';
 
 type PodsView = Pick<JobsView, 'worker' | 'job' | 'activeAttempts' | 'featureLevel'>;
+type PodNote = Extract<Command, { type: 'notePods' }>['pods'][number];
 
 /** What follows from a launcher's list of pods. */
 export interface PodChanges {
@@ -28,7 +29,7 @@ export function podChanges(view: PodsView, { workerId, incarnation, pods }: PodS
     if (report !== undefined) reports.push(report);
     else if (attempt.pod?.name === '') unlaunched.push(attempt);
   }
-  const notes = pods.flatMap((pod) => noteOf(view, pod));
+  const notes = pods.flatMap((pod) => noteOf(view, workerId, pod));
   const commands: Command[] = [
     ...inChunks(notes).map((chunk) => ({ type: 'notePods', pods: chunk }) as const),
     ...inChunks(reports).map((chunk) => ({ type: 'reportAttempts', workerId, incarnation, reports: chunk }) as const),
@@ -43,7 +44,7 @@ function endOfUnclaimed(
   pod: ObservedPod | undefined,
   nowMs: number,
 ): AttemptReport | undefined {
-  const { name = '', startByMs = 0, status = '' } = attempt.pod ?? {};
+  const { name = '', startByMs = 0, status = '' } = attempt.pod ? afterQuota(attempt.pod, nowMs) : {};
   if (attempt.cancelRequested) return reportOf(attempt, 'cancelled', 'cancelled before it started');
   if (pod?.outcome === 'failed') return reportOf(attempt, 'failed', `its pod can't start: ${pod.status}`);
   if (nowMs > startByMs) {
@@ -73,19 +74,23 @@ function endOfClaimed(view: PodsView, { name, outcome, status }: ObservedPod): C
   return commands;
 }
 
-function noteOf(view: PodsView, pod: ObservedPod): { name: string; status: string; disrupted?: true }[] {
+function noteOf(view: PodsView, launcherId: string, pod: ObservedPod): PodNote[] {
   const { name, status } = pod;
   const known = pod.disrupted && view.featureLevel >= POD_REASONS_LEVEL ? view.worker(name)?.pod : undefined;
   if (known !== undefined && !known.disrupted) return [{ name, status, disrupted: true }];
-  return hasNewStatus(view, pod) ? [{ name, status }] : [];
+  const note = { name, status, ...(pod.quota && view.featureLevel >= POD_QUOTAS_LEVEL && { quota: pod.quota }) };
+  return hasNewStatus(view, launcherId, note) ? [note] : [];
 }
 
-/** An empty status is not noted, because the last problem is the best explanation of a missed deadline. */
-function hasNewStatus(view: PodsView, { name, status }: ObservedPod): boolean {
-  const jobId = status === '' ? undefined : view.worker(name)?.pod?.jobId;
+/** An empty status is noted only after a wait for a quota, because the last problem best explains a missed deadline. */
+function hasNewStatus(view: PodsView, launcherId: string, { name, status, quota }: PodNote): boolean {
+  const jobId = view.worker(name)?.pod?.jobId;
   const job = jobId === undefined ? undefined : view.job(jobId);
   if (job === undefined || job.finishedAtMs !== undefined) return false;
-  return job.attempts.some(({ pod }) => pod?.name === name && pod.status !== status);
+  const { pod, workerId } = job.attempts.find((attempt) => attempt.pod?.name === name) ?? {};
+  // Only the pod's own launcher knows whether its Secret waits for a quota.
+  if (pod === undefined || (workerId !== launcherId && (pod.quota ?? quota) !== undefined)) return false;
+  return pod.quota?.name !== quota || (status !== '' && pod.status !== status);
 }
 
 function reportOf(

@@ -42,7 +42,8 @@ export function podRpcs(modules: PodRpcModules) {
         const orders = await orderPods(modules, sync.workerId, unlaunched.slice(0, MAX_PODS_PER_COMMAND), waitMs);
         // Another cluster may have pods in the same namespace.
         const own = sync.pods.map(({ name }) => name).filter((name) => name.startsWith(namePrefix));
-        return { orders, finished: own.filter((name) => view.worker(name) === undefined) };
+        const finished = own.filter((name) => view.worker(name) === undefined);
+        return { orders, finished, waiting: waitingElsewhere(view, sync.workerId) };
       }),
     },
   });
@@ -73,8 +74,19 @@ async function orderPods(
     .map(({ active, credential, pod }) => ({ name: pod.name, credential, ...settingsOf(active) }));
 }
 
+/** Returns the pods that wait for a quota on the other launchers. */
+function waitingElsewhere(view: JobsView, launcherId: string): WirePodOrderInput[] {
+  const others = view.workers().filter(({ workerId, launcher }) => launcher !== undefined && workerId !== launcherId);
+  return others
+    .flatMap(({ workerId }) => view.activeAttempts(workerId))
+    .flatMap((attempt) => {
+      const { name, quota } = attempt.pod ?? {};
+      return quota === undefined ? [] : [{ ...settingsOf(attempt), name, quota: quota.name }];
+    });
+}
+
 function settingsOf(attempt: ActiveAttempt): WirePodOrderInput {
-  const { task, queue, resources, killGraceMs } = attempt.spec;
+  const { task, queue, resources, killGraceMs, priority } = attempt.spec;
   assert(task.kind === 'exec', 'a launcher gets only commands');
   return {
     attempt: attemptRefToWire(attempt),
@@ -86,5 +98,6 @@ function settingsOf(attempt: ActiveAttempt): WirePodOrderInput {
     memoryMaxBytes: task.limits?.memoryMaxBytes,
     cpuMaxPercent: task.limits?.cpuMaxPercent,
     killGraceMs,
+    priority,
   };
 }

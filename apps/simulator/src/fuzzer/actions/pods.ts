@@ -66,6 +66,7 @@ export const POD_ACTIONS: ActionTypes = {
           outcome: dice.pick(OUTCOMES),
           status: dice.pick(['', 'no node fits']),
           disrupted: dice.chance(0.3),
+          quota: dice.pick(['', '', 'jobs/small']),
         })),
     }),
     async run(cluster, { listed }) {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { TypedError } from '@synod/base';
+import type { Histogram, Metrics } from '@synod/base';
 import type { Cause } from './objects.js';
 
 export interface ApiSettings {
@@ -16,18 +17,48 @@ export interface ApiSettings {
 }
 
 /** The API server's refusal of a request. `reason` is a word such as `Forbidden` or `AlreadyExists`. */
-export class KubernetesError extends TypedError<{ readonly code: 'kubernetesRefused'; readonly reason: string }> {}
+export class KubernetesError extends TypedError<{
+  readonly code: 'kubernetesRefused';
+  readonly reason: string;
+  readonly statusCode: number;
+}> {}
 
-const TIMEOUT_MS = 15_000;
+const READ_TIMEOUT_MS = 15_000;
+/** An admission webhook may take 30 s, and the API server gives a write up after 34 s. */
+const WRITE_TIMEOUT_MS = 40_000;
+/** How often a creation is sent while concurrent changes to a quota make it fail with `Conflict`. */
+const CONFLICT_TRIES = 10;
+const DURATION_BUCKETS = [0.01, 0.1, 1, 10, 30];
 
 /** Calls the core API of one Kubernetes namespace. Each request has a deadline, so none can hang in silence. */
 export class KubernetesApi {
-  constructor(private readonly settings: ApiSettings) {}
+  readonly namespace: string;
+  private readonly durations: Histogram;
+
+  constructor(
+    private readonly settings: ApiSettings,
+    metrics: Metrics,
+  ) {
+    this.namespace = settings.namespace;
+    this.durations = metrics.histogram(
+      'synod_launcher_request_duration_seconds',
+      'Time until the API server answers a request. The status is 0 if it does not.',
+      DURATION_BUCKETS,
+      ['namespace', 'method', 'status'],
+    );
+  }
 
   /** `path` is relative to the namespace, such as `pods/NAME`. Rejects with {@link KubernetesError} or a socket's error. */
   async call<Answer>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<Answer> {
-    const response = await this.send(method, path, body, AbortSignal.timeout(TIMEOUT_MS));
-    return JSON.parse(await text(response)) as Answer;
+    const timeoutMs = method === 'GET' ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS;
+    for (let tries = 1; ; tries++) {
+      try {
+        const response = await this.send(method, path, body, AbortSignal.timeout(timeoutMs));
+        return JSON.parse(await text(response)) as Answer;
+      } catch (error) {
+        if (method !== 'POST' || !isRefusal(error, 'Conflict') || tries === CONFLICT_TRIES) throw error;
+      }
+    }
   }
 
   /** Yields the events of a watch, until the server ends it or `signal` aborts. */
@@ -53,11 +84,18 @@ export class KubernetesApi {
       'content-length': Buffer.byteLength(json),
     };
     const url = `https://${server}/api/v1/namespaces/${namespace}/${path}`;
+    const sentAtMs = performance.now();
+    const measure = (status = 0) =>
+      this.durations.observe((performance.now() - sentAtMs) / 1_000, { namespace, method, status: String(status) });
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { method, headers, ca, signal }, resolve)
         .on('error', (cause) => reject(new Error(`the API server doesn't answer: ${cause.message}`, { cause })))
         .end(json);
+    }).catch((error: unknown) => {
+      measure();
+      throw error;
     });
+    measure(response.statusCode);
     const { statusCode = 0 } = response;
     if (statusCode >= 300) throw refusalOf(statusCode, await text(response));
     return response;
@@ -69,8 +107,19 @@ export function isRefusal(error: unknown, ...reasons: readonly string[]): boolea
   return error instanceof KubernetesError && reasons.includes(error.facts.reason);
 }
 
+/** Whether the API server has asked for fewer requests. */
+export function isThrottling(error: unknown): boolean {
+  return error instanceof KubernetesError && error.facts.statusCode === 429;
+}
+
+/** Whether the error is a fault of the API server or of the way there, and says nothing about the request. */
+export function isPassingFault(error: unknown): boolean {
+  if (!(error instanceof KubernetesError)) return true;
+  return error.facts.statusCode >= 500 || isThrottling(error) || isRefusal(error, 'Conflict', 'Unauthorized');
+}
+
 function refusalOf(statusCode: number, body: string): KubernetesError {
   const isJson = body.startsWith('{');
   const { reason = `HTTP ${statusCode}`, message = body } = isJson ? (JSON.parse(body) as Cause) : {};
-  return new KubernetesError({ code: 'kubernetesRefused', reason }, `${reason}: ${message}`);
+  return new KubernetesError({ code: 'kubernetesRefused', reason, statusCode }, `${reason}: ${message}`);
 }

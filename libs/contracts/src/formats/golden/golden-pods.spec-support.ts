@@ -12,6 +12,7 @@ const BODIES: readonly Command[] = [
   },
   { type: 'claimPod', workerId: 'p', incarnation: 2, host: 'node' },
   { type: 'notePods', pods: [{ name: 'p', status: 'Unschedulable' }] },
+  { type: 'notePods', pods: [{ name: 'p', status: 'Forbidden', quota: 'jobs/small' }] },
 ];
 
 // Sample commands for pods. Tests compare their encoding with the bytes recorded in testdata/commands.txt.

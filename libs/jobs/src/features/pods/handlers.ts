@@ -8,6 +8,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import { afterQuota, awaitsPod } from '../../model/records/workers/pod.js';
 import type { PodWorker } from '../../model/records/workers/pod.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
@@ -62,25 +63,28 @@ function takeAttempt(state: JobsState, entry: EntryContext, worker: WorkerEntry,
   const attempt = job?.activeAttempt;
   if (job === undefined || attempt?.pod?.name !== worker.workerId || state.hold !== undefined) return false;
   const isCancelled = job.isAttemptCancelled || state.parents.willCancel(job);
-  if (isCancelled || attempt.evicting || entry.timeMs > attempt.pod.startByMs) return false;
+  const claimed = { ...afterQuota(attempt.pod, entry.timeMs), status: '' };
+  if (isCancelled || attempt.evicting || entry.timeMs > claimed.startByMs) return false;
   state.workers.get(pod.launcherId)?.removeActive(job);
   state.activeByQueue.remove(job.spec.queue, pod.launcherId);
-  attempt.pod = { ...attempt.pod, status: '' };
+  attempt.pod = claimed;
   state.jobs.moveAttempt(job, attempt, worker.workerId);
   worker.addActive(job);
   state.activeByQueue.add(job.spec.queue, worker.workerId);
   return true;
 }
 
-export function notePods(state: JobsState, { pods }: NotePods): StoredReply {
-  for (const { name, status, disrupted } of pods) {
+export function notePods(state: JobsState, { timeMs }: EntryContext, { pods }: NotePods): StoredReply {
+  for (const { name, status, disrupted, quota } of pods) {
     const worker = state.workers.get(name);
     if (worker?.pod === undefined) continue;
     if (disrupted) state.workers.setPod(worker, { ...worker.pod, disrupted });
     const job = state.jobs.find(worker.pod.jobId);
     const attempt = job?.attempts.find(({ pod }) => pod?.name === name);
     if (job === undefined || attempt?.pod === undefined || FINAL_JOB_STATES.has(job.state)) continue;
-    attempt.pod = { ...attempt.pod, status };
+    attempt.pod = { ...afterQuota(attempt.pod, timeMs), status };
+    if (quota !== undefined && awaitsPod(attempt))
+      attempt.pod = { ...attempt.pod, quota: { name: quota, sinceMs: timeMs } };
     state.jobs.touch(job);
   }
   return { type: 'podsRecorded' };

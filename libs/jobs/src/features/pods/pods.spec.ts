@@ -185,6 +185,42 @@ describe('an attempt whose pod Kubernetes has stopped', () => {
   });
 });
 
+describe('a pod behind a quota', () => {
+  const note = (quota?: string) =>
+    driver.command({ type: 'notePods', pods: [{ name: 'pod-1', status: '', ...(quota && { quota }) }] });
+
+  it('keeps the rest of its start timeout, and no more', () => {
+    const jobId = submit();
+    launch(jobId);
+    pass(START_TIMEOUT_MS / 2);
+    note('jobs/small');
+    pass(10 * START_TIMEOUT_MS);
+    note();
+    const restMs = (driver.job(jobId).attempts[0]?.pod?.startByMs ?? 0) - driver.nowMs;
+    expect(restMs).toBeCloseTo(START_TIMEOUT_MS / 2, -3);
+  });
+
+  it('may claim its attempt before its launcher has reported the end of the wait', () => {
+    const jobId = submit();
+    launch(jobId);
+    note('jobs/small');
+    pass(10 * START_TIMEOUT_MS);
+    expect(claim()).toEqual(CLAIMED);
+    expect(driver.job(jobId).attempts[0]?.pod?.quota).toBeUndefined();
+  });
+
+  it('returns to its place in the queue at once when its launcher restarts, and keeps its time', () => {
+    const jobId = submit();
+    launch(jobId);
+    note('jobs/small');
+    pass(10 * START_TIMEOUT_MS);
+    openLauncher(2);
+    expect(driver.job(jobId).state).toBe('ready');
+    launch(jobId, 'pod-2');
+    expect(claim('pod-2')).toEqual(CLAIMED);
+  });
+});
+
 describe('a launcher', () => {
   it('gets a job with a template only while the queue has the grant', () => {
     const jobId = submit({ queue: 'ml' }, { podTemplate: 'gpu' });

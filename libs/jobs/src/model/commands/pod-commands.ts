@@ -2,7 +2,7 @@ import { added, count, only, text } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
-import { POD_REASONS_LEVEL, PODS_LEVEL } from '../records/feature-levels.js';
+import { POD_QUOTAS_LEVEL, POD_REASONS_LEVEL, PODS_LEVEL } from '../records/feature-levels.js';
 import { fencingToken } from '../records/jobs/job.js';
 
 const addPods = record({
@@ -27,9 +27,16 @@ export type ClaimPod = ValueOf<typeof claimPod>;
 
 const notePods = record({
   type: only('notePods'),
-  pods: list(record({ name: text, status: text, disrupted: added(since(POD_REASONS_LEVEL, only(true))) })),
+  pods: list(
+    record({
+      name: text,
+      status: text,
+      disrupted: added(since(POD_REASONS_LEVEL, only(true))),
+      quota: added(since(POD_QUOTAS_LEVEL, text)),
+    }),
+  ),
 });
-/** Records what Kubernetes says about pods, so that users can see it and a disruption costs a job nothing. */
+/** Records what Kubernetes says about pods, so that users can see it, and a disruption or a quota costs no job. */
 export type NotePods = ValueOf<typeof notePods>;
 
 export const POD_COMMANDS = {

@@ -441,5 +441,8 @@ export const PODS_LEVEL = 16;
 /** The feature level from which the attempt of a pod that Kubernetes has stopped waits for a launcher to say why. */
 export const POD_REASONS_LEVEL = 17;
 
+/** The feature level from which a pod's start deadline stands still while the pod waits for room in a quota. */
+export const POD_QUOTAS_LEVEL = 17;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 17;

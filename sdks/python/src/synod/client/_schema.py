@@ -660,6 +660,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "name": Field("name", "string"),
         "start_by": Field("startByMs", "time"),
         "status": Field("status", "string"),
+        "quota": Field("quota", "QuotaWait", has_presence=True),
+    },
+    "QuotaWait": {
+        "name": Field("name", "string"),
+        "since": Field("sinceMs", "time"),
     },
     "Parts": {
         "size": Field("size", "int32"),

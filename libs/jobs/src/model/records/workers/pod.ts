@@ -17,12 +17,14 @@ export type PodLauncher = ValueOf<typeof podLauncher>;
 export const attemptPod = record({
   /** Empty until the launcher has asked for the pod's credential. */
   name: text,
-  /** The pod must claim the attempt by this time. */
+  /** The pod must claim the attempt by this time. A wait for a quota postpones it when the wait ends. */
   startByMs: count,
   /** What Kubernetes last said about a problem of the pod. Empty if there is none. */
   status: text,
   /** Set if the state was restored while the attempt was unclaimed. The pod may have run it since the backup. */
   mayHaveStarted: added(only(true), 'mayHaveStarted'),
+  /** Set while the pod waits for room in a Kubernetes quota, which is named as `NAMESPACE/NAME`. */
+  quota: added(record({ name: text, sinceMs: count }), 'quota'),
 });
 /** The pod of an attempt. The attempt is on the launcher until the pod claims it, and then on the pod. */
 export type AttemptPod = ValueOf<typeof attemptPod>;
@@ -43,6 +45,11 @@ export const podWorker = record({
 });
 /** Marks a worker as a pod, which runs one attempt and is then forgotten. Its worker id is the pod's name. */
 export type PodWorker = ValueOf<typeof podWorker>;
+
+/** Returns the pod as it is if its wait for a quota ends now. The wait doesn't count towards its start deadline. */
+export function afterQuota({ quota, ...pod }: AttemptPod, nowMs: number): AttemptPod {
+  return { ...pod, startByMs: pod.startByMs + Math.max(0, nowMs - (quota?.sinceMs ?? nowMs)) };
+}
 
 /** Whether the attempt waits on a launcher for its pod. */
 export function awaitsPod({

@@ -7,6 +7,7 @@ export interface ObservedPod {
   'outcome'?: (_synod_v1_PodOutcome) | undefined;
   'status'?: (string) | undefined;
   'disrupted'?: (boolean) | undefined;
+  'quota'?: (string) | undefined;
   '_disrupted'?: "disrupted" | undefined;
 }
 
@@ -15,5 +16,6 @@ export interface ObservedPod__Output {
   'outcome': (_synod_v1_PodOutcome__Output);
   'status': (string);
   'disrupted'?: (boolean);
+  'quota': (string);
   '_disrupted'?: "disrupted";
 }

@@ -16,6 +16,8 @@ export interface PodOrder {
   'memoryMaxBytes'?: (number | string | Long) | undefined;
   'cpuMaxPercent'?: (number) | undefined;
   'killGraceMs'?: (number | string | Long) | undefined;
+  'priority'?: (number) | undefined;
+  'quota'?: (string) | undefined;
 }
 
 export interface PodOrder__Output {
@@ -30,4 +32,6 @@ export interface PodOrder__Output {
   'memoryMaxBytes': (string);
   'cpuMaxPercent': (number);
   'killGraceMs': (string);
+  'priority': (number);
+  'quota': (string);
 }

@@ -5,9 +5,11 @@ import type { PodOrder as _synod_v1_PodOrder, PodOrder__Output as _synod_v1_PodO
 export interface SyncPodsResponse {
   'orders'?: readonly (_synod_v1_PodOrder)[] | undefined;
   'finished'?: readonly (string)[] | undefined;
+  'waiting'?: readonly (_synod_v1_PodOrder)[] | undefined;
 }
 
 export interface SyncPodsResponse__Output {
   'orders': (_synod_v1_PodOrder__Output)[];
   'finished': (string)[];
+  'waiting': (_synod_v1_PodOrder__Output)[];
 }

@@ -404,7 +404,8 @@ class ObservedPod(Message):
     outcome: int
     status: str
     disrupted: bool
-    def __init__(self, *, name: str | None = ..., outcome: int | None = ..., status: str | None = ..., disrupted: bool | None = ...) -> None: ...
+    quota: str
+    def __init__(self, *, name: str | None = ..., outcome: int | None = ..., status: str | None = ..., disrupted: bool | None = ..., quota: str | None = ...) -> None: ...
 
 class Output(Message):
     path: str
@@ -466,7 +467,9 @@ class PodOrder(Message):
     memory_max_bytes: int
     cpu_max_percent: int
     kill_grace_ms: int
-    def __init__(self, *, name: str | None = ..., credential: str | None = ..., attempt: AttemptRef | None = ..., queue: str | None = ..., pod_template: str | None = ..., image: str | None = ..., pull: int | None = ..., resources: Mapping[str, float] | None = ..., memory_max_bytes: int | None = ..., cpu_max_percent: int | None = ..., kill_grace_ms: int | None = ...) -> None: ...
+    priority: int
+    quota: str
+    def __init__(self, *, name: str | None = ..., credential: str | None = ..., attempt: AttemptRef | None = ..., queue: str | None = ..., pod_template: str | None = ..., image: str | None = ..., pull: int | None = ..., resources: Mapping[str, float] | None = ..., memory_max_bytes: int | None = ..., cpu_max_percent: int | None = ..., kill_grace_ms: int | None = ..., priority: int | None = ..., quota: str | None = ...) -> None: ...
 
 class PodTemplateGrant(Message):
     name: str
@@ -661,7 +664,8 @@ class SyncPodsRequest(Message):
 class SyncPodsResponse(Message):
     orders: Sequence[PodOrder]
     finished: Sequence[str]
-    def __init__(self, *, orders: Sequence[PodOrder] | None = ..., finished: Sequence[str] | None = ...) -> None: ...
+    waiting: Sequence[PodOrder]
+    def __init__(self, *, orders: Sequence[PodOrder] | None = ..., finished: Sequence[str] | None = ..., waiting: Sequence[PodOrder] | None = ...) -> None: ...
 
 class TailLogs(Message):
     tail_id: str
