@@ -222,7 +222,7 @@ export type { JournalSupport } from './workers/attempts.js';
 export { checkSignalName, signalRequestFromWire } from './workflows/signals.js';
 export type { SignalRequest } from './workflows/signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './errors/describe-backlog-refusal.js';
-export { parameterVariable } from '@synod/jobs';
+export { entrypointAdvice, parameterVariable } from '@synod/jobs';
 export { journalWriteBytesBound, journalWritesFromWire } from './durable-steps/journal-writes.js';
 export type { ReadJournalWrite } from './durable-steps/journal-writes.js';
 export { journalAnswerToWire, journalEntryToWire } from './durable-steps/journals.js';

@@ -33,6 +33,11 @@ it('a job that no pod can run says why it needs a host', () => {
   expect(scene.explain(jobId)?.summary).toContain('no pod can run it, because it has network: none');
 });
 
+it("a job without a command is told how to look up its image's entrypoint", () => {
+  const jobId = submit('web', { command: '' });
+  expect(scene.explain(jobId)?.summary).toMatch(/ENTRYPOINT.*docker image inspect .* app/);
+});
+
 it('a job with a misspelt pod template is offered the templates of its queue', () => {
   const jobId = submit('web', { podTemplate: 'defualt' });
   expect(scene.explain(jobId)?.hindrances[0]?.remedy).toContain('submit it with one of the templates default; or');

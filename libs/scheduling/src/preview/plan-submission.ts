@@ -11,6 +11,7 @@ import {
 } from '@synod/jobs';
 import type { JobSpec, JobsView, Step, WaitTask, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
+import { refusalOfLaunchers } from '../explain/pod-reasons.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
 import type { WorkerSearch } from '../explain/worker-search.js';
 
@@ -86,7 +87,9 @@ export class SubmissionPlan {
       this.holdable.add(key);
       return undefined;
     }
-    const why = rejectionsText(this.workers, needs) || 'the cluster has none';
+    const rejections = rejectionsText(this.workers, needs) || 'the cluster has none';
+    const refusal = refusalOfLaunchers(this.workers, needs);
+    const why = refusal === undefined ? rejections : `${rejections}; ${refusal}`;
     return `no worker could ever hold it (${why}): ${missingNeeds(this.workers, needs).remedy}, or let it wait for one with waitForWorker (--wait-for-worker)`;
   }
 

@@ -26,6 +26,7 @@ import { readValidJobFiles } from '../../validation/valid-job-files.js';
 import { waitNoticesOfFiles } from '../../validation/wait-notices.js';
 import { reportOutcomeAndTail, reportOutcome } from '../../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../../waiting/waiting.js';
+import { noteMissingEntrypoint } from './entrypoint-notice.js';
 
 export interface FilesFlags extends ParameterFlags {
   readonly idempotencyKey?: string;
@@ -75,6 +76,7 @@ export async function submitFiles(session: CliSession, names: readonly string[],
   await session.show({ jobIds, ...(duplicates.length > 0 && { duplicates }) }, () =>
     jobIds.map((jobId) => `${jobId}\n`).join(''),
   );
+  await noteMissingEntrypoint(session, jobs, jobIds);
   if (flags.wait === true) session.exitStatus = await waitForAll(session, [...new Set(jobIds)]);
 }
 

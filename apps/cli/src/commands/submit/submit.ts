@@ -19,6 +19,7 @@ import type { CliSession } from '../../session/session.js';
 import { addPayloadFlags, payloadOf, refusePayload, type PayloadFlags } from '../../values/payload-flags.js';
 import { reportOutcomeAndTail } from '../../waiting/outcome.js';
 import { jobEnd } from '../../waiting/waiting.js';
+import { noteMissingEntrypoint } from './entrypoint-notice.js';
 import { submitFiles } from './submit-files.js';
 
 export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags, PayloadFlags {
@@ -128,6 +129,7 @@ async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags)
   const { jobId, duplicate } = await session.client.submit(spec, keyOptions(flags));
   if (duplicate) session.note(await duplicateText(session.client, jobId, spec));
   await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
+  await noteMissingEntrypoint(session, [spec], [jobId]);
   if (flags.wait !== true) return;
   session.exitStatus = await reportOutcomeAndTail(
     session,

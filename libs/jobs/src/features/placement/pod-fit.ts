@@ -23,10 +23,16 @@ interface PodNeeds extends Pick<JobSpec, 'workerLabels'> {
   readonly queue?: string | undefined;
 }
 
+/** Says how to find the command that a job in a pod must name. */
+export function entrypointAdvice(image: string): string {
+  const lookUp = `docker image inspect --format '{{json .Config.Entrypoint}} {{json .Config.Cmd}}' ${image}`;
+  return `a launcher can't read an image's ENTRYPOINT; give that as the command, followed by the arguments or else the image's CMD (pull the image, and look both up with: ${lookUp})`;
+}
+
 /** Says why no pod can run this task, or returns undefined if a pod can. */
 export function podObstacle({ image, command, script, mounts, network, user, limits }: ExecTask): string | undefined {
   if (image === undefined) return 'it has no image';
-  if (command === '' && script === undefined) return "it names no command, and only a registry knows the image's own";
+  if (command === '' && script === undefined) return `it names no command, and ${entrypointAdvice(image)}`;
   if (mounts !== undefined) return "it mounts a host's files";
   if (network !== undefined && network !== 'bridge') return `it has network: ${network}`;
   if (user !== '') return 'it names a user';
