@@ -13,6 +13,7 @@ export const FOLLOWED = {
     'docs/reference/http.md',
     'libs/client/README.md',
     'docs/using/from-cron.md',
+    'docs/using/from-cronjobs.md',
     'docs/using/from-airflow.md',
     'docs/using/from-bullmq.md',
     'docs/using/porting-processors.md',

@@ -117,6 +117,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'completion',
   'schema',
   'validate',
+  'import cronjobs',
   'logout',
   'context list',
   'context use',

@@ -20,6 +20,7 @@ import { noteNextTimes } from '../../schedule-options/next-times.js';
 import type { CliSession } from '../../session/session.js';
 import { noteWarnings } from '../../session/warnings.js';
 import { counted } from '../../text/counted.js';
+import { addImportCronJobsCommand } from './import-cronjobs.js';
 
 interface ImportFlags {
   /** True with `--system`, which says that the crontab has a user column. False with `--no-system`. */
@@ -110,6 +111,7 @@ export function addImportCommand(root: UsageCommand, session: CliSession): void 
   command.action(async (file: string, flags: ImportFlags) => {
     await importCrontab(session, file, await readText(session.io, file), flags);
   });
+  addImportCronJobsCommand(imports, session);
 }
 
 async function importCrontab(session: CliSession, file: string, text: string, flags: ImportFlags): Promise<void> {

@@ -1,0 +1,69 @@
+import type { Fields } from '@synod/job-file';
+import type { Report } from './report.js';
+
+interface Resources {
+  readonly requests?: Fields | undefined;
+  readonly limits?: Fields | undefined;
+}
+
+const QUANTITY = /^\+?((?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)([numkMGT]|[KMGT]i)?$/;
+const DECIMAL_UNITS = { n: 1e-9, u: 1e-6, m: 1e-3, k: 1e3, M: 1e6, G: 1e9, T: 1e12 };
+const UNITS: Record<string, number> = { ...DECIMAL_UNITS, Ki: 2 ** 10, Mi: 2 ** 20, Gi: 2 ** 30, Ti: 2 ** 40 };
+const MIB = 2 ** 20;
+/** The size of the runtime's copy in a pod. */
+const RUNTIME_DISK_MIB = 105;
+
+/**
+ * Splits a container's resources. Memory and processors go to the job, so that the launcher adds the runtime's share
+ * to them. The others stay in the template.
+ */
+export function splitResources(resources: Resources | undefined, report: Report) {
+  const { requests = {}, limits = {}, ...others } = resources ?? {};
+  const { cpu: cpuRequest, memory: memoryRequest, ...otherRequests } = requests;
+  const { cpu: cpuLimit, memory: memoryLimit, ...otherLimits } = limits;
+  const amountOf = (quantity: unknown) => parseQuantity(quantity, report);
+  const memory = { request: amountOf(memoryRequest), limit: amountOf(memoryLimit) };
+  const cpu = { request: amountOf(cpuRequest), limit: amountOf(cpuLimit) };
+  checkStorageLimit(amountOf(limits['ephemeral-storage']), report);
+
+  // A job's limit is in hundredths of a processor. An equal request stays equal, which keeps the pod's QoS class.
+  const cpus = roundUp(cpu.limit * 100, 'the limit on cpu', report) / 100;
+  const requestedCpus = cpu.request === cpu.limit ? cpus : roundUp(cpu.request * 1_000, 'cpu', report) / 1_000;
+  const mebibytes = (bytes: number) => `${roundUp(bytes / MIB, 'memory', report)}Mi`;
+  return {
+    requests: {
+      ...(cpu.request > 0 && { cpu: requestedCpus }),
+      ...(memory.request > 0 && { memory: mebibytes(memory.request) }),
+    },
+    limits: {
+      ...(cpu.limit > 0 && { cpus }),
+      ...(memory.limit > 0 && { memory: mebibytes(memory.limit) }),
+    },
+    inTemplate: unlessEmpty({ requests: unlessEmpty(otherRequests), limits: unlessEmpty(otherLimits), ...others }),
+  };
+}
+
+/** Returns bytes or processors. As in Kubernetes, zero means that there is no limit. */
+function parseQuantity(quantity: unknown, { problems }: Report): number {
+  const text = typeof quantity === 'string' ? quantity : JSON.stringify(quantity ?? 0);
+  const [, digits, unit = ''] = QUANTITY.exec(text) ?? [];
+  if (digits === undefined) problems.push(`resources: ${text} is not a quantity, such as 500m or 1Gi`);
+  return Number(digits ?? 0) * (UNITS[unit] ?? 1);
+}
+
+function roundUp(amount: number, name: string, { notes }: Report): number {
+  const withoutFloatError = Number(amount.toFixed(9));
+  if (!Number.isInteger(withoutFloatError)) notes.push(`resources: ${name} is rounded up`);
+  return Math.ceil(withoutFloatError);
+}
+
+function checkStorageLimit(bytes: number, { problems, notes }: Report): void {
+  if (bytes === 0) return;
+  const findings = bytes > RUNTIME_DISK_MIB * MIB ? notes : problems;
+  findings.push(`Synod's runtime takes ${RUNTIME_DISK_MIB}Mi of the limit on ephemeral-storage: raise it by as much`);
+}
+
+/** Returns undefined for a mapping without values, so that the written files leave it out. */
+export function unlessEmpty<Mapping extends object>(mapping: Mapping): Mapping | undefined {
+  return Object.values(mapping).some((value) => value !== undefined) ? mapping : undefined;
+}
