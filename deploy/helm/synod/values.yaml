@@ -155,7 +155,7 @@ sso:
   # coordinators' service account token, which a provider with `inCluster` needs. `synod sso set` declares the providers.
   enabled: false
 
-# Scrapes the coordinators with the Prometheus Operator.
+# Scrapes the coordinators and the launchers with the Prometheus Operator.
 serviceMonitor:
   enabled: false
   # A Secret whose key `token` holds an access token with the role reader.

@@ -50,7 +50,7 @@ interface Rendered {
 }
 
 function launchersIn(objects: readonly Rendered[]): Rendered[] {
-  return objects.filter(({ metadata }) => metadata.name === 'synod-agent-launcher');
+  return objects.filter(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'synod-agent-launcher');
 }
 
 function podTemplatesIn(objects: readonly Rendered[]): unknown {
@@ -329,6 +329,28 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const coordinator = objects.find(({ kind }) => kind === 'StatefulSet')?.spec.template?.spec;
     expect(coordinator?.containers[0].args).toContain('--token-listen=[::]:7701');
     expect(coordinator).toMatchObject({ automountServiceAccountToken: false });
+  });
+
+  it('the kubelet probes the port at which launchers listen, and Prometheus scrapes it', async () => {
+    const objects = await accepted(`${PODS},${MONITORED},serviceMonitor.labels.release=prometheus`);
+    const [launchers] = launchersIn(objects);
+    expect(launchers?.spec.template?.spec.containers[0]).toMatchObject({
+      args: expect.arrayContaining(['--http-listen=[::]:7501']) as string[],
+      ports: [{ name: 'http', containerPort: 7501 }],
+      livenessProbe: { httpGet: { path: '/healthz', port: 'http' } },
+      readinessProbe: { httpGet: { path: '/readyz', port: 'http' } },
+    });
+    const { matchLabels } = launchers?.spec['selector'] as { matchLabels: object };
+    expect(objects.findLast(({ kind }) => kind === 'ServiceMonitor')).toMatchObject({
+      metadata: { labels: { release: 'prometheus' } },
+      spec: { selector: { matchLabels }, endpoints: [{ port: 'http', honorLabels: true }] },
+    });
+    expect(
+      objects.find(({ kind, metadata }) => kind === 'Service' && metadata.name === launchers?.spec['serviceName']),
+    ).toMatchObject({
+      metadata: { labels: matchLabels },
+      spec: { selector: matchLabels, ports: [{ name: 'http', targetPort: 'http' }] },
+    });
   });
 
   it('a change to a pod template restarts the launchers', async () => {

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { ExposedMetrics } from '@synod/observability';
-import { parseAddress } from '@synod/rpc';
+import { bindHostFor, parseAddress } from '@synod/rpc';
 
 /** Serves `/healthz`, `/readyz` and `/metrics` over plain HTTP. Rejects if the address can't be bound. */
 export async function serveMonitoring(
@@ -22,6 +22,7 @@ export async function serveMonitoring(
       () => response.writeHead(500).end(),
     );
   });
-  await once(server.listen(parseAddress(address)), 'listening');
+  const { host, port } = parseAddress(address);
+  await once(server.listen(port, await bindHostFor(host)), 'listening');
   return server;
 }

@@ -17,6 +17,19 @@ metadata: {{- $metadata | nindent 2 }}
 data:
   templates.json: | {{- $templates | nindent 4 }}
 ---
+# Only Prometheus calls a launcher.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-agent-launcher
+  namespace: {{ .Release.Namespace | quote }}
+  labels: {{- include "synod.labels" (list . "launcher") | nindent 4 }}
+spec:
+  clusterIP: None
+  selector: {{- $selector | nindent 4 }}
+  ports:
+    - { name: http, port: 7501, targetPort: http }
+---
 # A launcher's id is the name of its pod. A StatefulSet keeps that name across restarts, and the agents' certificate
 # covers it.
 apiVersion: apps/v1
@@ -26,12 +39,9 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "synod.labels" (list . "launcher") | nindent 4 }}
 spec:
-  # Nobody calls a launcher, so this Service doesn't exist.
   serviceName: {{ $name }}-agent-launcher
   replicas: {{ dig "replicas" 2 $pods }}
   podManagementPolicy: Parallel
-  # A launcher has no port to probe. One that can't start exits within this time, which halts a rolling update.
-  minReadySeconds: 10
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:
@@ -67,6 +77,7 @@ spec:
             - --namespace={{ include "synod.podNamespace" . }}
             - --runtime-image={{ (fromYaml $image).image }}
             - --templates=/templates/templates.json
+            - '--http-listen=[::]:7501'
             {{- with $pods.capacity }}
             - --capacity={{ . }}
             {{- end }}
@@ -91,6 +102,21 @@ spec:
                 configMapKeyRef:
                   name: {{ $name }}-members
                   key: tokenAddresses
+          ports:
+            - name: http
+              containerPort: 7501
+          # /healthz depends on neither the coordinators nor the API server, so their outage restarts no launcher.
+          livenessProbe:
+            httpGet: { path: /healthz, port: http }
+            initialDelaySeconds: 60
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 6
+          # A rolling update stops at a launcher that gets no session with a coordinator.
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 5
+            timeoutSeconds: 5
           resources: {{- toYaml ($values.resources | default dict) | nindent 12 }}
           securityContext: {{- include "synod.unprivilegedContainer" . | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError

@@ -27,4 +27,26 @@ spec:
         serverName: {{ $name }}
         ca:
           secret: { name: {{ $name }}-client-tls, key: ca.crt }
+{{- if (.Values.pods).enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ $name }}-launcher
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "synod.labels" (list . "launcher") | nindent 4 }}
+    {{- with $values.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels: {{- include "synod.selector" (list . "launcher") | nindent 6 }}
+  endpoints:
+    - port: http
+      path: /metrics
+      interval: {{ $values.interval }}
+      # Keeps the label `namespace` of a launcher's metrics, which names the namespace of the jobs' pods.
+      honorLabels: true
+{{- end }}
 {{- end }}

@@ -16,7 +16,7 @@ interface Attempt {
 
 export interface Job {
   readonly state: string;
-  readonly finishedAtMs?: number;
+  readonly finishedAtMs?: string;
   readonly lostAttempts: number;
   readonly attempts: readonly Attempt[];
 }
