@@ -5,7 +5,7 @@ import { PYTHON_PACKAGE } from '../lib/workspace.mjs';
 import { PYTHON_LIBRARIES } from './environments.mjs';
 
 /** The packages in requirements-dev.txt that no test uses. */
-const UNUSED_BY_TESTS = /^(build|import-linter|mypy|types-.*|.*-types)$/;
+const UNUSED_BY_TESTS = /^(import-linter|mypy|types-.*|.*-types)$/;
 
 /** The lower bound of each package that pyproject.toml names as a dependency, whether required or optional. */
 export function lowerBounds() {

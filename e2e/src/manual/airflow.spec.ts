@@ -6,7 +6,7 @@ import { SnippetRun } from '../harness/snippets.js';
 import { installUv } from '../harness/uv.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { LocalCluster } from '../index.js';
-import { PYTHON } from './python-page.spec-support.js';
+import { PYTHON } from './python.spec-support.js';
 
 const [PAGE] = FOLLOWED['manual/airflow.spec.ts'];
 

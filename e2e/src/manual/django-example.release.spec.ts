@@ -16,7 +16,7 @@ import { findPostgres, Postgres } from '../harness/postgres.js';
 import { ROOT, runToEnd } from '../harness/processes.js';
 import { until } from '../harness/until.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
-import { PACKAGE, PYTHON } from './python-page.spec-support.js';
+import { PACKAGE, PYTHON } from './python.spec-support.js';
 
 /** Additions to the copy of the example: further ways to use the database, and a deadline for a busy machine. */
 const EXTRA_SETTINGS = `

@@ -22,7 +22,7 @@ describe('the starts of the manual, installed from git in an empty folder', () =
   it.each([
     {
       page: 'docs/using/start-typescript.md',
-      command: 'npm install @synod',
+      command: 'npm init',
       installedIn: 'node_modules/@synod/client',
     },
     { page: 'docs/using/quick-start.md', command: 'npm install -g', installedIn: 'global/lib/node_modules/synod' },
@@ -38,11 +38,8 @@ describe('the starts of the manual, installed from git in an empty folder', () =
         PATH: [join(prefix, 'bin'), process.env['PATH']].join(delimiter),
         SYNOD_ADDRESS: `127.0.0.1:${String(basePort + 1)}`,
       };
-      const install = commandOf('docs/operating/install.md', command, 'From git').replace(
-        'URL',
-        pathToFileURL(ROOT).href,
-      );
-      expect(await runToEnd('bash', ['-c', `npm init --yes && ${install}`], { cwd: directory, env })).toMatchObject({
+      const install = commandOf(page, command).replace('URL', pathToFileURL(ROOT).href);
+      expect(await runToEnd('bash', ['-c', install], { cwd: directory, env })).toMatchObject({
         status: 0,
       });
 

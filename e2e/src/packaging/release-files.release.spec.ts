@@ -2,10 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { findProgram } from '@synod/conformance';
 import { freeBasePort } from '../harness/ports.js';
 import { AppProcess, ROOT, runToEnd, shell } from '../harness/processes.js';
-import { commandOf, SnippetRun } from '../harness/snippets.js';
+import { SnippetRun } from '../harness/snippets.js';
 import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 
@@ -20,6 +21,10 @@ const kubernetes = findProgram('kubernetes.mjs');
 
 let clone: string;
 let release: string;
+
+function wheel(): string {
+  return join(release, `synod-${version}-py3-none-any.whl`);
+}
 
 function edit(file: string, from: string | RegExp, to: string): void {
   writeFileSync(join(clone, file), readFileSync(join(clone, file), 'utf8').replace(from, to));
@@ -162,8 +167,9 @@ describe('an empty folder with only the files of a release', () => {
     directory = createWorkDirectory('synod-from-release-');
     const basePort = await freeBasePort();
     env = { ...process.env, NODE_PATH: undefined, PYTHONPATH: undefined, SYNOD_ADDRESS: `127.0.0.1:${basePort + 1}` };
-    run = new SnippetRun({ directory, env, prelude: RUN_TYPESCRIPT_FILES, placeholders: { RELEASE: release } });
-    await shell(directory, commandOf('docs/using/start-typescript.md', 'npm ').replaceAll('RELEASE', release), env);
+    const placeholders = { 'synod @ git[+]URL#subdirectory=sdks/python': `synod @ ${pathToFileURL(wheel()).href}` };
+    run = new SnippetRun({ directory, env, prelude: RUN_TYPESCRIPT_FILES, placeholders });
+    await shell(directory, `npm init --yes && npm install ${release}/synod-{client,cli}-*.tgz`, env);
     const args = ['dev', '--data', join(directory, '.synod'), '--base-port', String(basePort)];
     const apps = join(directory, 'node_modules/synod/apps');
     dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
@@ -184,8 +190,7 @@ describe('an empty folder with only the files of a release', () => {
   });
 
   it('a Celery task runs, and its sender gets the result', async () => {
-    const wheel = join(release, `synod-${version}-py3-none-any.whl`);
-    await shell(directory, `python3 -m venv env; env/bin/pip install --no-compile '${wheel}[celery]'`, env);
+    await shell(directory, `python3 -m venv env; env/bin/pip install --no-compile '${wheel()}[celery]'`, env);
     cpSync(join(__dirname, 'programs/celery_app.py'), join(directory, 'celery_app.py'));
     const args = ['-m', 'synod', 'worker', '--celery', 'celery_app:app', '--processes', '1'];
     const worker = spawn('env/bin/python', args, { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] });
