@@ -191,7 +191,7 @@ const RESULTS = {
   },
   WorkerChoice: {},
   WorkerEffect: {},
-  WorkerLoad: {},
+  WorkerLoad: { optional: ['templateProblems'] },
   WorkerSearch: {},
 };
 

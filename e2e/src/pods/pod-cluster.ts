@@ -61,7 +61,7 @@ export async function startPodCluster(options: PodClusterOptions = {}) {
   if (options.apps !== undefined) images.set(EARLIER_AGENT_IMAGE, agentImage(busybox, options.apps));
   const node = new JobNode(plane, { images, service: { name: SERVICE_NAME, ports: tokenPorts } });
 
-  async function startLauncher(id: string, flags: readonly string[] = [], templates: object = TEMPLATES) {
+  async function spawnLauncher(id: string, flags: readonly string[], templates: object): Promise<AppProcess> {
     await authority.issue('agent', id);
     const templatesFile = join(cluster.directory, `${id}-templates.json`);
     writeFileSync(templatesFile, JSON.stringify(templates));
@@ -80,6 +80,11 @@ export async function startPodCluster(options: PodClusterOptions = {}) {
     const logFile = join(cluster.directory, 'logs', `${id}.log`);
     const launcher = new AppProcess('worker-agent', id, args, logFile, wrapper, cluster.apps);
     cluster.processes.set(id, launcher);
+    return launcher;
+  }
+
+  async function startLauncher(id: string, flags: readonly string[] = [], templates: object = TEMPLATES) {
+    const launcher = await spawnLauncher(id, flags, templates);
     await launcher.ready();
     await until(`the session of ${id}`, () => launcher.stderr.includes('session open') || undefined);
   }
@@ -100,6 +105,8 @@ export async function startPodCluster(options: PodClusterOptions = {}) {
     /** Stands between the launchers and the API server. */
     apiProxy,
     tokenAddresses: tokenPorts.map((port) => `127.0.0.1:${port}`),
+    /** Starts a launcher, and doesn't wait for its session. */
+    spawnLauncher,
     startLauncher,
     /** Runs the `synod` CLI with a client's certificate. */
     cli: (...args: string[]) => cluster.cli([...authority.flagsOf('ann'), ...args]),

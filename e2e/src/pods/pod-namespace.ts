@@ -21,6 +21,7 @@ const AUDIT_POLICY = {
 
 export interface LauncherRequest {
   readonly verb: string;
+  readonly requestURI: string;
   readonly requestReceivedTimestamp: string;
 }
 
@@ -34,8 +35,7 @@ export async function startPodNamespace(programs: string) {
     `--audit-log-path=${auditLog}`,
   ]);
   plane.startControllers(['resourcequota']);
-  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-  await plane.call('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE, labels } });
+  await createPodNamespace(plane, NAMESPACE);
   const accountDirectory = join(directory, 'account');
   await createLauncherAccount(plane, accountDirectory);
   const claim = await plane.call<{ metadata: Metadata }>('POST', `${API}/persistentvolumeclaims`, {
@@ -44,7 +44,6 @@ export async function startPodNamespace(programs: string) {
   });
   const sharedDirectory = join(plane.directory, 'volumes', `${claim.metadata.uid}-shared`);
   mkdirSync(sharedDirectory, { recursive: true });
-  await until('the default service account', () => plane.call('GET', `${API}/serviceaccounts/default`));
   return {
     plane,
     accountDirectory,
@@ -57,6 +56,16 @@ export async function startPodNamespace(programs: string) {
         .slice(0, -1)
         .map((line) => JSON.parse(line) as LauncherRequest),
   };
+}
+
+/** Creates a namespace that enforces this Pod Security level, and in which launchers may create pods. */
+export async function createPodNamespace(plane: ControlPlane, name: string, level = 'restricted'): Promise<void> {
+  const labels = { 'pod-security.kubernetes.io/enforce': level };
+  await plane.call('POST', '/api/v1/namespaces', { metadata: { name, labels } });
+  await grantLauncherRights(plane, name);
+  await until('the default service account', () =>
+    plane.call('GET', `/api/v1/namespaces/${name}/serviceaccounts/default`),
+  );
 }
 
 /** Lets the launchers run pods in this namespace. */
@@ -75,7 +84,6 @@ async function createLauncherAccount(plane: ControlPlane, directory: string): Pr
   const metadata = { name: 'launcher' };
   const accounts = '/api/v1/namespaces/default/serviceaccounts';
   await plane.call('POST', accounts, { metadata });
-  await grantLauncherRights(plane, NAMESPACE);
   const { status } = await plane.call<{ status: { token: string } }>('POST', `${accounts}/launcher/token`, {
     spec: {},
   });

@@ -28,14 +28,14 @@ describeWithPods('many jobs in pods (3 coordinators, a real API server, a stand-
     }
   }
 
-  /** Returns the verbs of the launchers' requests in the next ten seconds. */
+  /** Returns the verbs of the launchers' requests in the next ten seconds, without the dry runs of templates. */
   async function nextRequests(): Promise<string[]> {
     const fromMs = Date.now();
     const receivedSince = (ms: number) =>
       pods.launcherRequests().filter(({ requestReceivedTimestamp: time }) => Date.parse(time) >= ms);
     await until('a request after the window', () => receivedSince(fromMs + WINDOW_MS)[0]);
     const inWindow = receivedSince(fromMs).filter((it) => Date.parse(it.requestReceivedTimestamp) < fromMs + WINDOW_MS);
-    return inWindow.map(({ verb }) => verb);
+    return inWindow.filter(({ requestURI }) => !requestURI.includes('dryRun')).map(({ verb }) => verb);
   }
 
   it(

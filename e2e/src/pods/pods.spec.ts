@@ -12,6 +12,7 @@ import { podsMissing, startPodCluster } from './pod-cluster.js';
 import type { PodCluster } from './pod-cluster.js';
 import { inPod, PodJobs, statesOf, UNTIL_RELEASED } from './pod-jobs.js';
 import { API } from './pod-namespace.js';
+import { describePolicies } from './policies.spec-support.js';
 import { BUSYBOX } from './templates.js';
 import { describeWaiting } from './waiting.spec-support.js';
 
@@ -231,6 +232,7 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
   });
 
   describeWaiting(() => pods);
+  describePolicies(() => pods);
 
   describe("a pod's credential", () => {
     let scene: Awaited<ReturnType<typeof startCuriousJob>>;

@@ -34,6 +34,8 @@ export function workerText(worker: Worker, paint: Paint): string {
     ['last seen', lastSeenText(worker)],
   ];
   if (worker.podTemplates?.length) lines.push(['templates', worker.podTemplates.join(', ')]);
+  for (const [name, problem] of Object.entries(worker.load?.templateProblems ?? {}))
+    lines.push(['problem', `template ${name}: ${problem}`]);
   const offered = resourcesText(worker.resources);
   if (offered !== '') lines.push(['resources', offered], ['reserved', resourcesText(worker.heldResources) || '-']);
   if (worker.lostAtMs !== undefined)

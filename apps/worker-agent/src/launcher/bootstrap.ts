@@ -17,13 +17,15 @@ import { checkOwnIdentity, connect, CoordinatorAddresses, followCertificate, Fol
 import { Heartbeats, ReportOutbox, WorkerSession, type RpcSecurity } from '@synod/rpc';
 import { GPUS_MAX, services } from '@synod/wire';
 import type { WirePodOrder } from '@synod/wire';
+import { hostLoad } from '../shared/platform/host-load.js';
 import { messageOf } from '../shared/platform/platform.js';
 import type { Pod } from './kubernetes/objects.js';
 import { LauncherSession } from './launcher-session.js';
-import { podManifest, secretManifest } from './manifests.js';
+import { podManifest, secretManifest, type Preference } from './manifests.js';
 import { serveMonitoring } from './monitoring.js';
 import { Namespaces } from './namespaces.js';
 import { launcherOptions, type LauncherOptions } from './options.js';
+import { TemplateChecks } from './template-checks.js';
 import { readTemplates, type PodTemplate } from './templates.js';
 import { Wakeup } from './wakeup.js';
 
@@ -64,12 +66,14 @@ export async function bootstrap(
   const metrics = createMetrics();
   const manifests = manifestsOf(options, templates, security);
   const namespaces = new Namespaces(apiSettings, templates, { ...manifests, metrics, log, onChange });
+  const checks = new TemplateChecks(templates, options.runtimeImage, { namespaces, log });
   const { owner, session, heartbeats } = sessionOf(options, templates, {
     writer: namespaces,
+    checks,
     changes,
     security,
     log,
-    onOutdated: fail,
+    onRefused: fail,
   });
 
   const { httpListen } = options;
@@ -77,7 +81,7 @@ export async function bootstrap(
 
   const stopping = new AbortController();
   const { signal } = stopping;
-  for (const loop of [namespaces, owner]) loop.run(signal).catch(fail);
+  for (const loop of [namespaces, owner, checks]) loop.run(signal).catch(fail);
   void namespaces.untilAnswered().then(() => session.start());
   return {
     id: options.id,
@@ -94,10 +98,10 @@ export async function bootstrap(
 function manifestsOf(options: LauncherOptions, templates: ReadonlyMap<string, PodTemplate>, security: RpcSecurity) {
   const { insecure, tlsCaFile } = security;
   return {
-    podOf(order: WirePodOrder): Pod {
+    podOf(order: WirePodOrder, preferences: readonly Preference[]): Pod {
       const template = templates.get(order.podTemplate);
       assert(template !== undefined, 'a launcher gets only jobs for its templates');
-      return podManifest(order, template, options.runtimeImage);
+      return podManifest(order, template, options.runtimeImage, preferences);
     },
     secretOf({ name, credential }: WirePodOrder, pod: Pod): object {
       const ca = tlsCaFile === undefined ? undefined : readFileSync(tlsCaFile, 'utf8');
@@ -111,10 +115,11 @@ function sessionOf(
   templates: ReadonlyMap<string, PodTemplate>,
   modules: {
     writer: Namespaces;
+    checks: TemplateChecks;
     changes: Wakeup;
     security: RpcSecurity;
     log: Logger;
-    onOutdated: (error: Error) => void;
+    onRefused: (error: Error) => void;
   },
 ) {
   const { security, log } = modules;
@@ -127,6 +132,7 @@ function sessionOf(
     timers,
     coordinators,
     onAcknowledged: () => undefined,
+    load: () => ({ ...hostLoad(), templateProblems: Object.fromEntries(modules.checks.problems) }),
     shortestLeaseMs: () => 0,
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
     onStranded: (silent, answering) => session.leave(silent, answering),

@@ -14,8 +14,8 @@ export interface LauncherSessionModules {
   readonly changes: Wakeup;
   readonly security: RpcSecurity;
   readonly log: Logger;
-  /** Called when a newer launcher has registered with this one's id. */
-  readonly onOutdated: (error: Error) => void;
+  /** Called when the cluster refuses the registration, and would do so again. */
+  readonly onRefused: (error: Error) => void;
 }
 
 /** Without a change, the pods are compared this often. That finds missed deadlines, and pods whose attempts are lost. */
@@ -23,6 +23,8 @@ const SYNC_INTERVAL_MS = 2_000;
 /** The changes of this period share one call. */
 const SYNC_PAUSE_MS = 50;
 const SYNC_DEADLINE_MS = 10_000;
+/** A registration that gets one of these statuses would get it at each further try. */
+const REFUSALS = ['INVALID_ARGUMENT', 'UNAUTHENTICATED', 'PERMISSION_DENIED'];
 
 /** A launcher's session. Its messages only say that something has changed, and SyncPods then says what to do. */
 export class LauncherSession implements SessionOwner {
@@ -56,11 +58,13 @@ export class LauncherSession implements SessionOwner {
   }
 
   closed(cause: unknown): void {
+    const wasOpen = this.#client !== undefined;
     this.#client?.close();
     this.#client = undefined;
     if (cause === undefined) return;
     const error = toRpcError(cause);
-    if (error.reason === 'INCARNATION_OUTDATED') this.modules.onOutdated(error);
+    const isRefused = error.reason === 'INCARNATION_OUTDATED' || (!wasOpen && REFUSALS.includes(error.status));
+    if (isRefused) this.modules.onRefused(new Error(`the cluster refuses this launcher: ${error.message}`, { cause }));
     else this.#warn(error, 'no session');
   }
 

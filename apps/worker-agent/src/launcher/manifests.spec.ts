@@ -1,5 +1,6 @@
 import type { Container, PodSpec } from './kubernetes/objects.js';
-import { OVERHEAD, podManifest, replacedFields, type PodOrder, type Preference } from './manifests.js';
+import { OVERHEAD, podManifest, ignoredFields, type PodOrder, type Preference } from './manifests.js';
+import type { PodTemplate } from './templates.js';
 
 const MIB = 2 ** 20;
 const memory = (mebibytes: number) => `${mebibytes + OVERHEAD.memoryMiB}Mi`;
@@ -83,9 +84,15 @@ describe('the init container', () => {
 it('the fields of a template that Synod replaces are listed', () => {
   const metadata = { name: 'mine', labels: { team: 'a', 'synod/job': 'b' } };
   const spec = { containers: [{ name: 'job', env: [{ name: 'SYNOD_POD_NODE', value: 'c' }] }] };
-  expect(replacedFields({ queues: [], metadata, spec })).toEqual([
-    'metadata.name',
-    'the label synod/job',
-    'the variable SYNOD_POD_NODE',
+  expect(ignoredFields({ queues: [], metadata, spec })).toEqual([
+    'Synod replaces metadata.name: remove it',
+    'Synod replaces the label synod/job: remove it',
+    'Synod replaces the variable SYNOD_POD_NODE: remove it',
   ]);
+});
+
+it('a field of a template that Synod merges with its own is listed unless it is an object', () => {
+  const spec = { containers: [{ name: 'job', resources: { requests: null, limits: 2 } }] };
+  const template: object = { queues: [], metadata: { labels: ['team'] }, spec };
+  expect(ignoredFields(template as PodTemplate)).toEqual(['write labels as an object', 'write limits as an object']);
 });

@@ -3,7 +3,7 @@ import { CA_FILE, NODE_VARIABLE, POD_ROOT, RUNTIME_DIRECTORY } from '../shared/p
 import { SECRET_DIRECTORY, SETTINGS_FILE, type PodSettings } from '../shared/pods/pod-layout.js';
 import { CREDENTIAL_VOLUME, JOB_CONTAINER, MANAGED_BY } from './kubernetes/objects.js';
 import type { Container, Pod, PodSpec, Resources } from './kubernetes/objects.js';
-import type { PodTemplate } from './templates.js';
+import { isObject, type PodTemplate } from './templates.js';
 
 /** What the runtime needs beside the job. It is added to the job's requests and limits. */
 export const OVERHEAD = { memoryMiB: 112, milliCpus: 100 } as const;
@@ -23,7 +23,10 @@ export const PREFERENCES = [
 export type Preference = (typeof PREFERENCES)[number];
 
 /** The part of an order that decides what the pod looks like. */
-export type PodOrder = Omit<WirePodOrder, 'credential' | 'podTemplate'>;
+export type PodOrder = Pick<
+  WirePodOrder,
+  'name' | 'attempt' | 'queue' | 'image' | 'pull' | 'resources' | 'memoryMaxBytes' | 'cpuMaxPercent' | 'killGraceMs'
+>;
 
 /** How long a stopping pod gets for its report and its output, after the job's own grace period. */
 const REPORT_SECONDS = 10;
@@ -102,15 +105,21 @@ export function secretManifest({ metadata }: Pod, settings: PodSettings, ca: str
   };
 }
 
-/** Lists the fields of a template that have no effect, because every pod gets Synod's own value. */
-export function replacedFields({ metadata, spec = {} }: PodTemplate): string[] {
+/** Describes each field of a template that doesn't reach the pod as written, so that the API server can't refuse it. */
+export function ignoredFields({ metadata, spec = {} }: PodTemplate): string[] {
+  const { env, resources } = jobContainerOf(spec);
   const names = ['name', 'generateName'].filter((key) => Object.keys(metadata ?? {}).includes(key));
   const labels = [JOB_LABEL, QUEUE_LABEL, MANAGED_BY.key].filter((key) => metadata?.labels?.[key] !== undefined);
-  const hasNodeVariable = listOf(jobContainerOf(spec).env).some(({ name }) => name === NODE_VARIABLE);
-  return [
+  const replaced = [
     ...names.map((key) => `metadata.${key}`),
     ...labels.map((key) => `the label ${key}`),
-    ...(hasNodeVariable ? [`the variable ${NODE_VARIABLE}`] : []),
+    ...(listOf(env).some(({ name }) => name === NODE_VARIABLE) ? [`the variable ${NODE_VARIABLE}`] : []),
+  ];
+  const { requests, limits } = resources ?? {};
+  const merged = Object.entries({ metadata, labels: metadata?.labels, resources, requests, limits });
+  return [
+    ...replaced.map((field) => `Synod replaces ${field}: remove it`),
+    ...merged.filter(([, value]) => !isObject(value ?? {})).map(([field]) => `write ${field} as an object`),
   ];
 }
 

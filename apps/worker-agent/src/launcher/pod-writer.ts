@@ -2,9 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
 import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
 import { messageOf } from '../shared/platform/platform.js';
+import { createPod, dryRunPod, type PodRequest } from './admission.js';
 import { isPassingFault, isRefusal, isThrottling, type KubernetesApi } from './kubernetes/api.js';
 import type { Pod } from './kubernetes/objects.js';
 import type { PodWatch } from './kubernetes/pod-watch.js';
+import type { Preference } from './manifests.js';
 import { observePod } from './pod-status.js';
 import { compareOrders, fullQuotaIn, smallQuotaIn, staysBehind } from './quota-line.js';
 import { Wakeup } from './wakeup.js';
@@ -13,7 +15,7 @@ export interface PodWriterModules {
   readonly api: Pick<KubernetesApi, 'call' | 'namespace'>;
   /** The writer adds a pod to the watch's copy as soon as it has created it. */
   readonly watch: Pick<PodWatch, 'pods' | 'deleted' | 'problem'>;
-  readonly podOf: (order: WirePodOrder) => Pod;
+  readonly podOf: (order: WirePodOrder, preferences: readonly Preference[]) => Pod;
   readonly secretOf: (order: WirePodOrder, pod: Pod) => object;
   readonly log: Logger;
   readonly onChange: () => void;
@@ -86,12 +88,16 @@ export class PodWriter {
     ]);
   }
 
+  get #isIdle(): boolean {
+    return performance.now() > this.#hadPodsAtMs + IDLE_MS;
+  }
+
   /** Starts the request for the first pod whose turn it is. Returns undefined if there is none. */
   #createNext(): Promise<void> | undefined {
     const { pods } = this.modules.watch;
     const nowMs = performance.now();
     if ([...pods.values()].some(({ metadata }) => !metadata.deletionTimestamp)) this.#hadPodsAtMs = nowMs;
-    const isIdle = nowMs > this.#hadPodsAtMs + IDLE_MS;
+    const isIdle = this.#isIdle;
     const own = [...this.#pending.values()].map(({ order, problem }) => ({ ...order, quota: problem?.quota ?? '' }));
     const ahead: WirePodOrder[] = [];
     let refused: { pending: PendingPod; earlier: WirePodOrder | undefined } | undefined;
@@ -124,7 +130,7 @@ export class PodWriter {
         await this.#create(pending);
         this.#pending.delete(order.name);
       } else {
-        await this.#postPod(order, '&dryRun=All');
+        await dryRunPod(this.#requestFor(order));
         pending.problem = { quota: earlier.quota, status: 'an earlier job waits for that quota' };
       }
     } catch (error) {
@@ -141,9 +147,9 @@ export class PodWriter {
   }
 
   async #create(pending: PendingPod): Promise<void> {
-    const { api, watch, secretOf } = this.modules;
+    const { api, watch, secretOf, log } = this.modules;
     const { order } = pending;
-    const pod = watch.pods.get(order.name) ?? (await this.#postPod(order));
+    const pod = watch.pods.get(order.name) ?? (await createPod(this.#requestFor(order), log));
     if (!watch.pods.has(order.name)) watch.pods.set(order.name, pod);
     try {
       await api.call('POST', 'secrets', secretOf(order, pod));
@@ -154,9 +160,9 @@ export class PodWriter {
     }
   }
 
-  #postPod(order: WirePodOrder, query = ''): Promise<Pod> {
+  #requestFor(order: WirePodOrder): PodRequest {
     const { api, podOf } = this.modules;
-    return api.call<Pod>('POST', `pods?fieldValidation=Strict${query}`, podOf(order));
+    return { api, podWith: (preferences) => podOf(order, preferences), isIdle: this.#isIdle };
   }
 
   #problemOf(error: unknown, previous: Problem | undefined): Problem {

@@ -73,6 +73,6 @@ function isObjects(value: unknown): boolean {
   return Array.isArray(value) && value.every(isObject);
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

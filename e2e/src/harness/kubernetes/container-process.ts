@@ -10,6 +10,7 @@ export interface ContainerSettings extends BareImage {
   readonly root: string;
   /** The directories of the writable volumes, by their path in the container. */
   readonly volumes: Readonly<Record<string, string>>;
+  readonly hasReadOnlyRoot: boolean;
   readonly command: readonly string[];
   readonly user: { readonly runAsUser: number; readonly runAsGroup: number };
   readonly logFile: string;
@@ -76,7 +77,7 @@ export function childrenOf(pid: number): number[] {
 }
 
 /** Creates the root directory, and returns the commands that mount files into it. */
-function prepareRoot({ root, mounts, volumes, links = {} }: ContainerSettings): string[] {
+function prepareRoot({ root, mounts, volumes, links = {}, hasReadOnlyRoot }: ContainerSettings): string[] {
   for (const path of ['/proc', '/dev']) mkdirSync(root + path, { recursive: true });
   for (const [path, source] of Object.entries({ ...mounts, ...volumes })) {
     const isFolder = statSync(source).isDirectory();
@@ -85,6 +86,7 @@ function prepareRoot({ root, mounts, volumes, links = {} }: ContainerSettings): 
   }
   for (const [path, target] of Object.entries(links)) symlinkSync(target, root + path);
   return [
+    ...(hasReadOnlyRoot ? [`mount -o bind,ro '${root}' '${root}'`] : []),
     `mount -o rbind /dev '${root}/dev'`,
     ...Object.entries(mounts).map(([path, source]) => `mount -o bind,ro '${source}' '${root}${path}'`),
     ...Object.entries(volumes).map(([path, source]) => `mount -o bind,X-mount.mkdir '${source}' '${root}${path}'`),

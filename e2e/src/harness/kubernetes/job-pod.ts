@@ -124,6 +124,7 @@ export class JobPod {
       root: join(directory, name),
       mounts: { ...image.mounts, '/etc/hosts': join(directory, 'hosts') },
       volumes: Object.fromEntries(volumeMounts.map((mount) => [mount.mountPath, this.volumes.get(mount.name) ?? ''])),
+      hasReadOnlyRoot: container.securityContext?.readOnlyRootFilesystem === true,
       env,
       command: [...command, ...args],
       user: { ...IMAGE_USER, ...pod.spec.securityContext, ...container.securityContext },

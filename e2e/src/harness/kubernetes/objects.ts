@@ -36,7 +36,10 @@ export interface Container {
   readonly env?: readonly Variable[];
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
-  readonly securityContext: { readonly capabilities: { readonly add?: readonly string[] } };
+  readonly securityContext: {
+    readonly capabilities: { readonly add?: readonly string[] };
+    readonly readOnlyRootFilesystem?: boolean;
+  };
   readonly startupProbe?: Probe;
   readonly livenessProbe?: Probe;
   readonly readinessProbe?: Probe;

@@ -2132,6 +2132,11 @@ export interface WorkerLoad {
   /** The host's one-minute load average, divided by its number of processors. */
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
+  /**
+   * What is wrong with a launcher's pod templates, by their names, such as Kubernetes' refusal of a dry run. Each
+   * text is cut to 500 characters. Empty for every other worker.
+   */
+  readonly templateProblems?: Readonly<Record<string, string>>;
 }
 
 /** How many online workers could run a job, and why the others can't. */

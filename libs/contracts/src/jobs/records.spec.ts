@@ -291,6 +291,12 @@ describe('workers and nodes', () => {
     const sent = { workerId: 'w', incarnation: 5, sequence: 6 };
     const heard = heartbeatFromWire(overTheWire('HeartbeatRequest', { ...sent, load }));
     expect(heard).toEqual({ ...sent, load });
+    const wordy = { ...load, templateProblems: { gpu: `Forbidden:\n${'x'.repeat(1_000)}` } };
+    expect(heartbeatFromWire(overTheWire('HeartbeatRequest', { ...sent, load: wordy })).load?.templateProblems).toEqual(
+      {
+        gpu: `Forbidden: ${'x'.repeat(489)}`,
+      },
+    );
     const senseless = { ...load, loadPerProcessor: Number.NaN };
     expect(heartbeatFromWire(overTheWire('HeartbeatRequest', { ...sent, load: senseless }))).toEqual(sent);
     const bad = { workerId: 'w', incarnation: '5', sequence: '9007199254740992' };

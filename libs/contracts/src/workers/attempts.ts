@@ -43,6 +43,7 @@ import { readRetryAdvice } from './retry-advice.js';
 import { JOB_ID_RULE } from '../validation/rules.js';
 import { runInputsToWire, withScheduledTime } from '../workflows/run-inputs.js';
 import { readStoredResults, readValueRef } from '../jobs/values.js';
+import { templateProblemsFromWire } from './pods.js';
 import { Violations } from '../validation/violations.js';
 
 const ATTEMPT_RULE = { min: 1, max: 0xffff_ffff };
@@ -353,6 +354,8 @@ export interface WorkerLoad {
   readonly running: number;
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
+  /** What is wrong with a launcher's pod templates, by their names. Absent if nothing is. */
+  readonly templateProblems?: Readonly<Record<string, string>>;
 }
 
 /** What the leader knows about a worker from its heartbeats. This is not stored in the log. */
@@ -380,5 +383,8 @@ function loadFromWire(wire: WireWorkerLoad | null | undefined): WorkerLoad | und
   const freeMemoryBytes = Number(wire.freeMemoryBytes);
   const isSensible =
     Number.isFinite(loadPerProcessor) && loadPerProcessor >= 0 && Number.isSafeInteger(freeMemoryBytes);
-  return isSensible ? { running, loadPerProcessor, freeMemoryBytes } : undefined;
+  if (!isSensible) return undefined;
+  const load = { running, loadPerProcessor, freeMemoryBytes };
+  const hasProblems = Object.keys(wire.templateProblems).length > 0;
+  return hasProblems ? { ...load, templateProblems: templateProblemsFromWire(wire.templateProblems) } : load;
 }

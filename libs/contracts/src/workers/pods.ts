@@ -67,11 +67,21 @@ export function podSyncFromWire(request: WireSyncPodsRequest): PodSync {
     ...(quota !== '' && { quota: quota.slice(0, POD_STATUS_MAX_CHARACTERS) }),
     outcome: OUTCOMES[outcome],
     disrupted: disrupted ?? DISRUPTION_STATUS.test(status),
-    status: status
-      .replaceAll(/[\s\p{Cc}]+/gu, ' ')
-      .trim()
-      .slice(0, POD_STATUS_MAX_CHARACTERS)
-      .replace(/\p{Surrogate}$/u, ''),
+    status: shortLine(status),
   }));
   return { workerId, incarnation, pods };
+}
+
+/** Cuts what a launcher reports about its templates to size. A refusal would cost the launcher its heartbeat. */
+export function templateProblemsFromWire(problems: Readonly<Record<string, string>>): Record<string, string> {
+  const entries = Object.entries(problems).slice(0, POD_TEMPLATES_MAX);
+  return Object.fromEntries(entries.map(([name, problem]) => [shortLine(name), shortLine(problem)]));
+}
+
+function shortLine(text: string): string {
+  return text
+    .replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+    .slice(0, POD_STATUS_MAX_CHARACTERS)
+    .replace(/\p{Surrogate}$/u, '');
 }

@@ -1020,6 +1020,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Worker.heldForJobId",
   "Worker.heldSinceMs",
   "Worker.podTemplates",
+  "WorkerLoad.templateProblems",
   "WorkflowCorrection.keptSteps",
   "WorkflowCorrection.retriedSteps",
   "WorkflowTask.cwd",

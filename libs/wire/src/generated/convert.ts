@@ -2262,6 +2262,7 @@ export interface ReadWorkerLoad {
   readonly running: number;
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
+  readonly templateProblems: Readonly<Record<string, string>>;
 }
 
 export function readWorkerLoad(wire: WireWorkerLoad): ReadWorkerLoad {
@@ -2269,6 +2270,7 @@ export function readWorkerLoad(wire: WireWorkerLoad): ReadWorkerLoad {
     running: wire.running,
     loadPerProcessor: wire.loadPerProcessor,
     freeMemoryBytes: Number(wire.freeMemoryBytes),
+    templateProblems: wire.templateProblems,
   };
 }
 
@@ -4841,6 +4843,7 @@ export interface GivenWorkerLoad {
   readonly running?: number | undefined;
   readonly loadPerProcessor?: number | undefined;
   readonly freeMemoryBytes?: number | string | undefined;
+  readonly templateProblems?: Readonly<Record<string, string>> | undefined;
 }
 
 export function writeWorkerLoad(given: GivenWorkerLoad): WireWorkerLoadInput {
@@ -4848,6 +4851,7 @@ export function writeWorkerLoad(given: GivenWorkerLoad): WireWorkerLoadInput {
     running: given.running,
     loadPerProcessor: given.loadPerProcessor,
     freeMemoryBytes: given.freeMemoryBytes,
+    templateProblems: given.templateProblems,
   };
 }
 

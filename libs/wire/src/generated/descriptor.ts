@@ -9583,6 +9583,11 @@ const schema: unknown = {
                 "freeMemoryBytes": {
                   "type": "uint64",
                   "id": 3
+                },
+                "templateProblems": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 410
                 }
               }
             },

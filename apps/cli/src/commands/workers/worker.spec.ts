@@ -21,6 +21,13 @@ describe('worker show', () => {
     expect(cli.io.stdout.text).toContain('load:        0.50 per processor, 1024 MiB free, 2 attempts\n');
   });
 
+  it("gives the problem of each of a launcher's templates", async () => {
+    const { worker } = cli.cluster;
+    cli.cluster.worker = { ...worker, load: { templateProblems: { gpu: 'Forbidden', web: 'Invalid' } } };
+    await expect(run('worker', 'show', 'w1')).resolves.toBe(0);
+    expect(cli.io.stdout.text).toContain('problem:     template gpu: Forbidden\nproblem:     template web: Invalid\n');
+  });
+
   it.each(['show', 'drain', 'undrain', 'cordon'])('worker %s of one that is not there is status 3', async (command) => {
     await expect(run('worker', command, 'w9')).resolves.toBe(3);
     expect(cli.io.stderr.text).toContain('there is no worker w9');

@@ -1,9 +1,9 @@
-import { availableParallelism, freemem, loadavg } from 'node:os';
 import type { Logger } from '@synod/base';
 import { systemTimers as timers } from '@synod/observability';
 import { callOnOwnConnection, connect, Heartbeats, LogPusher } from '@synod/rpc';
 import type { CoordinatorAddresses, RpcSecurity, WorkerSession } from '@synod/rpc';
-import { services, type WireWorkerLoadInput } from '@synod/wire';
+import { services } from '@synod/wire';
+import { hostLoad } from '../../shared/platform/host-load.js';
 import { hostClock as clock, messageOf } from '../../shared/platform/platform.js';
 import type { DataDirectory } from '../../shared/storage/data-directory.js';
 import type { WorkerAgent } from '../assignments/worker-agent.js';
@@ -22,7 +22,7 @@ export function heartbeatsOf(
     timers,
     coordinators,
     onAcknowledged: (sentAtMs: number) => agent.heard(sentAtMs),
-    load: () => loadOf(agent),
+    load: () => ({ running: agent.running, ...hostLoad() }),
     shortestLeaseMs: () => agent.shortestLeaseMs,
     connect: (address) => connect(services.AgentService, address, security, { ownConnection: true, keepalive: false }),
     onStranded: (silent, answering) => session().leave(silent, answering),
@@ -38,9 +38,4 @@ export function logPusher(agent: WorkerAgent, security: RpcSecurity, directory: 
       callOnOwnConnection(services.AgentService, address, security, (client) => client.pushLogs(over)),
     onFailure: ({ tailId }, error) => log.warn({ tailId, error: messageOf(error) }, 'a reader did not get a log'),
   });
-}
-
-function loadOf(agent: WorkerAgent): WireWorkerLoadInput {
-  const loadPerProcessor = (loadavg()[0] ?? 0) / availableParallelism();
-  return { running: agent.running, loadPerProcessor, freeMemoryBytes: freemem() };
 }

@@ -1209,6 +1209,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "running": Field("running", "int32"),
         "load_per_processor": Field("loadPerProcessor", "float"),
         "free_memory_bytes": Field("freeMemoryBytes", "int64"),
+        "template_problems": Field("templateProblems", "string", is_map=True),
     },
     "ClusterStatus": {
         "cluster_id": Field("clusterId", "string"),

@@ -735,7 +735,8 @@ class WorkerLoad(Message):
     running: int
     load_per_processor: float
     free_memory_bytes: int
-    def __init__(self, *, running: int | None = ..., load_per_processor: float | None = ..., free_memory_bytes: int | None = ...) -> None: ...
+    template_problems: Mapping[str, str]
+    def __init__(self, *, running: int | None = ..., load_per_processor: float | None = ..., free_memory_bytes: int | None = ..., template_problems: Mapping[str, str] | None = ...) -> None: ...
 
 class WorkflowTask(Message):
     steps: Sequence[Step]
