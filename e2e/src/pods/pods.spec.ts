@@ -7,6 +7,7 @@ import { METHODS } from '../harness/raw-caller.js';
 import { until, untilPasses } from '../index.js';
 import { checkUnderKills } from './chaos.spec-support.js';
 import { greedyHello, startCuriousJob } from './credential.spec-support.js';
+import { checkImportedCronJob } from './cronjobs.spec-support.js';
 import { describeEnds } from './ends.spec-support.js';
 import { podsMissing, startPodCluster } from './pod-cluster.js';
 import type { PodCluster } from './pod-cluster.js';
@@ -233,6 +234,20 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
 
   describeWaiting(() => pods);
   describePolicies(() => pods);
+
+  describe('moving from CronJobs', () => {
+    it("an imported CronJob runs in a pod that equals its own, apart from Synod's additions", () =>
+      checkImportedCronJob(pods));
+
+    it("a submission without a command is told how to look up its image's entrypoint", async () => {
+      const advice: unknown = expect.stringMatching(/ENTRYPOINT.*docker image inspect/);
+      const waiting = await pods.cli('submit', '--image', BUSYBOX);
+      await client.cancel(waiting.stdout.trim());
+      expect(waiting).toMatchObject({ status: 0, stderr: advice });
+      for (const flags of [['--pod-template=spare'], ['--resource=cpu=1']])
+        expect(await pods.cli('submit', '--image', BUSYBOX, ...flags)).toMatchObject({ stdout: '', stderr: advice });
+    });
+  });
 
   describe("a pod's credential", () => {
     let scene: Awaited<ReturnType<typeof startCuriousJob>>;

@@ -25,7 +25,7 @@ export function podTemplateOf(pod: Pod, container: Container, serviceAccount: Fi
   report.refuseFields(unknown, 'template.');
   checkPod(spec, container, report);
   if (spec['automountServiceAccountToken'] === undefined && serviceAccount === undefined)
-    report.notes.push('gets an API token, even if its service account sets automountServiceAccountToken to false');
+    report.notes.push('gets an API token: if its service account turns that off, add the account to the input');
   return {
     metadata: metadataOf(metadata, container.name ?? '', report),
     spec: withContainerRenamed(container.name, {
