@@ -97,6 +97,7 @@ describe('aliases from other tools', () => {
     ['delete schedule backup', 'schedule delete backup'],
     ['up', '?synod dev'],
     ['import /etc/crontab', '?synod import crontab /etc/crontab'],
+    ['import all.yaml', '?synod import cronjobs all.yaml'],
     ['job ID', '?synod job show ID'],
     ['queue mail', '?synod queue show mail'],
     ['ID', '?synod job show ID'],

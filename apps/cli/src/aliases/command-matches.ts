@@ -1,5 +1,6 @@
 import { nearestName } from '@synod/config';
 import type { Command } from 'commander';
+import { isJobFileName } from '../job-file/data-file.js';
 import { RESOURCES } from './alias-tables.js';
 import { childOf, commandOf } from './command-path.js';
 
@@ -41,9 +42,8 @@ function allMatches(root: Command, words: readonly string[]): readonly CommandMa
     const found = commandsOf(root, resource, second, 2);
     return found.length > 0 ? found : matchBareResource(root, resource, words);
   }
-  const [only, another] = childOf(root, first)?.commands ?? [];
-  if (only !== undefined && another === undefined && second !== '' && !isTypo(second, [only]))
-    return [{ canonical: `${first} ${only.name()}`, used: 1, isSuggestion: true }];
+  if (first === 'import' && second !== '' && !isTypo(second, commandOf(root, [first]).commands))
+    return [{ canonical: isJobFileName(second) ? 'import cronjobs' : 'import crontab', used: 1, isSuggestion: true }];
   const trailingResource = resourceOf(second);
   const named = trailingResource === undefined ? [] : commandsOf(root, trailingResource, first, 2);
   if (named.length > 0) return named;
