@@ -153,6 +153,15 @@ export function describeWaiting(cluster: () => PodCluster): void {
       expect((await lastPodOf(huge))?.quota).toBeUndefined();
     });
 
+    it('a pod that exceeds a whole quota fails at its start timeout', async () => {
+      await createQuota('none', { pods: 0 });
+      await pods.startLauncher('w3', ['--start-timeout=5s'], { ...TEMPLATES, hasty: TEMPLATES.shop });
+      undo.push(() => pods.cluster.process('w3').end('SIGTERM'));
+      const job = await jobs.ended(await submit({}, 'hasty'));
+      expect(statesOf(job)).toEqual(['failed']);
+      expect(job.attempts[0]?.message).toMatch(/did not start in time: .*exceeded quota: none/);
+    });
+
     it('a pod whose Secret exceeds a quota waits for that quota', async () => {
       await untilPasses('the Secrets of earlier pods to be deleted', async () => {
         expect(await pods.plane.call('GET', `${API}/secrets`)).toHaveProperty('items', []);
@@ -189,13 +198,13 @@ export function describeWaiting(cluster: () => PodCluster): void {
     });
 
     it("the pod of a removed template is deleted, and the application's copy of that pod stays", async () => {
-      await pods.startLauncher('w3', [], { ...TEMPLATES, old: TEMPLATES.shop });
+      await pods.startLauncher('w4', [], { ...TEMPLATES, old: TEMPLATES.shop });
       const jobId = await submit({}, 'old');
       const name = await jobs.untilPod(jobId);
       const { spec } = await pods.plane.call<{ spec: object }>('GET', `${API}/pods/${name}`);
       const metadata = { name: `${name}0`, labels: { 'app.kubernetes.io/managed-by': 'synod' } };
       await create(`${API}/pods`, { metadata, spec });
-      await pods.cluster.process('w3').end('SIGTERM');
+      await pods.cluster.process('w4').end('SIGTERM');
       await untilPodsAre([metadata.name]);
       await untilPodsAre([metadata.name, await submit()]);
     });

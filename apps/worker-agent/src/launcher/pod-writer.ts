@@ -63,7 +63,10 @@ export class PodWriter {
       [...this.modules.watch.pods].map(([name, pod]) => [name, observePod(pod)]),
     );
     for (const [name, pod] of this.modules.watch.deleted) observed.set(name, observePod(pod, true));
-    for (const [name, { problem }] of this.#pending) observed.set(name, problem ?? {});
+    const { problem: watchProblem } = this.modules.watch;
+    const unwatched = watchProblem && { status: `the pods of its namespace can't be watched: ${watchProblem}` };
+    for (const [name, { problem }] of this.#pending)
+      observed.set(name, problem?.outcome ? problem : { ...problem, ...unwatched });
     return [...observed].map(([name, observation]) => ({ name, ...observation }));
   }
 
@@ -94,7 +97,8 @@ export class PodWriter {
 
   /** Starts the request for the first pod whose turn it is. Returns undefined if there is none. */
   #createNext(): Promise<void> | undefined {
-    const { pods } = this.modules.watch;
+    const { pods, problem: watchProblem } = this.modules.watch;
+    if (watchProblem !== undefined) return undefined;
     const nowMs = performance.now();
     if ([...pods.values()].some(({ metadata }) => !metadata.deletionTimestamp)) this.#hadPodsAtMs = nowMs;
     const isIdle = this.#isIdle;
@@ -125,7 +129,6 @@ export class PodWriter {
     pending.triedAtMs = Infinity;
     pending.isThrottled = false;
     try {
-      if (watch.problem !== undefined) throw new Error(`the pods of its namespace can't be watched: ${watch.problem}`);
       if (earlier === undefined || watch.pods.has(order.name)) {
         await this.#create(pending);
         this.#pending.delete(order.name);
