@@ -32,7 +32,7 @@ it("a pod that was ordered while its namespace couldn't be watched says so, and 
   writer.update([orderOf('first', '1')], [], []);
   const running = writer.run(stopping.signal);
   expect(writer.observed()).toEqual([
-    { name: 'first', status: expect.stringContaining("can't be watched: Forbidden") },
+    { name: 'first', status: "the pods of its namespace can't be watched: Forbidden" },
   ]);
 
   watch.problem = undefined;
