@@ -8,6 +8,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
+import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
 import { afterQuota, awaitsPod } from '../../model/records/workers/pod.js';
 import type { PodWorker } from '../../model/records/workers/pod.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
@@ -85,6 +86,10 @@ export function notePods(state: JobsState, { timeMs }: EntryContext, { pods }: N
     attempt.pod = { ...afterQuota(attempt.pod, timeMs), status };
     if (quota !== undefined && awaitsPod(attempt))
       attempt.pod = { ...attempt.pod, quota: { name: quota, sinceMs: timeMs } };
+    const launcher = state.workers.get(attempt.workerId)?.description.launcher;
+    // Kubernetes takes minutes to give a dead node up, so the replacement of a disrupted pod gets the whole timeout.
+    if (disrupted && launcher !== undefined && attempt.attempt <= MAX_EXCUSED_LOSSES)
+      attempt.pod = { ...attempt.pod, startByMs: timeMs + launcher.startTimeoutMs };
     state.jobs.touch(job);
   }
   return { type: 'podsRecorded' };

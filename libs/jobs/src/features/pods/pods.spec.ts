@@ -97,6 +97,18 @@ describe('an attempt of a launcher', () => {
     expect((attempts[1]?.pod?.startByMs ?? 0) - (attempts[0]?.pod?.startByMs ?? 0)).toBeLessThan(100);
   });
 
+  it('gets the whole start timeout again after its pod was disrupted', () => {
+    const jobId = submit();
+    const ref = launch(jobId);
+    pass(START_TIMEOUT_MS - 1_000);
+    driver.command({ type: 'notePods', pods: [{ name: 'pod-1', status: 'DeletionByTaintManager', disrupted: true }] });
+    driver.finish('k1', ref, anEnd('lost'));
+    pass((driver.job(jobId).waitsUntilMs ?? 0) - driver.nowMs);
+    launch(jobId, 'pod-2');
+    pass(START_TIMEOUT_MS / 2);
+    expect(claim('pod-2')).toEqual(CLAIMED);
+  });
+
   it('does not miss its deadline because no launcher was up', () => {
     const jobId = submit();
     launch(jobId);
