@@ -32,6 +32,7 @@ it.each<[string, PodStatus, string | undefined, string]>([
   ],
   ['may still get a reason for its end', { phase: 'Running', ...STOPPED }, undefined, '^$'],
   ['was stopped without a reason', { phase: 'Failed', ...STOPPED }, 'STOPPED', 'exit status 143'],
+  ['has not survived a restart of its node', { phase: 'Failed', ...UNKNOWN }, 'ABANDONED', 'lost track'],
   ['has a failed init container', FAILED_INIT, 'FAILED', 'migrate failed with exit status 1: Error: no table'],
   ['was evicted during its init container', { ...FAILED_INIT, conditions: [EVICTION] }, 'ABANDONED', 'Eviction'],
   [
@@ -55,6 +56,9 @@ it.each([
   ['Evicted', 'Container job exceeded its local ephemeral storage limit "1Gi".'],
   ['Evicted', 'Usage of EmptyDir volume "scratch" exceeds the limit "1Gi".'],
   ['DeadlineExceeded', 'Pod was active on the node longer than the specified deadline'],
+  ['SysctlForbidden', 'Pod was rejected: forbidden sysctl: "net.core.somaxconn" not allowlisted'],
+  ['AppArmor', 'Pod was rejected: Cannot enforce AppArmor: AppArmor is not enabled on the host'],
+  ['PodFeatureUnsupported', 'Pod was rejected: Pod requires node features that are not available'],
 ])('a pod that ends with %s (%s) has failed, unless its container still runs', (reason, message) => {
   const observe = (containers: PodStatus) =>
     observePod({ metadata, spec, status: { phase: 'Failed', reason, message, ...containers } });
@@ -70,6 +74,10 @@ it.each<PodStatus>([
   { reason: 'Terminated', message: 'Pod was terminated in response to imminent node shutdown.' },
   { reason: 'Preempting', message: 'Preempted in order to admit critical pod' },
   { reason: 'OutOfcpu', message: "Node didn't have enough resource: cpu" },
+  {
+    reason: 'VolumeAttachmentLimitExceeded',
+    message: 'Pod was rejected: Node has reached its volume attachment limit',
+  },
   { reason: 'NodeAffinity', message: 'Predicate NodeAffinity failed' },
 ])('a pod that ends with $reason ($message) was disrupted', (cause) => {
   expect(observePod({ metadata, spec, status: { phase: 'Failed', ...STOPPED, ...cause } })).toEqual({
@@ -79,10 +87,16 @@ it.each<PodStatus>([
   });
 });
 
-it('a container with a probe that is stopped without a reason has failed, unless its pod was deleted', () => {
-  const probed = { containers: [{ name: 'job', livenessProbe: {} }] };
-  const pod = { metadata, spec: probed, status: { phase: 'Failed', ...STOPPED } };
-  expect(observePod(pod).outcome).toBe('POD_OUTCOME_FAILED');
+it.each([
+  ['livenessProbe', { livenessProbe: {} }],
+  ['postStart hook', { lifecycle: { postStart: {} } }],
+])('a container with a %s that is stopped without a reason has failed, unless its pod was deleted', (name, check) => {
+  const checked = { containers: [{ name: 'job', ...check }] };
+  const pod = { metadata, spec: checked, status: { phase: 'Failed', ...STOPPED } };
+  expect(observePod(pod)).toEqual({
+    outcome: 'POD_OUTCOME_FAILED',
+    status: `the ${name} of the job's container failed`,
+  });
   expect(observePod(pod, true)).toEqual({ outcome: 'POD_OUTCOME_STOPPED', status: 'the pod was deleted' });
 });
 

@@ -12,11 +12,15 @@ const ORDINARY_WAITS: readonly unknown[] = ['ContainerCreating', 'PodInitializin
 /** No retry by the kubelet can end these waits. */
 const HOPELESS_WAITS: readonly unknown[] = ['InvalidImageName', 'ErrImageNeverPull'];
 const DELETED = 'the pod was deleted';
+const LOST_TRACK = "Kubernetes has lost track of the pod's containers, as after a restart of their node";
 /** A container that Kubernetes has stopped exits with one of these. The kubelet may write the reason a little later. */
 const STATUSES_AFTER_STOP = [0, 137, 143];
 
 /** The reasons with which the kubelet ends a pod, matched against `reason: message`. The first match counts. */
 const POD_ENDS: readonly (readonly [RegExp, 'failure' | 'disruption'])[] = [
+  // The pod has a setting that its node doesn't support. The scheduler ignores that, so a new pod fares no better.
+  [/^(SysctlForbidden|AppArmor|PodOS|SMTAlignmentError|InitContainerRestartPolicyForbidden)/, 'failure'],
+  [/^(SupplementalGroupsPolicyNotSupported|PodLevelResourcesNotSupported|PodFeatureUnsupported)/, 'failure'],
   // The node is under pressure, or refuses the pod. After a restart, a kubelet may even refuse a running pod.
   [/^Evicted: The node |: Pod was rejected/, 'disruption'],
   [/^(OutOf|NodeAffinity|NodePorts|TaintToleration|UnexpectedAdmissionError)/, 'disruption'],
@@ -46,7 +50,7 @@ export function observePod(pod: Pod, isDeleted = pod.metadata.deletionTimestamp 
   if (kind === 'failure') return running ? { status: reason } : failed(reason);
   if (end !== undefined) return endOf(end, spec.containers?.find(isJob), { isDeleted, isOver, reason });
   if (isDeleted) return { outcome: 'POD_OUTCOME_ABANDONED', status: waitOf(status) ?? DELETED };
-  if (isOver) return initFailureOf(pod) ?? { outcome: 'POD_OUTCOME_ABANDONED', status: reason };
+  if (isOver) return initFailureOf(pod) ?? { outcome: 'POD_OUTCOME_ABANDONED', status: reason || LOST_TRACK };
   if (waiting !== undefined && HOPELESS_WAITS.includes(waiting.reason)) return failed(textOf(waiting));
   return { status: waitOf(status) ?? '' };
 }
@@ -67,10 +71,13 @@ function endOf(
   if (START_FAILURES.includes(reason)) return failed(textOf(terminated));
   if (!pod.isOver && STATUSES_AFTER_STOP.includes(exitCode)) return { status: '' };
   if (pod.isDeleted || pod.reason !== '') return { outcome: 'POD_OUTCOME_STOPPED', status: pod.reason || DELETED };
-  // The kubelet writes no reason into the pod when it stops a container for a failed probe.
-  if (exitCode === 143 && (container?.['livenessProbe'] ?? container?.['startupProbe']) !== undefined) {
-    return failed("the liveness or startup probe of the job's container failed");
-  }
+  // The kubelet writes no reason into the pod when it stops a container for a failed probe or hook.
+  const checks = Object.entries({
+    livenessProbe: container?.['livenessProbe'],
+    startupProbe: container?.['startupProbe'],
+    'postStart hook': container?.lifecycle?.postStart,
+  }).flatMap(([name, check]) => (check === undefined ? [] : name));
+  if (exitCode === 143 && checks.length > 0) return failed(`the ${checks.join(' or ')} of the job's container failed`);
   // This is the status of the runtime, which reports that of the job itself.
   return {
     outcome: 'POD_OUTCOME_STOPPED',

@@ -24,6 +24,7 @@ export interface SecurityContext {
 
 export interface Container {
   readonly name: string;
+  readonly lifecycle?: { readonly postStart?: object };
   readonly env?: readonly { readonly name: string; readonly [field: string]: unknown }[];
   readonly volumeMounts?: readonly object[];
   readonly resources?: Resources;
