@@ -72,7 +72,7 @@ function convertPod(pod: NonNullable<JobSpec['template']>, findAccount: FindAcco
     report.notes.push('has no workingDir: if its image has no WORKDIR either, it starts in /synod/work, not in /');
   const [command, ...args] = commandOf(container, report);
   const { requests, limits, inTemplate } = splitResources(resources, report);
-  const account = findAccount(spec['serviceAccountName'] ?? spec['serviceAccount'] ?? 'default');
+  const account = findAccount(spec['serviceAccountName'] || spec['serviceAccount'] || 'default');
   return {
     job: {
       image,

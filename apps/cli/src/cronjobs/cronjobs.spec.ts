@@ -157,6 +157,33 @@ describe('defaults and settings', () => {
     expect(template?.spec).toMatchObject({ activeDeadlineSeconds: 60 });
   });
 
+  it('a Job without retries runs at most once, unless it ignores disruptions', async () => {
+    const podFailurePolicy = { rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] }] };
+    const items = [
+      aCronJob({ job: { backoffLimit: 0 } }),
+      aCronJob({ metadata: { name: 'tolerant' }, job: { backoffLimit: 0, podFailurePolicy } }),
+    ];
+    await importText(JSON.stringify(items));
+    expect((await written()).schedules.map(({ spec }) => spec.job?.mode)).toEqual(['atMostOnce', undefined]);
+  });
+
+  it("a pod in its node's network uses the cluster's DNS, which knows the coordinators", async () => {
+    const { template } = await imported({ pod: { hostNetwork: true, dnsPolicy: 'ClusterFirst' } });
+    expect(template?.spec).toMatchObject({ hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' });
+  });
+
+  it('an empty serviceAccountName means the default account, which may turn the API token off', async () => {
+    const metadata = { name: 'default', namespace: 'shop' };
+    const account = { kind: 'ServiceAccount', metadata, automountServiceAccountToken: false };
+    await importText(JSON.stringify([account, aCronJob({ pod: { serviceAccountName: '' } })]));
+    expect((await written()).templates[0]?.spec).toMatchObject({ automountServiceAccountToken: false });
+  });
+
+  it('a request of zero stays small, and does not become the limit', async () => {
+    const resources = { requests: { cpu: '0', memory: 0 }, limits: { cpu: 2, memory: '4Gi' } };
+    expect((await imported({ container: { resources } })).job?.resources).toEqual({ cpu: 0.001, memory: 2 ** 20 });
+  });
+
   it('memory and processors go to the job, rounded up, and other resources stay in the template', async () => {
     const limits = { cpu: '125m', memory: '1G', 'nvidia.com/gpu': 1 };
     const resources = { requests: { cpu: 0.07, memory: '0.5Gi' }, limits };
@@ -230,6 +257,11 @@ describe('commands', () => {
 });
 
 describe('the report', () => {
+  const JOB_NAME = { fieldRef: { fieldPath: "metadata.labels['job-name']" } };
+  const onExitCode = (action: string, code: number) => ({
+    podFailurePolicy: { rules: [{ action, onExitCodes: { operator: 'In', values: [code] }, onPodConditions: [] }] },
+  });
+
   it.each<[string, Changes]>([
     ['ENTRYPOINT', { container: { command: undefined, args: ['--all'] } }],
     ['--namespace', { metadata: { namespace: undefined } }],
@@ -239,7 +271,9 @@ describe('the report', () => {
     ['managedBy', { job: { managedBy: 'example.org/queue' } }],
     ['completionMode', { job: { completionMode: 'Indexed', completions: 2 } }],
     ['parallelism', { job: { parallelism: 3 } }],
-    ['rules[0]', { job: { podFailurePolicy: { rules: [{ action: 'Ignore', onExitCodes: { values: [1] } }] } } }],
+    ['rules[0]', { job: onExitCode('Ignore', 1) }],
+    ['job-name', { container: { env: [{ name: 'JOB', valueFrom: JOB_NAME }] } }],
+    ['Job controller', { pod: { volumes: [{ name: 'info', downwardAPI: { items: [JOB_NAME] } }] } }],
     ['hostPID', { pod: { hostPID: true } }],
     ['containers proxy, app', { pod: { containers: [{ name: 'proxy' }, { name: 'app' }] } }],
     ['ephemeral-storage', { container: { resources: { limits: { 'ephemeral-storage': '20Mi' } } } }],
@@ -267,6 +301,9 @@ describe('the report', () => {
     ['backoffLimit is lowered', { job: { backoffLimit: 2 ** 31 - 1 } }],
     ['OnFailure', { pod: { restartPolicy: 'OnFailure', terminationGracePeriodSeconds: 0 } }],
     ['ephemeral-storage', { container: { resources: { limits: { 'ephemeral-storage': '1Gi' } } } }],
+    ['a signal', { job: onExitCode('FailJob', 137) }],
+    ['init container', { job: onExitCode('FailJob', 3), pod: { initContainers: [{ name: 'migrate' }] } }],
+    ['dnsPolicy', { pod: { dnsPolicy: 'Default' } }],
     ['rounded up', { container: { resources: { limits: { memory: '1G' } } } }],
     ['livenessProbe', { container: { livenessProbe: { exec: { command: ['true'] } } } }],
     ['example.org/owner', { metadata: { annotations: { 'example.org/owner': 'ann' } } }],

@@ -1,6 +1,6 @@
 import type { Fields } from '@synod/job-file';
 import { RETRY_ATTEMPTS_MAX } from '@synod/wire';
-import type { JobSpec } from './manifest.js';
+import type { FailureRule, JobSpec } from './manifest.js';
 import type { Report } from './report.js';
 
 const DEFAULT_BACKOFF_LIMIT = 6;
@@ -46,24 +46,37 @@ export function jobRulesOf(spec: JobSpec, report: Report): Fields {
     notRetriedErrors: hasDeadline ? ['timedOut'] : undefined,
     notRetriedExitCodes: podFailurePolicy && fatalExitCodes(spec, report),
   };
+  // A Job counts a lost pod as a failure, so without retries it never starts another one.
+  const runsOnce = retries === 0 && !podFailurePolicy?.rules?.some(ignoresDisruptions);
   return {
     timeout: hasDeadline ? `${activeDeadlineSeconds}s` : undefined,
+    mode: runsOnce ? 'atMostOnce' : undefined,
     retries,
     retry: retries > 0 ? retry : undefined,
     array: arrayOf(completions, parallelism, report),
   };
 }
 
-/** Converts a `podFailurePolicy`. Synod always ignores disruptions, so a rule that says so needs no key. */
+/** Converts a `podFailurePolicy`. Synod ignores disruptions by default, so a rule that says so needs no key. */
 function fatalExitCodes({ podFailurePolicy, template }: JobSpec, report: Report): number[] {
   const jobContainer = template?.spec?.containers?.[0]?.name;
-  return (podFailurePolicy?.rules ?? []).flatMap(({ action, onExitCodes, onPodConditions }, index) => {
-    const { operator, containerName = jobContainer, values = [] } = onExitCodes ?? {};
-    if (action === 'FailJob' && operator === 'In' && containerName === jobContainer) return values;
-    const ignoresDisruptions = action === 'Ignore' && onPodConditions?.every(({ type }) => type === 'DisruptionTarget');
-    if (!ignoresDisruptions) report.refuseFields({ [`rules[${index}]`]: action }, 'podFailurePolicy.');
+  const codes = (podFailurePolicy?.rules ?? []).flatMap((rule, index) => {
+    const { operator, containerName = jobContainer, values = [] } = rule.onExitCodes ?? {};
+    if (rule.action === 'FailJob' && operator === 'In' && containerName === jobContainer) return values;
+    if (!ignoresDisruptions(rule)) report.refuseFields({ [`rules[${index}]`]: rule }, 'podFailurePolicy.');
     return [];
   });
+  if (codes.some((code) => code > 128))
+    report.notes.push(
+      'podFailurePolicy: a command that a signal or a lack of memory kills has no exit code, and is retried',
+    );
+  if (codes.length > 0 && template?.spec?.initContainers?.length)
+    report.notes.push('podFailurePolicy: a failed init container is retried, whatever its exit code');
+  return codes;
+}
+
+function ignoresDisruptions({ action, onExitCodes, onPodConditions = [] }: FailureRule): boolean {
+  return action === 'Ignore' && !onExitCodes && onPodConditions.every(({ type }) => type === 'DisruptionTarget');
 }
 
 function arrayOf(completions: number | undefined, parallelism: number, report: Report): Fields | undefined {

@@ -9,7 +9,7 @@ const CONTAINER = {
   command: ['string'],
   args: ['string'],
   workingDir: 'string',
-  env: [{ name: 'string', value: 'string', valueFrom: { fieldRef: { fieldPath: 'string' } } }],
+  env: [{ name: 'string', value: 'string', valueFrom: {} }],
   envFrom: [{ prefix: 'string' }],
   resources: { requests: {}, limits: {} },
   volumeMounts: [{ mountPath: 'string' }],
@@ -57,6 +57,7 @@ type ValueOf<Shape> = Shape extends 'string' | 'number' | 'boolean'
 
 export type CronJob = ValueOf<typeof CRON_JOB>;
 export type JobSpec = ValueOf<typeof JOB>;
+export type FailureRule = ValueOf<typeof FAILURE_RULE>;
 export type Container = ValueOf<typeof CONTAINER>;
 export type Metadata = ValueOf<typeof METADATA>;
 

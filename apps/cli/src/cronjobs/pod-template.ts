@@ -11,7 +11,7 @@ const JOB_CONTAINER = 'job';
 const RESERVED_CONTAINERS = [JOB_CONTAINER, 'synod-install'];
 const RESERVED_VOLUMES = ['synod', 'synod-credential'];
 const MANAGED_BY = 'app.kubernetes.io/managed-by';
-const JOB_CONTROLLER_LABEL = /^metadata\.labels\['(?:batch\.kubernetes\.io\/)?(?:job-name|controller-uid)'\]$/;
+const JOB_CONTROLLER_LABEL = /metadata\.labels\['(?:batch\.kubernetes\.io\/)?(?:job-name|controller-uid)'\]/g;
 const SECURITY_ANNOTATION = /^(container\.(?:apparmor|seccomp)\.security\.\w+\.kubernetes\.io\/)(.*)$/;
 const FIELDS_FOR_FIRST_PROCESS = ['livenessProbe', 'readinessProbe', 'startupProbe', 'lifecycle', 'stdin', 'tty'];
 
@@ -33,9 +33,21 @@ export function podTemplateOf(pod: Pod, container: Container, serviceAccount: Fi
       enableServiceLinks: true,
       securityContext: {},
       ...kept,
+      dnsPolicy: dnsPolicyOf(spec, report),
       containers: [{ securityContext: {}, ...container, name: JOB_CONTAINER }],
     }),
   };
+}
+
+/** The runtime finds the coordinators by the names of their Service, which only the cluster's DNS knows. */
+function dnsPolicyOf({ hostNetwork, dnsPolicy }: PodSpec, { notes }: Report): unknown {
+  if (hostNetwork === true && (dnsPolicy || 'ClusterFirst') === 'ClusterFirst') {
+    notes.push("has hostNetwork, and gets dnsPolicy ClusterFirstWithHostNet to resolve the coordinators' names");
+    return 'ClusterFirstWithHostNet';
+  }
+  if (dnsPolicy === 'Default' || dnsPolicy === 'None')
+    notes.push(`has dnsPolicy ${dnsPolicy}: its pod starts only if that resolves the names of the cluster's Services`);
+  return dnsPolicy;
 }
 
 /** A Job waits for all its containers, and nothing in a CronJob says which of them only help. */
@@ -60,10 +72,9 @@ function checkPod(spec: PodSpec, container: Container, { problems, notes }: Repo
   ];
   for (const name of taken)
     problems.push(`uses ${name} for a container, a volume or a mount, as Synod does: rename it`);
-  for (const { name, valueFrom } of [container, ...initContainers].flatMap(({ env = [] }) => env)) {
-    if (JOB_CONTROLLER_LABEL.test(valueFrom?.fieldRef?.fieldPath ?? ''))
-      problems.push(`reads ${name} from a label of the Job controller: use the label synod/job instead`);
-  }
+  const variables = [container, ...initContainers].flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom));
+  for (const label of new Set(JSON.stringify([variables, volumes]).match(JOB_CONTROLLER_LABEL)))
+    problems.push(`reads ${label}, which only the Job controller sets: use the label synod/job instead`);
   for (const key of FIELDS_FOR_FIRST_PROCESS.filter((name) => container[name]))
     notes.push(`${key} is kept, but applies to Synod's runtime, which starts some seconds before the command`);
 }

@@ -22,8 +22,10 @@ export function splitResources(resources: Resources | undefined, report: Report)
   const { cpu: cpuRequest, memory: memoryRequest, ...otherRequests } = requests;
   const { cpu: cpuLimit, memory: memoryLimit, ...otherLimits } = limits;
   const amountOf = (quantity: unknown) => parseQuantity(quantity, report);
-  const memory = { request: amountOf(memoryRequest), limit: amountOf(memoryLimit) };
-  const cpu = { request: amountOf(cpuRequest), limit: amountOf(cpuLimit) };
+  // A job that requests nothing requests its limit, so a request of zero becomes the smallest amount.
+  const requestOf = (quantity: unknown, least: number) => (quantity === undefined ? 0 : amountOf(quantity) || least);
+  const memory = { request: requestOf(memoryRequest, 1), limit: amountOf(memoryLimit) };
+  const cpu = { request: requestOf(cpuRequest, DECIMAL_UNITS.u), limit: amountOf(cpuLimit) };
   checkStorageLimit(amountOf(limits['ephemeral-storage']), report);
 
   // A job's limit is in hundredths of a processor. An equal request stays equal, which keeps the pod's QoS class.
