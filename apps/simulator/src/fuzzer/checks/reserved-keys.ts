@@ -116,6 +116,8 @@ export class ReservedKeysModel {
       this.ended(job);
     } else if (event.type === 'jobReopened') {
       job.hasEnded = false;
+      // A corrected definition without a key leaves the earlier reservations to expire.
+      if (job.spec.uniqueKey === undefined) return;
       for (const reservation of this.reservationsOf(job)) reservation.freeAtMs = Infinity;
       this.takeKey(job.jobId, job.spec);
     } else if (event.type === 'jobChanged' && event.queue !== job.spec.queue) {
@@ -134,7 +136,9 @@ export class ReservedKeysModel {
 
   private ended(job: KeyedJob): void {
     job.hasEnded = true;
-    for (const reservation of this.reservationsOf(job)) reservation.freeAtMs = this.nowMs + reservation.durationMs;
+    for (const reservation of this.reservationsOf(job)) {
+      if (reservation.freeAtMs === Infinity) reservation.freeAtMs = this.nowMs + reservation.durationMs;
+    }
     if (job.spec.keep?.freesKey) this.stopChecking(job);
     const hasOthers = [...this.jobs.values()].some(
       ({ spec, hasEnded }) => !hasEnded && keyOf(spec) === keyOf(job.spec),
