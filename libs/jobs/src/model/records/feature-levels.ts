@@ -203,6 +203,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'the overlap policy skipIfPending, a maximum number of runs of a schedule, and snoozes that give a job back',
       'jobs and steps can have an alias',
       "a change can clear the output of a job's finished attempts",
+      'the attempt of a pod that Kubernetes has stopped waits for the reason, and only a disruption is a free loss',
+      "a pod's start deadline stands still behind a quota, and begins again after a disruption",
     ],
   },
 ];
