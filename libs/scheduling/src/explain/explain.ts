@@ -6,7 +6,7 @@ import { journalNotes } from './journal-notes.js';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
-import { endedPodNote, podReason } from './pod-reasons.js';
+import { endedPodNote, podReason, stoppedPodSummary } from './pod-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { slotReason } from './slot-reason.js';
 import { snoozeReason } from './snooze-reason.js';
@@ -55,7 +55,7 @@ export function explainJob(
     ? ((view.readyPlace(jobId) ?? view.prefetching.slotWait(jobId))?.jobsBefore ?? 0)
     : undefined;
   const summary =
-    summaryOf(job, hindrances) +
+    (stoppedPodSummary(view, job) ?? summaryOf(job, hindrances)) +
     stoppedHandlerNote(view, job) +
     journalNotes(job) +
     valueStoreNote(view, job) +

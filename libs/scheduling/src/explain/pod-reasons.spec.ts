@@ -1,5 +1,5 @@
 import { featureLabels, neededFeatures } from '@synod/jobs';
-import type { ExecTask } from '@synod/jobs';
+import type { ActiveAttempt, ExecTask } from '@synod/jobs';
 import { aSpec } from '../planner.spec-support.js';
 import { Scene } from './scene.spec-support.js';
 import { searchWorkers } from './worker-search.js';
@@ -26,6 +26,23 @@ it('a job with a pod template is planned only in a queue with the grant, and the
   scene.settle();
   expect([scene.codes(granted), scene.codes(other)]).toEqual([['pod'], ['workersUnfit']]);
   expect(scene.explain(other)?.summary).toBe('the pod template gpu is not granted to the queue web');
+});
+
+it('a job whose pod Kubernetes has stopped says that it waits for the reason', () => {
+  const jobId = submit('web', {});
+  scene.settle();
+  const [{ attempt, fencingToken }] = scene.machine.activeAttempts('k1') as [ActiveAttempt];
+  const ref = { jobId, attempt, fencingToken };
+  scene.command({ type: 'addPods', workerId: 'k1', pods: [{ ...ref, name: 'pod-1', credentialHash: 'h' }] });
+  scene.command({ type: 'claimPod', workerId: 'pod-1', incarnation: 1, host: 'node' });
+  expect(scene.explain(jobId)?.summary).not.toContain('stopped');
+  const output = { result: '', stdoutTail: '', stderrTail: '' };
+  const end = { outcome: 'lost', message: '', exitCode: undefined, signal: '', ...output } as const;
+  const report = { ...ref, startedAtMs: undefined, finishedAtMs: undefined, end, causedByHost: true } as const;
+  scene.command({ type: 'reportAttempts', workerId: 'pod-1', incarnation: 1, reports: [report] });
+  expect(scene.explain(jobId)?.summary).toMatch(
+    /^Kubernetes has stopped its pod pod-1: .* a launcher reports the reason/,
+  );
 });
 
 it('a job that no pod can run says why it needs a host', () => {

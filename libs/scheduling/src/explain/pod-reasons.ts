@@ -1,5 +1,5 @@
 import { awaitsPod, launcherRefusal } from '@synod/jobs';
-import type { JobRecord, JobSpec, WorkerRecord } from '@synod/jobs';
+import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
 /** Says why an assigned job has no running pod yet. Returns undefined if the job doesn't wait for a pod. */
@@ -25,6 +25,14 @@ export function podReason({ attempts }: JobRecord): PendingReason | undefined {
         : `wait until its start timeout; if Kubernetes has accepted the pod, see: kubectl describe pod ${name} -n NAMESPACE`,
     untilMs: undefined,
   };
+}
+
+/** Says that the job's pod has been stopped, while its attempt waits for Kubernetes' reason. */
+export function stoppedPodSummary(view: Pick<JobsView, 'worker'>, { attempts }: JobRecord): string | undefined {
+  const attempt = attempts.at(-1);
+  if (attempt?.pod === undefined || attempt.end !== undefined) return undefined;
+  if (view.worker(attempt.workerId)?.pod?.interruption === undefined) return undefined;
+  return `Kubernetes has stopped its pod ${attempt.pod.name}: the attempt ends when a launcher reports the reason, or after lostAfter`;
 }
 
 /** Says what Kubernetes did to the job's last pod, if that pod has ended with a problem. */
