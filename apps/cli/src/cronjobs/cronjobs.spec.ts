@@ -254,6 +254,11 @@ describe('commands', () => {
     expect(job?.exec?.args).toEqual(texts);
     expect(template?.spec).toHaveProperty('containers.0.env', env);
   });
+
+  it('characters that Helm would take for line breaks are escaped', async () => {
+    await imported({ container: { env: [{ name: 'TEXT', value: 'a\u0085b\u2028c' }] } });
+    expect(readFileSync('out/values.yaml', 'utf8')).toContain(String.raw`value: "a\u0085b\u2028c"`);
+  });
 });
 
 describe('the report', () => {
