@@ -39,7 +39,8 @@ async function createRepository(): Promise<string> {
   for (const path of [PACKAGE, '.gitignore']) cpSync(join(ROOT, path), join(directory, path), { recursive: true });
   await shell(directory, 'git init; git add .');
   await shell(directory, 'git -c user.name=Test -c user.email=test@example.com commit --no-gpg-sign -m Add');
-  return pathToFileURL(directory).href;
+  // An older pip refuses the URL of a named requirement if it has no host.
+  return `file://localhost${pathToFileURL(directory).pathname}`;
 }
 
 (PYTHON ? describe : describe.skip)(`${START} and the Python guides, in an empty folder (needs Python)`, () => {
