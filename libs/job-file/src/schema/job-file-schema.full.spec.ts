@@ -20,12 +20,11 @@ const EXAMPLES = filesIn('examples', FILE_NAME)
   .filter((path) => !/^examples\/(node-app|nestjs)\//.test(path) && !path.endsWith('tsconfig.json'))
   .map((path): NamedText => [path, read(path)]);
 
-/** The YAML blocks of the manual, except the configuration files of programs. */
+/** The YAML blocks of the manual, except the configuration files of programs and Kubernetes' manifests. */
 const MANUAL = ['README.md', 'apps/cli/README.md', ...filesIn('docs/using', /\.md$/)].flatMap((page) =>
-  [...read(page).matchAll(/^```yaml file=(\S+)\n([^]*?)^```/gm)].map(([, name, text = '']): NamedText => [
-    `${page}: ${name}`,
-    text,
-  ]),
+  [...read(page).matchAll(/^```yaml file=(\S+)\n(?!apiVersion:)([^]*?)^```/gm)].map(
+    ([, name, text = '']): NamedText => [`${page}: ${name}`, text],
+  ),
 );
 
 /** Valid files that, together, have every kind of mapping and every alternative form of a value. */

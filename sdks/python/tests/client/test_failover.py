@@ -3,6 +3,7 @@ import os
 import signal
 import socket
 import threading
+import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -150,7 +151,9 @@ def test_calls_waits_and_streams_survive_the_leader_being_killed(tmp_path: Path)
     script = f"echo before; until [ -e {gate} ]; do sleep 0.1; done; echo after"
     with LocalCluster(coordinators=3) as cluster:
         with Client(cluster.addresses) as client:
-            leader = client.cluster_status().leader_id
+            # The status names no leader during an election.
+            while not (leader := client.cluster_status().leader_id):
+                time.sleep(0.02)
         position = int(leader.removeprefix("c")) - 1
         leader_first = cluster.addresses[position:] + cluster.addresses[:position]
 

@@ -30,6 +30,13 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.02)
 
 
+def await_leader(client: synod.Client) -> str:
+    """Returns the leader's id. The status has none during an election, which a busy machine can cause at any time."""
+    while not (leader := client.cluster_status().leader_id):
+        time.sleep(0.02)
+    return leader
+
+
 class Harness:
     """Runs workers as users do, in a directory with copies of the handlers. pytest captures their output."""
 

@@ -35,7 +35,7 @@ from synod.worker.core.supervisor import _SWEEP_INTERVAL_SECONDS
 
 from . import celery_tries_tasks as tasks
 from .celery_tries_tasks import app
-from .harness import Harness, exit_status, until
+from .harness import Harness, await_leader, exit_status, until
 
 VERSION_0_5 = "2cca7651f3ff0fdfdb02dc73d397f8c0de6e5491"
 BACKLOG = 200
@@ -317,7 +317,7 @@ def test_kills_and_silences_lose_no_task_and_repeat_only_those_with_acks_late(tm
             project.await_notes(min(len(project.notes()) + stride, len(task_ids)))
 
         def leader() -> int:
-            return cluster.pids[project.client.cluster_status().leader_id]
+            return cluster.pids[await_leader(project.client)]
 
         # A worker that comes back under its id shows at once that its attempts are lost.
         arguments = ["--celery=celery_tries_tasks:app", f"--queues={project.queue}", f"--processes={slots}", "--id=w"]

@@ -27,6 +27,11 @@ def store_of(harness: Harness) -> Path:
     return Path(status.location)
 
 
+def objects_of(harness: Harness) -> set[Path]:
+    """Leaves out the folder of markers, in which the cluster keeps replacing a file."""
+    return {path for path in store_of(harness).glob("values-*/**/*") if path.is_file()}
+
+
 @contextmanager
 def store_away(harness: Harness) -> Iterator[None]:
     store = store_of(harness)
@@ -88,10 +93,10 @@ def test_a_replay_waits_for_a_store_that_is_away_and_fails_for_good_without_its_
     assert client.result(waiting, timeout=HANG_LIMIT) == waiting * 100_000
     assert client.get(waiting).failed_attempts == 0
 
-    earlier_files = set(store_of(harness).rglob("*"))
+    earlier_objects = objects_of(harness)
     failing = harness.submit(large_tasks.replays.with_options(retry={"max_attempts": 3}).job())
     until(lambda: client.get(failing).wait_reason == "signal")
-    [value] = [path for path in set(store_of(harness).rglob("*")) - earlier_files if path.is_file()]
+    [value] = objects_of(harness) - earlier_objects
     value.unlink()
     client.signal(f"{failing}.go")
     job = harness.wait(failing)

@@ -9,7 +9,7 @@ import pytest
 from synod.testing.cluster import LocalCluster
 
 from . import tasks
-from .harness import Harness, until
+from .harness import Harness, await_leader, until
 
 
 def test_a_handler_that_holds_the_gil_for_three_leases_keeps_its_job(harness: Harness) -> None:
@@ -61,8 +61,7 @@ def test_each_of_2000_jobs_runs_once_although_the_leader_is_killed(tmp_path: Pat
     with LocalCluster(coordinators=3, agents=0) as cluster, closing(Harness(cluster, tmp_path)) as harness:
         client = harness.client
         job_ids = client.submit_many(tasks.record.job(number, wait_for_worker=True) for number in range(2_000))
-        leader = client.cluster_status().leader_id
-        assert leader
+        leader = await_leader(client)
         # Ids are hashed to coordinators. These three cover all of them, so one session is with the leader.
         for worker_id in ["a", "b", "g"]:
             harness.spawn("tasks", f"--id={worker_id}", "--concurrency=10")
