@@ -31,7 +31,7 @@ const NOT_RUN = [
   /\.\.\./,
   / \| /,
   / -f - /,
-  /^validate -/,
+  /^(validate|import cronjobs) -/,
   /\bCOMMAND\b/,
   /^import$/,
 ];
