@@ -9,7 +9,7 @@ import { problemsOfSchedule, yamlOf } from './output-files.js';
 import { checkOneContainer } from './pod-template.js';
 import { Report } from './report.js';
 
-/** The result for one CronJob. Its three names in Synod are null if it has problems. */
+/** The result for one CronJob. `scheduleId`, `queue` and `podTemplate` are null if the CronJob has problems. */
 export interface Outcome extends Pick<Report, 'problems' | 'notes'> {
   readonly cronJob: string;
   readonly scheduleId: string | null;
@@ -64,7 +64,7 @@ export class CronJobImport {
     const { schedule, job, template } = convert(cronJob, (account) => this.accountOf(namespace, account), report);
     if (problems.length > 0) return refused;
 
-    // The prefix keeps the namespace `default` from granting its templates to the queue that everybody uses.
+    // Without the prefix, the templates of the namespace `default` would be granted to Synod's default queue.
     const queue = shortened(`k8s-${namespace}`, QUEUE_NAME_MAX_CHARACTERS);
     const granted = { namespace, queues: [queue], ...template };
     const podTemplate = templateName(namespace, granted);

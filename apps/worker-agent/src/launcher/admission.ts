@@ -19,7 +19,7 @@ const DRY_RUN = `${CREATE}&dryRun=All`;
 const REFUSING_STATUSES = [400, 403, 422];
 const QUOTA_ON_OVERHEAD = /requested: \S*(cpu|memory)=/;
 
-/** The first admitted choice of each group is kept. A request and its limit may be admitted only together. */
+/** Lists each setting's alternatives, best first. A policy may admit a request only together with its limit. */
 const CHOICES: readonly (readonly Preference[])[][] = [
   [['limits.memory', 'requests.memory'], ['limits.memory'], ['requests.memory']],
   [['limits.cpu', 'requests.cpu'], ['limits.cpu'], ['requests.cpu']],

@@ -3,7 +3,7 @@ import type { Logger } from '@synod/base';
 import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
 import { messageOf } from '../shared/platform/platform.js';
 import { createPod, dryRunPod, type PodRequest } from './admission.js';
-import { isPassingFault, isRefusal, isThrottling, type KubernetesApi } from './kubernetes/api.js';
+import { isTransientError, isRefusal, isThrottling, type KubernetesApi } from './kubernetes/api.js';
 import type { Pod } from './kubernetes/objects.js';
 import type { PodWatch } from './kubernetes/pod-watch.js';
 import type { Preference } from './manifests.js';
@@ -31,7 +31,7 @@ interface PendingPod {
   triedAtMs: number;
   /** Whether the last request was throttled. The pod then keeps its turn. */
   isThrottled?: boolean;
-  /** Set after a failed request that may still have created its object. */
+  /** Set after a transient error, because the API server may have created the pod's Secret anyway. */
   mayExist?: true;
 }
 
@@ -158,7 +158,7 @@ export class PodWriter {
       await api.call('POST', 'secrets', secretOf(order, pod));
     } catch (error) {
       if (pending.mayExist && isRefusal(error, 'AlreadyExists')) return;
-      if (isPassingFault(error)) pending.mayExist = true;
+      if (isTransientError(error)) pending.mayExist = true;
       throw error;
     }
   }
@@ -173,8 +173,8 @@ export class PodWriter {
     if (isRefusal(error, 'Invalid', 'BadRequest')) return { outcome: 'POD_OUTCOME_FAILED', status };
     // The name is taken, so the attempt is taken back. The next attempt has another name.
     if (isRefusal(error, 'AlreadyExists')) return { outcome: 'POD_OUTCOME_ABANDONED', status };
-    // A passing fault doesn't cost a pod its place behind a quota.
-    if (isPassingFault(error)) return { ...previous, status };
+    // A transient error doesn't cost a pod its place behind a quota.
+    if (isTransientError(error)) return { ...previous, status };
     const quota = fullQuotaIn(status);
     if (quota === undefined) return { status };
     // A refusal names only one quota. A pod that another quota can never admit must not start to wait.

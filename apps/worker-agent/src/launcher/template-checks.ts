@@ -14,7 +14,7 @@ const RECHECK_MS = 60_000;
 
 /** Tries each template with dry runs. The results are only shown: no job waits for them. */
 export class TemplateChecks {
-  /** What is wrong with each template, by its name. */
+  /** Maps a template's name to its problems, such as the refusal of its dry run. */
   readonly problems = new Map<string, string>();
 
   constructor(

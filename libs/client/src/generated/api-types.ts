@@ -2133,7 +2133,7 @@ export interface WorkerLoad {
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
   /**
-   * What is wrong with a launcher's pod templates, by their names, such as Kubernetes' refusal of a dry run. Each
+   * Maps the name of a launcher's pod template to its problems, such as Kubernetes' refusal of a dry run. Each
    * text is cut to 500 characters. Empty for every other worker.
    */
   readonly templateProblems?: Readonly<Record<string, string>>;

@@ -354,7 +354,7 @@ export interface WorkerLoad {
   readonly running: number;
   readonly loadPerProcessor: number;
   readonly freeMemoryBytes: number;
-  /** What is wrong with a launcher's pod templates, by their names. Absent if nothing is. */
+  /** Maps the name of a launcher's pod template to its problems. Absent if no template has a problem. */
   readonly templateProblems?: Readonly<Record<string, string>>;
 }
 

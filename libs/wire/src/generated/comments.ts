@@ -1318,7 +1318,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WorkerLoad": "The load that a worker reports with each heartbeat. It is not stored in the replicated log.",
   "WorkerLoad.running": "The number of running attempts, as counted by the worker.",
   "WorkerLoad.loadPerProcessor": "The host's one-minute load average, divided by its number of processors.",
-  "WorkerLoad.templateProblems": "What is wrong with a launcher's pod templates, by their names, such as Kubernetes' refusal of a dry run. Each text is cut to 500 characters. Empty for every other worker.",
+  "WorkerLoad.templateProblems": "Maps the name of a launcher's pod template to its problems, such as Kubernetes' refusal of a dry run. Each text is cut to 500 characters. Empty for every other worker.",
   "Worker": "A worker that has registered with the cluster. It is either an agent, which runs commands, or a program that runs handler functions.",
   "Worker.capacity": "How many attempts the worker can run concurrently.",
   "Worker.coordinatorId": "The id of the coordinator that the worker is connected to.",

@@ -3200,8 +3200,8 @@ class WorkerLoad:
     """The host's one-minute load average, divided by its number of processors."""
     free_memory_bytes: int = 0
     template_problems: Mapping[str, str] = dataclasses.field(default_factory=dict)
-    """What is wrong with a launcher's pod templates, by their names, such as Kubernetes' refusal of a dry
-    run. Each text is cut to 500 characters. Empty for every other worker."""
+    """Maps the name of a launcher's pod template to its problems, such as Kubernetes' refusal of a dry run.
+    Each text is cut to 500 characters. Empty for every other worker."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -82,7 +82,10 @@ function noteOf(view: PodsView, launcherId: string, pod: ObservedPod): PodNote[]
   return hasNewStatus(view, launcherId, note) ? [note] : [];
 }
 
-/** An empty status is noted only after a wait for a quota, because the last problem best explains a missed deadline. */
+/**
+ * Whether the note changes what is recorded about its pod. An empty status doesn't replace the pod's last problem,
+ * which best explains a missed start deadline, unless the pod's wait for a quota has ended.
+ */
 function hasNewStatus(view: PodsView, launcherId: string, { name, status, quota }: PodNote): boolean {
   const jobId = view.worker(name)?.pod?.jobId;
   const job = jobId === undefined ? undefined : view.job(jobId);

@@ -24,7 +24,7 @@ export class KubernetesError extends TypedError<{
 }> {}
 
 const READ_TIMEOUT_MS = 15_000;
-/** An admission webhook may take 30 s, and the API server gives a write up after 34 s. */
+/** An admission webhook may take 30 s, and the API server abandons a write after 34 s. */
 const WRITE_TIMEOUT_MS = 40_000;
 /** How often a creation is sent while concurrent changes to a quota make it fail with `Conflict`. */
 const CONFLICT_TRIES = 10;
@@ -112,8 +112,8 @@ export function isThrottling(error: unknown): boolean {
   return error instanceof KubernetesError && error.facts.statusCode === 429;
 }
 
-/** Whether the error is a fault of the API server or of the way there, and says nothing about the request. */
-export function isPassingFault(error: unknown): boolean {
+/** Whether the API server or the network has failed, so that the same request may succeed later. */
+export function isTransientError(error: unknown): boolean {
   if (!(error instanceof KubernetesError)) return true;
   return error.facts.statusCode >= 500 || isThrottling(error) || isRefusal(error, 'Conflict', 'Unauthorized');
 }

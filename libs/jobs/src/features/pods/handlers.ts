@@ -87,7 +87,7 @@ export function notePods(state: JobsState, { timeMs }: EntryContext, { pods }: N
     if (quota !== undefined && awaitsPod(attempt))
       attempt.pod = { ...attempt.pod, quota: { name: quota, sinceMs: timeMs } };
     const launcher = state.workers.get(attempt.workerId)?.description.launcher;
-    // Kubernetes takes minutes to give a dead node up, so the replacement of a disrupted pod gets the whole timeout.
+    // Kubernetes evicts from a dead node only after minutes, so a disrupted pod's replacement gets the whole timeout.
     if (disrupted && launcher !== undefined && attempt.attempt <= MAX_EXCUSED_LOSSES)
       attempt.pod = { ...attempt.pod, startByMs: timeMs + launcher.startTimeoutMs };
     state.jobs.touch(job);

@@ -36,7 +36,7 @@ const notePods = record({
     }),
   ),
 });
-/** Records what Kubernetes says about pods, so that users can see it, and a disruption or a quota costs no job. */
+/** Records each pod's status for users, and any disruption or wait for a quota, which must not fail the pod's job. */
 export type NotePods = ValueOf<typeof notePods>;
 
 export const POD_COMMANDS = {
