@@ -64,8 +64,8 @@ describe('explain (1 coordinator, 1 agent of 2 attempts)', () => {
       if (byHand[code] !== undefined) await byHand[code]();
       else expect([remedy, await cluster.cli(command ?? [])]).toMatchObject([remedy, { status: 0 }]);
     }
-    await until(`${jobId} to start`, () => (existsSync(mark) ? true : undefined));
-    expect(readFileSync(mark, 'utf8')).toBe('x\n');
+    // The shell creates the file before it writes to it.
+    expect(await until(`${jobId} to start`, () => readFileSync(mark, 'utf8') || undefined)).toBe('x\n');
     expect((await cluster.client.explain(jobId)).hindrances).toEqual([]);
   }
 
