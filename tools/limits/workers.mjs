@@ -46,6 +46,10 @@ export const WORKERS = [
       ],
       ['[Pod templates](pods.md#templates) of a launcher', count(WIRE, 'POD_TEMPLATES_MAX')],
       ['Queues to which a pod template is granted by name', count(WIRE, 'POD_TEMPLATE_QUEUES_MAX')],
+      [
+        "Other launchers' pods that a launcher considers in the [order at a quota](pods.md#quotas-and-slow-admission). The first in line count.",
+        count(WIRE, 'CAPACITY_MAX'),
+      ],
     ],
   },
   {

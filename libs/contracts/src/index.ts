@@ -228,6 +228,7 @@ export type { ReadJournalWrite } from './durable-steps/journal-writes.js';
 export { journalAnswerToWire, journalEntryToWire } from './durable-steps/journals.js';
 export { wholeDayNotice } from './schedules/awaited-runs.js';
 export { roomWarningOf } from './workflows/room-warning.js';
+export { comparePodOrders, firstWaitingPods } from './workers/pod-orders.js';
 export { podSyncFromWire } from './workers/pods.js';
 export type { ObservedPod, PodSync } from './workers/pods.js';
 export { AMOUNT_MAX, CPUS_MAX } from './specs/demands.js';

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Logger } from '@synod/base';
+import { comparePodOrders } from '@synod/contracts';
 import type { WireObservedPodInput, WirePodOrder } from '@synod/wire';
 import { messageOf } from '../shared/platform/platform.js';
 import { createPod, dryRunPod, type PodRequest } from './admission.js';
@@ -8,7 +9,7 @@ import type { Pod } from './kubernetes/objects.js';
 import type { PodWatch } from './kubernetes/pod-watch.js';
 import type { Preference } from './manifests.js';
 import { observePod } from './pod-status.js';
-import { compareOrders, fullQuotaIn, smallQuotaIn, staysBehind } from './quota-line.js';
+import { fullQuotaIn, smallQuotaIn, staysBehind } from './quota-line.js';
 import { Wakeup } from './wakeup.js';
 
 export interface PodWriterModules {
@@ -105,7 +106,7 @@ export class PodWriter {
     const own = [...this.#pending.values()].map(({ order, problem }) => ({ ...order, quota: problem?.quota ?? '' }));
     const ahead: WirePodOrder[] = [];
     let refused: { pending: PendingPod; earlier: WirePodOrder | undefined } | undefined;
-    for (const order of [...this.#waitingElsewhere, ...own].sort(compareOrders)) {
+    for (const order of [...this.#waitingElsewhere, ...own].sort(comparePodOrders)) {
       // A pod that lacks only its Secret may occupy the room for which an earlier pod waits.
       const exists = pods.has(order.name);
       const earlier = ahead.find((it) => (!exists || pods.has(it.name)) && staysBehind(it, order, isIdle));

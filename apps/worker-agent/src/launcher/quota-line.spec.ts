@@ -1,5 +1,4 @@
-import type { WirePodOrder } from '@synod/wire';
-import { compareOrders, fullQuotaIn, smallQuotaIn } from './quota-line.js';
+import { fullQuotaIn, smallQuotaIn } from './quota-line.js';
 
 function exceeded(requested: string, limited: string): string {
   return `Forbidden: pods "p" is forbidden: exceeded quota: team, requested: ${requested}, used: ${limited}, limited: ${limited}`;
@@ -26,16 +25,4 @@ describe("a quota's refusal", () => {
   it('is no reason to wait if the pod lacks a limit that the quota demands', () => {
     expect(fullQuotaIn('pods "p" is forbidden: failed quota: team: must specify limits.cpu')).toBeUndefined();
   });
-});
-
-it('pods are ordered by priority, then by the age of their jobs, and then as they were assigned', () => {
-  const order = (priority: number, jobId: string, fencingToken: string) =>
-    ({ priority, attempt: { jobId, attempt: 1, fencingToken } }) as WirePodOrder;
-  const expected = [
-    order(1, 'j0000000000030000', '12'),
-    order(0, 'j0000000000010000', '11'),
-    order(0, 'j0000000000020000.b', '9'),
-    order(0, 'j0000000000020000.a', '10'),
-  ];
-  expect(expected.toReversed().toSorted(compareOrders)).toEqual(expected);
 });

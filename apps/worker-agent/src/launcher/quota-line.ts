@@ -1,6 +1,5 @@
 // The order in which pods wait for room in a namespace's ResourceQuota. Kubernetes has no such order: it refuses a pod
 // that doesn't fit, and admits whichever pod is requested first once there is room.
-import { JOB_ID_LENGTH } from '@synod/jobs';
 import type { WirePodOrder } from '@synod/wire';
 
 const EXCEEDED = /exceeded quota: (\S+), requested: (\S+), used: \S+, limited: (\S+)/;
@@ -20,17 +19,6 @@ export function fullQuotaIn(refusal: string): string | undefined {
 /** Returns the name of the quota that has refused an object because the object exceeds even the whole quota. */
 export function smallQuotaIn(refusal: string): string | undefined {
   return fullQuotaIn(refusal) === undefined ? EXCEEDED.exec(refusal)?.[1] : undefined;
-}
-
-/**
- * Orders pods as a queue orders its jobs: by priority, then by age, and the children of one job as they were assigned.
- * No two pods compare as equal, or two launchers could each wait for the other.
- */
-export function compareOrders(left: WirePodOrder, right: WirePodOrder): number {
-  if (left.priority !== right.priority) return right.priority - left.priority;
-  const rootIdOf = ({ attempt }: WirePodOrder) => attempt?.jobId.slice(0, JOB_ID_LENGTH) ?? '';
-  if (rootIdOf(left) !== rootIdOf(right)) return rootIdOf(left) < rootIdOf(right) ? -1 : 1;
-  return Number(BigInt(left.attempt?.fencingToken ?? 0) - BigInt(right.attempt?.fencingToken ?? 0));
 }
 
 /**

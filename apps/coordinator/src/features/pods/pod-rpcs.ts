@@ -1,5 +1,11 @@
 import { assert } from '@synod/base';
-import { attemptRefToWire, CommandRefusedError, fencingTokenToString, podSyncFromWire } from '@synod/contracts';
+import {
+  attemptRefToWire,
+  CommandRefusedError,
+  fencingTokenToString,
+  firstWaitingPods,
+  podSyncFromWire,
+} from '@synod/contracts';
 import { DEFAULT_POD_TEMPLATE } from '@synod/jobs';
 import type { ActiveAttempt, Command, CommandReply, JobsView } from '@synod/jobs';
 import { checkCallerName, failedPrecondition, unary } from '@synod/rpc';
@@ -43,7 +49,7 @@ export function podRpcs(modules: PodRpcModules) {
         // Another cluster may have pods in the same namespace.
         const own = sync.pods.map(({ name }) => name).filter((name) => name.startsWith(namePrefix));
         const finished = own.filter((name) => view.worker(name) === undefined);
-        return { orders, finished, waiting: waitingElsewhere(view, sync.workerId) };
+        return { orders, finished, waiting: firstWaitingPods(waitingElsewhere(view, sync.workerId)) };
       }),
     },
   });
@@ -74,14 +80,14 @@ async function orderPods(
     .map(({ active, credential, pod }) => ({ name: pod.name, credential, ...settingsOf(active) }));
 }
 
-/** Returns the pods that wait for a quota on the other launchers. */
+/** Returns the pods that wait for a quota on the other launchers. Their images, which may be long, are left out. */
 function waitingElsewhere(view: JobsView, launcherId: string): WirePodOrderInput[] {
   const others = view.workers().filter(({ workerId, launcher }) => launcher !== undefined && workerId !== launcherId);
   return others
     .flatMap(({ workerId }) => view.activeAttempts(workerId))
     .flatMap((attempt) => {
       const { name, quota } = attempt.pod ?? {};
-      return quota === undefined ? [] : [{ ...settingsOf(attempt), name, quota: quota.name }];
+      return quota === undefined ? [] : [{ ...settingsOf(attempt), name, quota: quota.name, image: undefined }];
     });
 }
 
