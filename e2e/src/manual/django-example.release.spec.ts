@@ -109,7 +109,7 @@ const programs = 'path' in found ? found.path : undefined;
     cpSync(join(ROOT, 'examples/django'), directory, { recursive: true, filter: (path) => !path.endsWith('.venv') });
     appendFileSync(join(directory, 'config/settings.py'), EXTRA_SETTINGS);
     writeFileSync(join(directory, 'shop/counting.py'), EXTRA_TASKS);
-    await run(PYTHON, '-m', 'build', '--wheel', '--outdir', 'wheels', join(ROOT, PACKAGE));
+    await run(PYTHON, '-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', 'wheels', join(ROOT, PACKAGE));
     const wheels = readdirSync(join(directory, 'wheels')).map((name) => join('wheels', name));
     await run(PYTHON, '-m', 'venv', '--without-pip', '.venv');
     const packages = [...wheels, '-r', 'requirements.txt', 'psycopg-pool==3.3.4'];
