@@ -52,7 +52,7 @@ export async function expectOneJobForEachId(
     });
     // The ids of finished jobs are still taken.
     await addBulk(reader, ids);
-    await expectAllCompleted(reader, ids, workers.map(({ output }) => output).join(''));
+    await expectAllCompleted(cluster, reader, ids, workers.map(({ output }) => output).join(''));
     expect(await cluster.client.bulk.count({ queue: QUEUE })).toMatchObject({ total: ids.length });
   } finally {
     await Promise.all(workers.map((worker) => worker.kill()));
@@ -97,18 +97,36 @@ async function raceThroughFailover(
   );
 }
 
-async function expectAllCompleted(queue: Queue, ids: readonly string[], workersOutput: string): Promise<void> {
+async function expectAllCompleted(
+  cluster: LocalCluster,
+  queue: Queue,
+  ids: readonly string[],
+  workersOutput: string,
+): Promise<void> {
   expect(await queue.getJobCounts()).toMatchObject({ completed: ids.length, failed: 0, waiting: 0, active: 0 });
   const jobs = await queue.getCompleted();
   expect(jobs.map(({ id = '' }) => id).sort()).toEqual(ids.toSorted());
 
   const starts: string[] = workersOutput.match(/(?<=^started ).*/gm) ?? [];
   expect([...new Set(starts)].sort()).toEqual(ids.toSorted());
-  // A job starts again only after a stall.
+  // A job starts again only after a stall, or if a lost worker had prefetched it.
   const stalled = new Set(jobs.filter(({ stalledCounter }) => stalledCounter > 0).map(({ id }) => id));
   expect(repeated(starts)).not.toEqual([]);
-  expect(repeated(starts).filter((id) => !stalled.has(id))).toEqual([]);
+  for (const id of repeated(starts).filter((it) => !stalled.has(it))) {
+    expect({ id, errorTypes: await errorTypesOf(cluster, id) }).toEqual({
+      id,
+      errorTypes: expect.arrayContaining(['startUnknown']),
+    });
+  }
   expect(repeated(workersOutput.match(/^completed .*/gm) ?? [])).toEqual([]);
+}
+
+async function errorTypesOf({ client }: LocalCluster, id: string): Promise<string[]> {
+  const errorTypes: string[] = [];
+  for await (const { attempts } of client.list({ queue: QUEUE, uniqueKey: `id:${id}` })) {
+    errorTypes.push(...attempts.map(({ errorType }) => errorType));
+  }
+  return errorTypes;
 }
 
 function repeated(values: readonly string[]): string[] {
