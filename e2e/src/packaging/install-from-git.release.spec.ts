@@ -7,7 +7,8 @@ import { RUN_TYPESCRIPT_FILES } from '../harness/typescript-files.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { runToEnd } from '../index.js';
 
-const INSTALL_LIMIT_MS = 15 * 60_000;
+/** An install takes minutes of processor time, and other specs share the processors. This limit only ends a hang. */
+const INSTALL_LIMIT_MS = 40 * 60_000;
 
 /** npm clones the repository, so these tests see the last commit, and not uncommitted changes. */
 describe('the starts of the manual, installed from git in an empty folder', () => {
