@@ -21,7 +21,8 @@ export const SCHEDULE_ACTIONS: ActionTypes = {
   backfillSchedule: rpcAction('backfillSchedule', whileThereIsRoom(1), ({ dice, view, nowMs }, drawn) => {
     const schedule = view.schedule(drawn['scheduleId'] as string);
     const periodMs = schedule === undefined ? 1_000 : periodOf(view, schedule, nowMs);
-    if (periodMs >= 86_400_000 && 'from' in drawn) return {};
+    // A drawn `fromMs` is in 1970, and would apply if the request is sent again without its `from`.
+    if (periodMs >= 86_400_000 && 'from' in drawn) return 'fromMs' in drawn ? { fromMs: nowMs - periodMs } : {};
     return { from: '', through: '', fromMs: nowMs - periodMs * dice.integer(1, MAX_BACKFILL_RUNS), toMs: nowMs };
   }),
 
