@@ -113,10 +113,7 @@ async function expectAllCompleted(
   const stalled = new Set(jobs.filter(({ stalledCounter }) => stalledCounter > 0).map(({ id }) => id));
   expect(repeated(starts)).not.toEqual([]);
   for (const id of repeated(starts).filter((it) => !stalled.has(it))) {
-    expect({ id, errorTypes: await errorTypesOf(cluster, id) }).toEqual({
-      id,
-      errorTypes: expect.arrayContaining(['startUnknown']),
-    });
+    expect(await errorTypesOf(cluster, id)).toContain('startUnknown');
   }
   expect(repeated(workersOutput.match(/^completed .*/gm) ?? [])).toEqual([]);
 }

@@ -53,13 +53,13 @@ export function testDifferences(suite: Suite): void {
   const configure = (settings: object) => suite.cluster().client.queues.set(queue.name, settings);
 
   /** Runs a program in a process of its own, and notes what it prints on standard error. */
-  async function run(code: string): Promise<void> {
+  async function run(code: string, extraEnv: NodeJS.ProcessEnv = {}): Promise<void> {
     const { cwd, env } = await suite.programs();
     const start = `const { useSynod } = require('@synod/client/bullmq');
       const { Queue, Worker } = require('bullmq');
       const name = '${queue.name}';`;
     writeFileSync(join(cwd, 'program.cjs'), `${start}\n${code}`);
-    const { status, stderr } = await runToEnd(process.execPath, ['program.cjs'], { cwd, env });
+    const { status, stderr } = await runToEnd(process.execPath, ['program.cjs'], { cwd, env: { ...env, ...extraEnv } });
     expect({ status, stderr }).toMatchObject({ status: 0 });
     told.push(`warning: ${stderr}`);
   }
@@ -77,9 +77,7 @@ export function testDifferences(suite: Suite): void {
         const installed = dirname(require.resolve('bullmq/package.json'));
         const { cwd } = await suite.programs();
         cpSync(join(installed, 'dist/cjs'), join(cwd, 'pinned/dist/cjs'), { recursive: true });
-        await run(`
-          process.env.NODE_PATH = ${JSON.stringify(dirname(installed))};
-          require('node:module').Module._initPaths();
+        const program = `
           const redis = require('node:net').createServer().listen(0, '127.0.0.1', () => {
             const connection = { host: '127.0.0.1', port: redis.address().port };
             const early = new Queue(name, { connection, skipWaitingForReady: true, skipVersionCheck: true });
@@ -87,7 +85,8 @@ export function testDifferences(suite: Suite): void {
             early.add('job', {});
             setTimeout(() => require('./pinned/dist/cjs'), 100);
             process.on('warning', ({ message }) => message.includes('pinned') && setImmediate(process.exit));
-          });`);
+          });`;
+        await run(program, { NODE_PATH: dirname(installed) });
       },
     ],
     ['a read of a Redis key', ['so a Redis command with that key finds nothing'], () => queue.keys['repeat']],

@@ -8,7 +8,7 @@ import { installBun } from '../harness/bun.js';
 import { installClient } from '../harness/client-package.js';
 import { ownEnv } from '../harness/processes.js';
 import { tokenCluster } from '../harness/token-cluster.js';
-import { ROOT, runToEnd, untilPasses, type LocalCluster } from '../index.js';
+import { ROOT, runToEnd, until, untilPasses, type LocalCluster } from '../index.js';
 import { testDifferences } from './bullmq-differences.spec-support.js';
 import { documentedStatuses, readDeclarations } from './bullmq-surface.js';
 
@@ -250,8 +250,15 @@ describe('BullMQ on a cluster that requires tokens', () => {
       return false;
     }
 
-    /** Works through a backlog in one slot. The first prefetched job that has another behind it calls `act`. */
-    async function whilePrefetched(act: (job: Job, worker: Worker) => Promise<unknown>, options = {}) {
+    /**
+     * Works through a backlog in one slot. The first prefetched job that has another behind it calls `act`. On a busy
+     * machine, the jobs may take too long to be prefetched. The backlog is then added again for a new worker.
+     */
+    async function whilePrefetched(
+      act: (job: Job, worker: Worker) => Promise<unknown>,
+      options = {},
+    ): Promise<{ worker: Worker; job: Job; count: number }> {
+      ran = [];
       await addBacklog();
       const prefetched = new Set<string | undefined>();
       let acting: Job | undefined;
@@ -263,8 +270,12 @@ describe('BullMQ on a cluster that requires tokens', () => {
         acting = job;
         return act(job, worker);
       }, options);
-      await untilPasses('a job to be prefetched', async () => expect(acting).toBeDefined());
-      return { worker, job: acting as Job, count: ids.indexOf(acting?.id ?? '') + 1 };
+      await until('a prefetched job, or the last', () => acting ?? (ran.length === JOBS || undefined));
+      if (acting) return { worker, job: acting, count: ids.indexOf(acting.id ?? '') + 1 };
+      await untilCounts({ completed: JOBS });
+      await worker.close();
+      await queue.clean(0, 0, 'completed');
+      return whilePrefetched(act, options);
     }
 
     test('a processor sees its own job as active, the earlier ones as completed, and the next as waiting', async () => {
@@ -309,7 +320,10 @@ describe('BullMQ on a cluster that requires tokens', () => {
       const seen: Record<string, string[]> = {};
       const events = await watch();
       for (const name of ['waiting', 'active', 'completed', 'removed', 'stalled'] as const) {
-        events.on(name, ({ jobId }: { jobId: string }) => (seen[jobId] ??= []).push(name));
+        events.on(name, ({ jobId }: { jobId: string }) => {
+          const isAddedAgain = name === 'waiting' && seen[jobId]?.includes('completed');
+          seen[jobId] = isAddedAgain ? [name] : [...(seen[jobId] ?? []), name];
+        });
       }
       const { job } = await whilePrefetched(async (active) => {
         await (await queue.getJob(idAfter(active, 2)))?.updateData('new');
