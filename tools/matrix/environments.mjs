@@ -76,8 +76,9 @@ export const ENVIRONMENTS = {
     jest: MONITORING_TESTS,
   },
 
-  'bullmq-oldest': { node: '20.19', packages: { bullmq: '6.0.0' }, jest: BULLMQ_TESTS },
-  'bullmq-newest': { node: '26', packages: { bullmq: '6.9.0' }, jest: BULLMQ_TESTS },
+  // One test leaves a queue on Redis, for which BullMQ needs ioredis.
+  'bullmq-oldest': { node: '20.19', packages: { bullmq: '6.0.0', ioredis: '6.2.0' }, jest: BULLMQ_TESTS },
+  'bullmq-newest': { node: '26', packages: { bullmq: '6.9.0', ioredis: '6.2.0' }, jest: BULLMQ_TESTS },
 
   'python-oldest': { python: '3.10', libraries: 'oldest', pytest: ['tests'] },
   'python-newest': { python: '3.14', libraries: 'newest', pytest: ['tests'] },
