@@ -62,7 +62,7 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
       const { jobId, state, attempts } = await jobs.ended(submitted.stdout.trim());
       const line = 'from-a-file north [synod:secret] [synod:secret] an argument input\n';
       expect([state, await jobs.stdoutOf(jobId)]).toEqual(['succeeded', line]);
-      expect(Buffer.from(attempts[0]?.result ?? []).toString()).toMatch(/^from-a-file north .* an argument input/);
+      expect(Buffer.from(attempts.at(-1)?.result ?? []).toString()).toMatch(/^from-a-file north .* an argument input/);
       const pod = pods.node.seen.get(await jobs.untilPod(jobId));
       expect(JSON.stringify(pod)).not.toMatch(/named-value|marked-value|kube-api-access/);
     });

@@ -119,8 +119,11 @@ export function describeWaiting(cluster: () => PodCluster): void {
 
     it('jobs pass a quota by priority and age, also after a restart of a launcher, and lose no time', async () => {
       await createQuota('one', { pods: 1 });
+      // The pod that fills the quota must be w2's, because the restart takes back w1's pods that haven't started.
+      expect(await pods.cli('worker', 'cordon', 'w1')).toMatchObject({ status: 0 });
       const first = await submit();
       await untilPodsAre([first]);
+      expect(await pods.cli('worker', 'undrain', 'w1')).toMatchObject({ status: 0 });
       const older = await submit();
       const newer = await submit();
       const urgent = await submit({ priority: 5 });
