@@ -47,8 +47,10 @@ export const WORKERS = [
       ['[Pod templates](pods.md#templates) of a launcher', count(WIRE, 'POD_TEMPLATES_MAX')],
       ['Queues to which a pod template is granted by name', count(WIRE, 'POD_TEMPLATE_QUEUES_MAX')],
       [
-        "Other launchers' pods that a launcher considers in the [order at a quota](pods.md#quotas-and-slow-admission). The first in line count.",
-        count(WIRE, 'CAPACITY_MAX'),
+        "List of the other launchers' pods that [wait for a quota](pods.md#quotas-and-slow-admission). A launcher ignores those that don't fit, which are the last in line.",
+        'About ',
+        bytes('libs/contracts/src/jobs/reply-sizes.ts', 'PAGE_MAX_BYTES'),
+        ', or a few thousand pods',
       ],
     ],
   },

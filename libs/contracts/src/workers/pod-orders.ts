@@ -1,6 +1,6 @@
 import { JOB_ID_LENGTH } from '@synod/jobs';
-import { CAPACITY_MAX } from '@synod/wire';
 import type { WirePodOrderInput } from '@synod/wire';
+import { leadingPage } from '../jobs/reply-sizes.js';
 
 /**
  * Orders pods as a queue orders its jobs: by priority, then by age, and the children of one job as they were assigned.
@@ -14,7 +14,7 @@ export function comparePodOrders(left: WirePodOrderInput, right: WirePodOrderInp
   return Number(tokenOf(left) - tokenOf(right));
 }
 
-/** Keeps as many waiting pods as one launcher can have, so that they fit in a message. The first in line are kept. */
+/** Returns the pods that are first in line, as many as fit in a reply. */
 export function firstWaitingPods(waiting: readonly WirePodOrderInput[]): WirePodOrderInput[] {
-  return waiting.toSorted(comparePodOrders).slice(0, CAPACITY_MAX);
+  return leadingPage(waiting.toSorted(comparePodOrders));
 }
