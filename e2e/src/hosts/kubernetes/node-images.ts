@@ -52,6 +52,7 @@ export async function buildReleaseImages(podman: TestPodman, release: string): P
     await buildImage(podman, [
       `--file=${join(release, 'deploy/Dockerfile')}`,
       `--build-arg=BASE_IMAGE=${BASE_IMAGE}`,
+      `--build-arg=BUSYBOX_IMAGE=${BUSYBOX_IMAGE}`,
       `--target=${target}`,
       `--tag=${imageOf(target, 'released')}`,
       release,
