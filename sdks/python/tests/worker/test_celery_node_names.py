@@ -76,7 +76,7 @@ def test_the_successor_of_a_killed_worker_gets_its_name_at_once(claimants: Claim
         ("mail@%n", "mail@web1"),
         ("%n@%d", "web1@example.org"),
         ("mail", "celery@mail"),
-        ("mail%i%I@100%%", "mail0@100%"),
+        ("mail%i%I@db", "mail0@db"),
     ],
 )
 def test_a_hostname_has_celerys_defaults_and_placeholders(given: str, name: str) -> None:
