@@ -3,7 +3,8 @@ import type { BasePlan, RunReport, World } from './world.js';
 /**
  * Simulates one seed after another, until the runs together have reached all that their world must reach. Expects that
  * no run fails and that the seeds suffice, and returns the reached events. Any change to the simulated code gives a seed
- * a new run, so list some seeds in reserve. Only the events of the runs that pass `counts` are counted.
+ * a new run, so list some seeds in reserve, after those that reach most in the least time. Only the events of the runs
+ * that pass `counts` are counted.
  */
 export async function simulateUntilAllIsReached<P extends BasePlan>(
   world: World<P>,
