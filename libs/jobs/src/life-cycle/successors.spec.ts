@@ -372,6 +372,16 @@ describe('the job of a stopped handler', () => {
     scene.retry(first);
     expect(scene.needingAttention()).toEqual([]);
   });
+
+  it('the retry of a run that needs attention causes no later run to be skipped', () => {
+    const stopped = scene.hang(scene.trigger('skip'));
+    const next = scene.trigger('cancelOther');
+    scene.close('lost');
+    expect(scene.needingAttention()).toEqual([stopped]);
+    scene.retry(stopped);
+    scene.run([next]);
+    expect(scene.trigger('skip')).not.toBe('');
+  });
 });
 
 describe('a called job that outlives its caller', () => {

@@ -246,13 +246,14 @@ export class JobTable {
     job.snoozedAttempts = 0;
     job.polling = undefined;
     job.keptForMs = undefined;
-    if (job.overtakenBy !== undefined) this.setOvertakenBy(job, undefined);
     job.lostAttempts = 0;
     job.drainedAttempts = 0;
     job.cancelRequested = false;
     job.cancelReason = '';
     job.retriedAtMs = Math.max(1, timeMs);
     this.shift(job, job.parts === undefined ? 'ready' : 'running');
+    // This files the job in the indexes again, so it has to follow all other changes.
+    if (job.overtakenBy !== undefined) this.setOvertakenBy(job, undefined);
   }
 
   /**
