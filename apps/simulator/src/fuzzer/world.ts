@@ -35,13 +35,11 @@ export const ENTRY_NAMES = ['a', 'b', 'c'] as const;
 /** A Friday, shortly before midnight in UTC, so that logs meet a new day and a weekend. */
 export const START_MS = Date.UTC(2026, 0, 2, 23, 59, 30);
 
-/** Returns every job in the state, child jobs included. */
-export function jobsInState(view: JobsView): readonly JobRecord[] {
-  const list = (filter: { parent?: string }): readonly JobRecord[] =>
-    view
-      .listJobs({ states: [], queue: '', ...filter }, undefined, 10_000)
-      .flatMap((job) => (job.parts === undefined ? [job] : [job, ...list({ parent: job.jobId })]));
-  return list({});
+/** Returns every job in the state, child jobs included, or only the descendants of `parent`. */
+export function jobsInState(view: JobsView, parent?: string): readonly JobRecord[] {
+  return view
+    .listJobs({ states: [], queue: '', ...(parent !== undefined && { parent }) }, undefined, 10_000)
+    .flatMap((job) => (job.parts === undefined ? [job] : [job, ...jobsInState(view, job.jobId)]));
 }
 
 /** Returns the Hello of a worker that can run every kind of job. The two workers are in different zones. */

@@ -70,13 +70,15 @@ function neededValues(
   };
   const isKeptRun = (job: JobRecord) =>
     job.firing !== undefined && view.keptRuns.includes(runRefOf(job)) && !view.deletions.covers(job);
-  for (const job of jobsInState(view)) {
+  const retired = history.latest(Infinity).filter(({ jobId }) => view.job(jobId) === undefined);
+  // A failed child stays among the dead letters, even after its parent has left the state.
+  const orphans = retired.flatMap(({ jobId, parts }) => (parts === undefined ? [] : jobsInState(view, jobId)));
+  for (const job of [...jobsInState(view), ...orphans]) {
     if (ignoredJobIds?.has(job.jobId)) continue;
     const isSettled = job.state === 'succeeded' || job.state === 'cancelled';
     if (!isSettled || isKeptRun(job)) need(valuesOfJob(job), job.jobId);
   }
-  for (const job of history.latest(Infinity))
-    if (view.job(job.jobId) === undefined && isKeptRun(job)) need(valuesOfJob(job), job.jobId);
+  for (const job of retired) if (isKeptRun(job)) need(valuesOfJob(job), job.jobId);
   for (const { scheduleId, spec } of view.listSchedules('', 100)) need(valuesOf(spec.job), scheduleId);
   return needed;
 }
