@@ -30,7 +30,9 @@ export function checkCleanUp({ before, after, wasRetried }: JobChange, view: Job
     assert(lastAttempt <= cleanUp.afterAttempt, 'a clean-up starts after its called jobs have ended', detail);
   } else if (cleanUp.state === 'running') {
     assert(!FINAL_JOB_STATES.has(after.state), 'a finished job shows how its clean-up has ended', detail);
-    if (after.state === 'ready' && cleanUp.latestDeadlineMs !== undefined && deadlineMs > view.timeMs) {
+    // The clock of an overdue clean-up isn't stopped. A reset of cluster time can put its deadline in the future again.
+    const wasOverdue = before?.state === 'ready' && earlier !== undefined && earlier.heldSinceMs === undefined;
+    if (after.state === 'ready' && cleanUp.latestDeadlineMs !== undefined && deadlineMs > view.timeMs && !wasOverdue) {
       assert(heldSinceMs !== undefined, 'waiting for an attempt costs a clean-up no time', detail);
     }
     const endMs = heldSinceMs === undefined ? deadlineMs : latestDeadlineMs;
