@@ -75,7 +75,7 @@ export class RunModel {
     if (event.type === 'jobReopened') this.finished.delete(run);
     // A finished run stays finished when its payload is corrected.
     if (event.type === 'jobChanged' && this.finished.has(run)) return;
-    if (event.type === 'jobChanged' || event.type === 'jobReopened') this.redefine(run, event.type, entry);
+    if (event.type === 'jobChanged' || event.type === 'jobReopened') this.redefine(run, event, entry);
     if (event.type === 'jobFinished') this.finishRun(run, event.state, entry);
   }
 
@@ -94,20 +94,21 @@ export class RunModel {
   }
 
   /** Decides again whether a run counts for its day, after a retry has changed it or a duplicate has replaced it. */
-  private redefine(run: Run, cause: 'jobChanged' | 'jobReopened', entry: ObservedEntry): void {
+  private redefine(run: Run, cause: JobEvent, entry: ObservedEntry): void {
     const record = recordOf(entry, run.jobId);
     if (record === undefined) return;
     this.dayOf(run)?.unfinished.delete(run.jobId);
     run.firing = record.firing;
     run.steps = stepsOf(record.spec);
     this.dayOf(run)?.unfinished.add(run.jobId);
-    if (cause === 'jobChanged') return;
+    if (cause.type === 'jobChanged') return;
     run.reopen(record);
     this.noteSignals(entry);
     // The record shows only the entry's last retry, so nothing tells which steps an earlier retry kept.
     const retries = entry.events.filter((event) => event.type === 'jobReopened' && event.jobId === run.jobId);
     const day = this.dayOf(run);
     if (day !== undefined && retries.length > 1) day.isUncertain = true;
+    if (cause !== retries.at(-1)) noteMarkedSteps(run, entry);
   }
 
   private followChild(
@@ -258,6 +259,14 @@ export class RunModel {
     if (firing?.date === undefined || firing.otherValues || firing.noTime) return undefined;
     return this.days.get(firing.scheduleId, firing.date);
   }
+}
+
+/** Notes the steps that any of the entry's retries has marked as succeeded, because a later retry can remove a mark. */
+function noteMarkedSteps(run: Run, entry: ObservedEntry): void {
+  const indexes = acceptedCommands(entry).flatMap((command) =>
+    command.type === 'retryJob' && command.jobId === run.jobId ? (command.markedSteps ?? []) : [],
+  );
+  for (const [index, { name }] of run.steps.entries()) if (indexes.includes(index)) run.marked.add(name);
 }
 
 /** If the log's time has not advanced between a run's last attempt and its retry, that attempt counts as the retry's. */
