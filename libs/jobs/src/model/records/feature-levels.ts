@@ -14,8 +14,8 @@ export interface FeatureLevel {
  * behaviour for logs that were written at lower levels.
  *
  * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14,
- * version 0.5 at level 15, version 0.6 at level 16, and version 0.7 at level 17. "The first 0.2 release" is the one at
- * level 9.
+ * version 0.5 at level 15, version 0.6 at level 16, version 0.7 at level 17, and version 0.8 at level 18. "The first 0.2
+ * release" is the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: ['jobs, workers, queues, schedules and the embedded node store'] },
@@ -207,6 +207,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       "a pod's start deadline stands still behind a quota, and begins again after a disruption",
     ],
   },
+  { level: 18, starts: ['a write takes effect once, however often it is sent'] },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -447,4 +448,4 @@ export const POD_REASONS_LEVEL = 17;
 export const POD_QUOTAS_LEVEL = 17;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 17;
+export const MAX_FEATURE_LEVEL = 18;
