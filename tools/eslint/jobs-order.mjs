@@ -65,6 +65,7 @@ const ORDER = [
   'features/backup',
   'features/cluster-time',
   'features/access',
+  'features/writes',
 
   'checkpoints/version-0.1',
   'checkpoints',

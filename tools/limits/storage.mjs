@@ -53,6 +53,17 @@ export const STORAGE = [
         count(OPTIONS, 'DEFAULT_JOBS_OPTIONS.maxIdempotencyKeys'),
       ],
       [
+        '[Writes](writes.md) that are remembered for their retries. The oldest are forgotten.',
+        count(OPTIONS, 'DEFAULT_JOBS_OPTIONS.maxWrites'),
+        ', with ',
+        count(OPTIONS, 'DEFAULT_JOBS_OPTIONS.maxWriteAnswerUnits'),
+        ' characters of answers',
+      ],
+      [
+        'Characters in the answer that is kept for the repeat of a write',
+        count('apps/coordinator/src/features/writes/write-call.ts', 'MAX_ANSWER_UNITS'),
+      ],
+      [
         'Audit records in each category. The busiest caller loses its oldest.',
         count(AUDIT, 'MAX_AUDIT_RECORDS'),
         ', or about ',

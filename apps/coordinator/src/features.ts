@@ -51,6 +51,7 @@ import type { WebhookSettings } from './features/webhooks/webhook-options.js';
 import { workersFeature } from './features/workers/index.js';
 import type { Workers } from './features/workers/index.js';
 import { workflowsFeature } from './features/workflows/index.js';
+import { writesFeature } from './features/writes/index.js';
 import type { CoordinatorKernel } from './kernel/coordinator-kernel.js';
 import type { OnThreadPool } from './kernel/thread-pool.js';
 import type { Transport } from './kernel/transport/transport.js';
@@ -116,14 +117,17 @@ export interface Features {
  */
 export function createFeatures(
   kernel: Pick<CoordinatorKernel, 'createFeature'>,
-  { propose, accessCheck, transport, leaderHints, ownUrl, origins, onThreadPool }: FeatureHost,
+  host: FeatureHost,
   options: FeatureOptions,
 ): Features {
+  const { accessCheck, transport, leaderHints, ownUrl, origins, onThreadPool } = host;
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
   const { gate } = accessCheck;
   const keyring = options.keyring ?? new Keyring();
   const makesPlainBackups = backupPlan?.passphrase === '';
 
+  const writes = kernel.createFeature('writes', writesFeature, host);
+  const { propose } = writes.exports;
   const taskStore = kernel.createFeature('taskStore', taskStoreFeature, options.taskStore);
   const workflows = kernel.createFeature('workflows', workflowsFeature, {
     findJob: taskStore.exports.findJob,
@@ -265,6 +269,7 @@ export function createFeatures(
   });
 
   const features = [
+    writes,
     taskStore,
     workflows,
     events,
@@ -296,8 +301,8 @@ export function createFeatures(
     clusterTime,
     join,
   ] as const;
-  // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.
-  const rpcs: Rpcs = mergeRpcs(features);
+  // Compilation fails here if no feature implements one of the RPCs in the protos.
+  const rpcs = writes.exports.withIdentities(mergeRpcs(features));
   const permissions: Permissions = permissionsOf(rpcs);
   return { features, rpcs, webhooks: webhooks.exports.receiver, workers: workers.exports, events: events.exports.log };
 }

@@ -68,7 +68,7 @@ import {
 } from './jobs/messages.js';
 import { checkedMiddleware } from './middleware/chain.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
-import { keyOf, submitUnderKey } from './submit/own-keys.js';
+import { keyOf } from './submit/own-keys.js';
 import { getLines } from './output/lines.js';
 import { readLogs } from './output/logs.js';
 import { Notifications } from './admin/notifications.js';
@@ -324,8 +324,10 @@ export class SynodClient {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
       const { jobIds, replayed, duplicates } = await sendSpecs(this.calls, [request.spec], options, () =>
-        submitUnderKey(this.calls, request.idempotencyKey, withSubmitTimeout([spec], options), ({ jobs }, once) =>
-          callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
+        this.calls.write(
+          ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
+          withSubmitTimeout([spec], options),
+          request.idempotencyKey,
         ),
       ).then(warnOfSubmission);
       return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
@@ -370,8 +372,10 @@ export class SynodClient {
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
     return sendSpecs(this.calls, request.specs, options, () =>
-      submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
-        callUnary(jobs, 'submitJobs', request, once),
+      this.calls.write(
+        ({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once),
+        patient,
+        request.idempotencyKey,
       ),
     )
       .then(warnOfSubmission)
@@ -416,9 +420,8 @@ export class SynodClient {
     { idempotencyKey, ...options }: CallOptions & Pick<SubmitOptions, 'idempotencyKey'> = {},
   ): Promise<SubmitResult> {
     const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey) };
-    return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
-      callUnary(jobs, 'resubmitJob', request, once),
-    )
+    return this.calls
+      .write(({ jobs }, once) => callUnary(jobs, 'resubmitJob', request, once), options, request.idempotencyKey)
       .then(warnOfSubmission)
       .then((response) => ({ ...submitResultOf(response), ...warningsField(response.warnings) }));
   }
@@ -459,7 +462,7 @@ export class SynodClient {
   ): Promise<{ readonly alreadyFinal: boolean; readonly endedWaits?: boolean }> {
     checked('CancelJobRequest', { force, ifRevision });
     const request = { jobId, reason, ...(force && { force }), ...(ifRevision && { ifRevision }) };
-    const { alreadyFinal, endedWaits } = await this.calls.withFailover(
+    const { alreadyFinal, endedWaits } = await this.calls.write(
       ({ jobs }, once) => callUnary(jobs, 'cancelJob', request, once),
       options,
     );
@@ -471,8 +474,8 @@ export class SynodClient {
    * it reruns the child jobs that didn't succeed, or all of them if all succeeded. An id such as `ID.load` reruns the
    * step `load` and the steps that depend on it, and `ID.send.2` reruns one item of the step `send`.
    * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
-   * `ifRevision` doesn't match. If the response is lost, it rejects with `unavailable` or `deadlineExceeded`. The call
-   * is then not resent, because a second retry could run a job again that has succeeded meanwhile, or end its sleep.
+   * `ifRevision` doesn't match. If a cluster below feature level 18 gives no response, the call is not resent, because
+   * a second retry could run a job again that has succeeded meanwhile, or end its sleep.
    *
    * A handler resumes after its recorded durable steps, unless the job had succeeded. The result's `journal` says what
    * is kept.
@@ -507,7 +510,7 @@ export class SynodClient {
       dryRun,
       ...corrected,
     };
-    const send = dryRun ? 'change' : 'changeOnce';
+    const send = dryRun ? 'patiently' : 'changeOnce';
     const known = corrected && { metadata: knownFieldsMetadata('JobSpec') };
     return readRetryJobResponse(
       await sendSpecs(this.calls, [corrected?.spec], { ...options, dryRun }, () =>
@@ -529,7 +532,7 @@ export class SynodClient {
    * For a job that has only just finished, the call takes up to two seconds, so that waiting callers get the result.
    * With `immediate`, it doesn't wait for them.
    * Rejects with `failedPrecondition` if the job or its parent has not finished, and with `notFound` if there is no such
-   * job. If a response is lost and the call is resent, it may reject with `notFound` even though it took effect.
+   * job.
    */
   async delete(
     jobId: string,
@@ -585,8 +588,10 @@ export class SynodClient {
     const isSmall = request.data.length <= SMALL_MESSAGE_CHARACTERS;
     const tryOptions = isSmall ? options : { ...options, firstTries: this.sendTurns, enoughMs: SEND_TRY_MS };
     const response = await sendSpecs(this.calls, 'spec' in to ? [to.spec] : [], options, () =>
-      submitUnderKey(this.calls, message.idempotencyKey, tryOptions, ({ jobs }, once) =>
-        callUnary(jobs, 'sendMessage', request, once),
+      this.calls.write(
+        ({ jobs }, once) => callUnary(jobs, 'sendMessage', request, once),
+        tryOptions,
+        message.idempotencyKey,
       ),
     );
     return readSendMessageResponse(response);
@@ -749,7 +754,7 @@ export class SynodClient {
    * in which case the old leader continues.
    */
   async transferLeadership(to = '', options: CallOptions = {}): Promise<LeadershipTransfer> {
-    const response = await this.calls.change(
+    const response = await this.calls.patiently(
       ({ cluster }, once) => callUnary(cluster, 'transferLeadership', { targetId: to }, once),
       options,
     );
@@ -820,7 +825,7 @@ export class SynodClient {
     dryRun = false,
     ...options
   }: CallOptions & { readonly dryRun?: boolean } = {}): Promise<ClusterRelease> {
-    const response = await this.calls.withFailover(
+    const response = await this.calls[dryRun ? 'withFailover' : 'write'](
       ({ cluster }, once) => callUnary(cluster, 'releaseCluster', { dryRun }, once),
       // A dry run starts over with each try, so one try must be long enough to read a large backlog.
       { ...options, enoughMs: Math.floor((options.deadlineMs ?? 0) / 3) },
@@ -833,7 +838,7 @@ export class SynodClient {
    * take more. {@link clusterStatus} reports the use.
    */
   async setBacklogBudget(budgetBytes: number, options: CallOptions = {}): Promise<void> {
-    await this.calls.withFailover(
+    await this.calls.write(
       ({ cluster }, once) => callUnary(cluster, 'setBacklogBudget', { budgetBytes }, once),
       options,
     );
@@ -859,7 +864,7 @@ export class SynodClient {
   async adoptValueStore(
     options: CallOptions = {},
   ): Promise<{ readonly location: string; readonly objects: number; readonly keepForMs: number }> {
-    const { location, objects, keepForMs } = await this.calls.withoutRetry(
+    const { location, objects, keepForMs } = await this.calls.writeWithoutRetry(
       ({ values }, once) => callUnary(values, 'adoptValueStore', {}, once),
       options,
     );

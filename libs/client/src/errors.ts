@@ -56,6 +56,8 @@ export interface SynodClientErrorFacts {
   readonly addresses: readonly string[];
   readonly violations: readonly FieldViolation[];
   readonly retryAfterMs: number | undefined;
+  /** Set if a write failed but may have taken effect, or may still do so. Any other error of a write is final. */
+  readonly mayHaveTakenEffect?: true | undefined;
   /** Set if a submission failed but may have been accepted anyway. Retry with this key to avoid a duplicate job. */
   readonly idempotencyKey: string | undefined;
   /** Set if the events after a watch's cursor are no longer kept. A new watch can start from this cursor. */

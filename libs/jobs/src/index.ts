@@ -330,7 +330,7 @@ export {
 export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secrets/secret-references.js';
 export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/secrets/named-secret.js';
 export { MAX_TASK_SECRETS_BYTES } from './model/records/secrets/named-secret.js';
-export { NAMED_SECRETS_LEVEL } from './model/records/feature-levels.js';
+export { NAMED_SECRETS_LEVEL, WRITE_IDENTITIES_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './features/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
 export type { SecretsView } from './features/secrets/secrets-view.js';
@@ -465,3 +465,7 @@ export { entrypointAdvice, HOST_LABEL, launcherRefusal, podObstacle } from './fe
 export { POD_TEMPLATE_FEATURE_PREFIX } from './features/placement/worker-features.js';
 export { afterQuota, awaitsPod, DEFAULT_POD_TEMPLATE } from './model/records/workers/pod.js';
 export type { AttemptPod, PodLauncher, PodWorker } from './model/records/workers/pod.js';
+export { mayBeRetry } from './model/records/cluster/write-try.js';
+export type { Execution, SubmissionKey, WriteTry } from './model/records/cluster/write-try.js';
+export type { WriteEffect } from './state-machine/state-machine-port.js';
+export { isEffect, submissionKeyOf } from './features/writes/apply-write.js';

@@ -35,6 +35,8 @@ import { toRpcError } from './status-details.js';
 import { strictWhenNeeded } from './strict-calls.js';
 import { limitTcpConnect } from './tcp-connect-limit.js';
 import { withTokenFrom } from './token-source.js';
+import { withIdentity } from './write-identity.js';
+import type { WriteIdentity } from './write-identity.js';
 
 export interface ConnectOptions {
   /**
@@ -141,6 +143,8 @@ export interface CallUnaryOptions {
   /** Cancels the call: it rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
   readonly metadata?: Metadata;
+  /** Lets the cluster recognize the tries of one write. */
+  readonly identity?: WriteIdentity | undefined;
   /** How long it may take to get a connection, in milliseconds; default 2,000. See `CONNECT_TIMEOUT_MS`. */
   readonly connectTimeoutMs?: number;
 }
@@ -157,7 +161,13 @@ export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
   request: RequestOf<C[Name]>,
   options: CallUnaryOptions = {},
 ): Promise<ResponseOf<C[Name]>> {
-  const { deadlineMs = DEFAULT_DEADLINE_MS, connectTimeoutMs = CONNECT_TIMEOUT_MS, signal, metadata } = options;
+  const {
+    deadlineMs = DEFAULT_DEADLINE_MS,
+    connectTimeoutMs = CONNECT_TIMEOUT_MS,
+    signal,
+    metadata,
+    identity,
+  } = options;
   if (signal?.aborted === true) return Promise.reject(cancelled());
   const callOptions: CallOptions = { deadline: deadlineAfter(deadlineMs) };
   return new Promise((resolve, reject) => {
@@ -166,7 +176,7 @@ export function callUnary<C extends Client, Name extends UnaryMethod<C>>(
     const call = (client[method] as unknown as UntypedMethod).call(
       client,
       request,
-      metadata ?? new Metadata(),
+      identity === undefined ? (metadata ?? new Metadata()) : withIdentity(metadata, identity),
       callOptions,
       (error, response) => {
         clearTimeout(connectTimer);

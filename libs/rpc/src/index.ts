@@ -82,3 +82,4 @@ export { clusterKeyIn } from './cluster-key.js';
 export { keyFileModeProblem } from './key-file-mode.js';
 export { onHandshakeRefused } from './handshakes.js';
 export { MAX_MESSAGE_BYTES } from './limits.js';
+export type { WriteIdentity } from './write-identity.js';

@@ -12,6 +12,7 @@ export { commentOf, messageShape, methodShape } from './schema.js';
 export type { FieldShape, ScalarType } from './schema.js';
 export { JOBS_TOO_LARGE, STATUS_NAMES, statusName, statusNumber } from './status.js';
 export type { FieldViolation, StatusDescription, StatusName } from './status.js';
+export { WRITE_HEADERS, WRITE_ID_HEADER, WRITE_STAMP_HEADER, WRITE_TRY_HEADER } from './write-headers.js';
 /* eslint-disable no-restricted-syntax -- every export of these modules is public */
 // For a message M of synod.v1, `WireM` is the received form (with defaults filled in) and `WireMInput` is the form to
 // send. Enums follow the same pattern.

@@ -95,7 +95,7 @@ export class AccessClient {
    * @throws SynodClientError `notFound` if the token doesn't exist
    */
   async revokeToken(id: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.withFailover(({ access }, once) => callUnary(access, 'revokeToken', { id }, once), options);
+    await this.calls.write(({ access }, once) => callUnary(access, 'revokeToken', { id }, once), options);
   }
 
   /** Returns this client's identity and permissions, as the cluster sees them. */
@@ -121,7 +121,7 @@ export class AccessClient {
    */
   async set(mode: AccessMode, options: CallOptions = {}): Promise<{ readonly adminToken: string }> {
     const request = writeSetAccessRequest(checked('SetAccessRequest', { access: mode }));
-    return this.calls.withFailover(({ access }, once) => callUnary(access, 'setAccess', request, once), {
+    return this.calls.write(({ access }, once) => callUnary(access, 'setAccess', request, once), {
       ...PATIENT,
       ...options,
     });

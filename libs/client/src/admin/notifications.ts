@@ -51,7 +51,7 @@ export class Notifications {
   /** Creates or replaces a notification. Setting the same definition again changes nothing. */
   async set(name: string, spec: NotificationSpec, options: CallOptions = {}): Promise<NotificationChange> {
     const request = setNotificationRequest(name, spec);
-    return this.calls.withoutRetry(
+    return this.calls.changeOnce(
       ({ notifications }, once) => callUnary(notifications, 'setNotification', request, once),
       options,
     );

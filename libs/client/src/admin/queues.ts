@@ -61,17 +61,17 @@ export class QueuesClient {
     if ('for' in options) throw unknownField('PauseQueueRequest', 'for');
     checked('PauseQueueRequest', { forMs });
     const request = { queue, reason, ...(forMs !== undefined && { forMs }) };
-    await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'pauseQueue', request, once), options);
+    await this.calls.write(({ queues }, once) => callUnary(queues, 'pauseQueue', request, once), options);
   }
 
   /** Ends a queue's manual pause and its timed pause. */
   async resume(queue: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resumeQueue', { queue }, once), options);
+    await this.calls.write(({ queues }, once) => callUnary(queues, 'resumeQueue', { queue }, once), options);
   }
 
   /** Removes a queue's settings and resumes it. Its jobs are kept. */
   async reset(queue: string, options: CallOptions = {}): Promise<void> {
-    await this.calls.withFailover(({ queues }, once) => callUnary(queues, 'resetQueue', { queue }, once), options);
+    await this.calls.write(({ queues }, once) => callUnary(queues, 'resetQueue', { queue }, once), options);
   }
 
   /**

@@ -62,5 +62,5 @@ export async function setWorkerScheduling(
       evictAfterMs: change.scheduling === 'draining' ? change.evictAfterMs : undefined,
     }),
   );
-  await calls.withFailover(({ workers }, once) => callUnary(workers, 'setWorkerScheduling', request, once), options);
+  await calls.write(({ workers }, once) => callUnary(workers, 'setWorkerScheduling', request, once), options);
 }

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
+import { callUnary, ConcurrencyLimiter, type WriteIdentity } from '@synod/rpc';
 import { AnswerTimes } from './answer-times.js';
 import { Backoff } from './backoff.js';
 import { warnIfRejected } from '../callbacks.js';
@@ -7,6 +7,8 @@ import type { Channels, Coordinator } from './channels.js';
 import { abortedError, clientError, type SynodClientError } from '../errors.js';
 import { isRetryable, isTimeout, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
 import { diagnose } from './no-answer.js';
+import { NO_STAMP, Stamps } from './stamps.js';
+import { unknownOutcomeError, Write } from './write.js';
 
 /**
  * The timeout of a call's first try. It is short, so that the client quickly moves on from a coordinator that hangs.
@@ -47,7 +49,10 @@ export interface TryOptions extends CallOptions {
   readonly enoughMs?: number;
   /** If set, the first try waits for a permit. The wait counts against the call's deadline, not the try's timeout. */
   readonly firstTries?: ConcurrencyLimiter | undefined;
-  /** If false, the call ends after a failed try that may have taken effect. Defaults to true. */
+  /**
+   * If false, a cheap request first finds a coordinator that responds. Unless the cluster recognizes the tries of a
+   * write, the call then ends after a failed try that may have taken effect. Defaults to true.
+   */
   readonly isRepeatable?: boolean;
 }
 
@@ -60,20 +65,28 @@ export interface CallsSettings {
 }
 
 /** Performs a single try of a call against one coordinator. */
-type Once<Answer> = (coordinator: Coordinator, options: { deadlineMs: number }) => Promise<Answer>;
+export type Once<Answer> = (coordinator: Coordinator, options: OnceOptions) => Promise<Answer>;
+
+export interface OnceOptions {
+  readonly deadlineMs: number;
+  readonly identity?: WriteIdentity | undefined;
+}
 
 /** Runs calls against the coordinators, with retries and failover. */
 export class Calls {
   /** Whether any coordinator has ever responded. Until one has, calls give up after `connectDeadlineMs`. */
   private everAnswered = false;
   private readonly answerTimes = new AnswerTimes();
+  readonly stamps: Stamps;
   private readonly retries = new ConcurrencyLimiter(MAX_CONCURRENT_RETRIES);
 
   constructor(
     readonly channels: Channels,
     private readonly settings: CallsSettings,
     readonly time: Clock & Timers,
-  ) {}
+  ) {
+    this.stamps = new Stamps(time);
+  }
 
   /**
    * Runs `once` against the current coordinator, and retries on the other coordinators while the error is retryable.
@@ -83,6 +96,7 @@ export class Calls {
   async withFailover<Answer>(
     once: Once<Answer>,
     { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries, isRepeatable = true }: TryOptions = {},
+    write?: Write,
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
     let releasePermit: (() => void) | undefined;
@@ -95,12 +109,26 @@ export class Calls {
     while (true) {
       let coordinator: Coordinator | undefined;
       let fault: SynodClientError;
-      const triedAtMs = this.time.monotonicMs();
+      let isSent = false;
+      let triedAtMs = this.time.monotonicMs();
       try {
         if (signal?.aborted) throw abortedError(signal);
         coordinator = this.channels.current();
-        const tryMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, enoughMs);
-        const answer = await unlessAborted(once(coordinator, { deadlineMs: tryMs }), signal);
+        if (write?.isInDoubt === false) {
+          let stamp = isRepeatable ? this.stamps.fresh(triedAtMs) : undefined;
+          if (stamp === undefined) {
+            const fetchMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, 0);
+            stamp = await unlessAborted(this.stamps.fetch(coordinator, fetchMs), signal);
+            coordinator = this.channels.current();
+            triedAtMs = this.time.monotonicMs();
+          }
+          write.stamp = stamp;
+        }
+        const identity = write?.identity;
+        const neededMs = isRepeatable || identity !== undefined ? enoughMs : deadlineMs;
+        const tryMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, neededMs);
+        isSent = true;
+        const answer = await unlessAborted(once(coordinator, { deadlineMs: tryMs, identity }), signal);
         this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
         this.answered();
         return answer;
@@ -112,7 +140,8 @@ export class Calls {
       } finally {
         releasePermit?.();
       }
-      if (!isRepeatable && mayHaveTakenEffect(fault)) throw unknownOutcomeError(fault);
+      if (isSent && write?.tryFailed(fault) === false) throw fault;
+      if (!isRepeatable && write?.isInDoubt && write.stamp === NO_STAMP) throw fault;
       await outage.handleFailure(fault, coordinator, signal);
       releasePermit = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
       if (releasePermit === undefined) await outage.handleFailure(fault, coordinator, signal);
@@ -121,28 +150,58 @@ export class Calls {
 
   /**
    * Like `withFailover`, but gives each try a longer timeout: a third of the deadline, up to `LONGEST_TRY_MS`.
-   *
-   * Use it for writes that should be retried as rarely as possible. If a try times out but takes effect anyway, the
-   * retry gets a misleading response such as "unchanged", "not found" or a revision mismatch.
    * @throws SynodClientError
    */
-  change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
-    const enoughMs = Math.min(LONGEST_TRY_MS, Math.floor((options.deadlineMs ?? this.deadlineMs) / 3));
-    return this.withFailover(once, { ...options, enoughMs });
+  patiently<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    return this.withFailover(once, this.withPatience(options));
   }
 
   /**
-   * Like `change`, for a write that would do harm if it took effect twice. The write is sent again only after a try
-   * that certainly had no effect. A cheap read request first finds a coordinator that responds.
+   * Like `withFailover`, for a write. `once` must send the identity that it is given. From feature level 18, the write
+   * then takes effect at most once, and never after this call has ended, unless its error says that it may.
    * @throws SynodClientError
    */
-  async changeOnce<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
-    await this.findCoordinator(options);
-    return this.withFailover(once, {
-      ...options,
-      enoughMs: options.deadlineMs ?? this.deadlineMs,
-      isRepeatable: false,
+  write<Answer>(once: Once<Answer>, options: TryOptions, idempotencyKey?: string): Promise<Answer> {
+    const write = new Write(this.stamps, idempotencyKey);
+    return this.withFailover(once, options, write).catch((error: unknown) => {
+      throw write.isInDoubt ? write.errorOf(toClientError(error)) : error;
     });
+  }
+
+  /**
+   * Like `write`, with the timeouts of `patiently`. Use it for a write that may be slow, or whose repeat gets a
+   * misleading response from an older cluster, such as "unchanged", "not found" or a revision mismatch.
+   * @throws SynodClientError
+   */
+  change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    return this.write(once, this.withPatience(options));
+  }
+
+  /**
+   * Like `change`, for a write that would do harm if it took effect twice. An older cluster gets the write again only
+   * after a try that certainly had no effect.
+   * @throws SynodClientError
+   */
+  changeOnce<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    return this.write(once, { ...this.withPatience(options), isRepeatable: false });
+  }
+
+  /**
+   * Like `withoutRetry`, for a write of many commands, which may fail when it is half done.
+   * @throws SynodClientError
+   */
+  async writeWithoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    let isSent = false;
+    try {
+      return await this.withoutRetry((coordinator, onceOptions) => {
+        isSent = true;
+        return once(coordinator, onceOptions);
+      }, options);
+    } catch (error) {
+      const fault = toClientError(error);
+      const isInDoubt = isSent && ['unavailable', 'deadlineExceeded', 'cancelled'].includes(fault.code);
+      throw isInDoubt ? unknownOutcomeError(fault) : fault;
+    }
   }
 
   /**
@@ -161,6 +220,18 @@ export class Calls {
     } catch (error) {
       throw toClientError(error);
     }
+  }
+
+  /**
+   * Fetches a stamp from a coordinator that responds, for writes that are sent on a stream.
+   * @throws SynodClientError
+   */
+  async fetchStamp(): Promise<void> {
+    await this.withFailover((coordinator, { deadlineMs }) => this.stamps.fetch(coordinator, deadlineMs));
+  }
+
+  private withPatience(options: CallOptions): TryOptions {
+    return { ...options, enoughMs: Math.min(LONGEST_TRY_MS, Math.floor((options.deadlineMs ?? this.deadlineMs) / 3)) };
   }
 
   private findCoordinator(options: CallOptions): Promise<Coordinator> {
@@ -190,11 +261,6 @@ export class Calls {
   outage(deadlineMs: number): Outage {
     return new Outage(this.channels, this.settings, this.time, deadlineMs, () => this.everAnswered);
   }
-}
-
-function unknownOutcomeError(fault: SynodClientError): SynodClientError {
-  const message = `the call failed, but may have taken effect: check before you repeat it (${fault.message})`;
-  return clientError(fault.code, message, { reason: fault.facts.reason, cause: fault });
 }
 
 /** The time that a try needs to have a fair chance of an answer, in a call with this deadline. */

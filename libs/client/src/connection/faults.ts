@@ -64,6 +64,7 @@ export function tooOldForValues(cause: unknown): SynodClientError {
 function codeOf(status: StatusName, reason: string, message: string): SynodClientErrorCode {
   if (reason === 'INCARNATION_OUTDATED') return 'incarnationOutdated';
   if (reason === 'VALUE_MISSING' || reason === 'VALUE_DAMAGED') return 'dataLoss';
+  if (reason === 'WRITE_EXPIRED' || reason === 'WRITE_ANSWER_UNKNOWN') return 'unavailable';
   if (status === 'ABORTED' && DECIDED.has(reason)) return 'aborted';
   if (reason === '' && BROKEN_STREAM.test(message)) return 'unavailable';
   // Report an oversized message as an invalid argument, so that the call is not retried. grpc-js enforces the size
@@ -107,11 +108,12 @@ const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
   'CATCHING_UP',
   'CONNECT_TIMEOUT',
   'SIGNING_IN',
+  'WRITE_EXPIRED',
 ]);
 
 /** Whether the request may have taken effect on the cluster, even though the call ended with this error. */
 export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): boolean {
-  if (facts.idempotencyKey !== undefined) return true;
+  if (facts.mayHaveTakenEffect || facts.idempotencyKey !== undefined) return true;
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return !WITHOUT_EFFECT.has(facts.reason) && !NEVER_SENT.test(message);
 }

@@ -95,10 +95,9 @@ export class JobSets {
     // missing one, and the server would select every job that matches the filter.
     if (rest.jobIds?.length === 0) return NOTHING;
     const request = { ...rest, filter: writeJobFilter(filter as GivenJobFilter) };
-    const answer: { readonly result: WireBulkResult | null } = await this.calls.withoutRetry(
-      ({ jobs }, once) => callUnary(jobs, method, request, once),
-      options,
-    );
+    const answer: { readonly result: WireBulkResult | null } = await this.calls[
+      rest.dryRun ? 'withoutRetry' : 'writeWithoutRetry'
+    ](({ jobs }, once) => callUnary(jobs, method, request, once), options);
     if (answer.result === null) return NOTHING;
     const { jobIds, skipped, more, nextCursor } = answer.result;
     return { jobIds, skipped, more, ...(nextCursor !== undefined && { nextCursor }) };

@@ -41,7 +41,7 @@ export async function signalJob(
 ): Promise<SignalResult> {
   const request = signalRequest(jobId, sender, options);
   return readSignalJobResponse(
-    await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
+    await calls.write(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
   );
 }
 

@@ -9,14 +9,13 @@ import {
   writeBackfillScheduleRequest,
   writeTriggerScheduleRequest,
 } from '@synod/wire';
-import type { WireBackfillScheduleResponse } from '@synod/wire';
-import type { CallOptions, Calls } from '../connection/calls.js';
-import type { Coordinator } from '../connection/channels.js';
+import type { WireBackfillScheduleResponse, WireTriggerScheduleResponse } from '@synod/wire';
+import type { CallOptions, Calls, Once } from '../connection/calls.js';
 import { checked } from '../convert/checks.js';
 import { givenValues } from '../convert/parameters.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from '../convert/schedule.js';
 import { warningsField } from '../convert/warnings.js';
-import { clientError, type SynodClientError } from '../errors.js';
+import { clientError } from '../errors.js';
 import { toClientError } from '../connection/faults.js';
 import type {
   CalendarQuery,
@@ -38,7 +37,7 @@ import type {
   SetScheduleResult,
   TriggerResult,
 } from './schedule-types.js';
-import { generateKey, submitUnderKey } from '../submit/own-keys.js';
+import { generateKey } from '../submit/own-keys.js';
 import { sendSpecs } from '../stored-values/send-specs.js';
 import type { ParameterValues } from '../types.js';
 
@@ -150,10 +149,10 @@ export class Schedules {
     { reason = '', ifRevision, ...options }: RevisionOptions & { readonly reason?: string } = {},
   ): Promise<ChangeWarnings> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
-    // Pausing may be urgent, so use `withFailover`, which soon retries on another coordinator. With `ifRevision`, use
+    // Pausing may be urgent, so use `write`, which soon retries on another coordinator. With `ifRevision`, use
     // the more patient `change` instead. A first try that timed out may still have changed the revision, and the retry
     // would then fail.
-    const how = ifRevision === undefined ? 'withFailover' : 'change';
+    const how = ifRevision === undefined ? 'write' : 'change';
     const { warnings } = await this.calls[how](
       ({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once),
       options,
@@ -168,9 +167,8 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule now, even if it is paused. The call is retried automatically only if it has an idempotency key.
-   * If a call without a key rejects with `unavailable` or `deadlineExceeded`, check the schedule's history
-   * (`Schedule.ledger`) to see whether it fired.
+   * Fires a schedule now, even if it is paused. If the error of a call without an idempotency key has
+   * `mayHaveTakenEffect`, check the schedule's history (`Schedule.ledger`) to see whether it fired.
    */
   async trigger(
     scheduleId: string,
@@ -185,13 +183,11 @@ export class Schedules {
         date,
       }),
     );
-    const response = idempotencyKey
-      ? await submitUnderKey(this.calls, idempotencyKey, options, ({ schedules }, once) =>
-          callUnary(schedules, 'triggerSchedule', request, once),
-        )
-      : await this.once(scheduleId, options, (schedules, once) =>
-          callUnary(schedules, 'triggerSchedule', request, once),
-        );
+    const send: Once<WireTriggerScheduleResponse> = ({ schedules }, once) =>
+      callUnary(schedules, 'triggerSchedule', request, once);
+    const response = await (idempotencyKey
+      ? this.calls.write(send, options, idempotencyKey)
+      : this.calls.changeOnce(send, options).catch(adviseOnLedger(scheduleId)));
     return readTriggerScheduleResponse(response);
   }
 
@@ -211,15 +207,14 @@ export class Schedules {
         idempotencyKey,
       }),
     );
-    const send = (schedules: Coordinator['schedules'], once: { deadlineMs: number }) =>
+    const send: Once<WireBackfillScheduleResponse> = ({ schedules }, once) =>
       callUnary(schedules, 'backfillSchedule', request, once);
-    const sendTo = ({ schedules }: Coordinator, once: { deadlineMs: number }) => send(schedules, once);
     // A search for missing times can be slow, and a new try would start it from the beginning.
     const patiently = { ...options, enoughMs: Math.floor((options.deadlineMs ?? this.calls.deadlineMs) / 2) };
     let response: WireBackfillScheduleResponse;
-    if (span.dryRun) response = await this.calls.withFailover(sendTo, patiently);
-    else if (idempotencyKey) response = await submitUnderKey(this.calls, idempotencyKey, patiently, sendTo);
-    else response = await this.once(scheduleId, options, send);
+    if (span.dryRun) response = await this.calls.withFailover(send, patiently);
+    else if (idempotencyKey) response = await this.calls.write(send, patiently, idempotencyKey);
+    else response = await this.calls.writeWithoutRetry(send, options).catch(adviseOnLedger(scheduleId));
     const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished, plan, warnings } = response;
     return {
       fired: Number(fired),
@@ -298,38 +293,16 @@ export class Schedules {
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
   }
-
-  /**
-   * Runs `call` exactly once, without retries. It first reads the schedule, only to find a coordinator that responds,
-   * and then sends the call to that coordinator.
-   */
-  private async once<Answer>(
-    scheduleId: string,
-    options: CallOptions,
-    call: (
-      schedules: ReturnType<Calls['channels']['current']>['schedules'],
-      once: { deadlineMs: number; signal: AbortSignal | undefined },
-    ) => Promise<Answer>,
-  ): Promise<Answer> {
-    await this.get(scheduleId, options);
-    const { deadlineMs = this.calls.deadlineMs, signal } = options;
-    try {
-      return await call(this.calls.channels.current().schedules, { deadlineMs, signal });
-    } catch (error) {
-      throw unknownOutcome(scheduleId, toClientError(error));
-    }
-  }
 }
 
-/**
- * Handles the error of a call that fires a schedule. After `unavailable` or `deadlineExceeded`, the schedule may have
- * fired anyway, so advice for the user is added to the error. Any other error means that the schedule didn't fire, and
- * is returned unchanged.
- */
-function unknownOutcome(scheduleId: string, fault: SynodClientError): SynodClientError {
-  if (fault.code !== 'unavailable' && fault.code !== 'deadlineExceeded') return fault;
-  const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;
-  return clientError(fault.code, message, { reason: fault.facts.reason, cause: fault });
+/** Returns an error handler for a call that fires a schedule. It says how to find out an unknown outcome. */
+function adviseOnLedger(scheduleId: string): (error: unknown) => never {
+  return (error) => {
+    const fault = toClientError(error);
+    if (!fault.facts.mayHaveTakenEffect) throw fault;
+    const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;
+    throw clientError(fault.code, message, { ...fault.facts, cause: fault });
+  };
 }
 
 /**

@@ -129,7 +129,7 @@ export class SsoClient {
     { renew = '', ...options }: CallOptions & { readonly renew?: string | undefined } = {},
   ): Promise<NewSession> {
     const request = { identityToken, renew };
-    const { session } = await this.calls.change(
+    const { session } = await this.calls.patiently(
       ({ sso }, once) => callUnary(sso, 'exchangeToken', request, once),
       options,
     );
@@ -138,7 +138,7 @@ export class SsoClient {
 
   /** Ends this client's own session. It does nothing if the client's token is not a session. */
   async signOut(options: CallOptions = {}): Promise<void> {
-    await this.calls.change(({ sso }, once) => callUnary(sso, 'signOut', {}, once), options);
+    await this.calls.patiently(({ sso }, once) => callUnary(sso, 'signOut', {}, once), options);
   }
 }
 

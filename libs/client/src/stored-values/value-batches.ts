@@ -49,7 +49,10 @@ function batchesOf(values: readonly Uint8Array[]): Uint8Array[][] {
 /** Resolves with false if the cluster is too old for batches. */
 async function uploadBatch(calls: Calls, values: Uint8Array[], options: CallOptions): Promise<boolean> {
   try {
-    await calls.change((coordinator, once) => callUnary(coordinator.values, 'uploadValues', { values }, once), options);
+    await calls.patiently(
+      (coordinator, once) => callUnary(coordinator.values, 'uploadValues', { values }, once),
+      options,
+    );
     return true;
   } catch (error) {
     const { code, facts } = toClientError(error);

@@ -54,6 +54,13 @@ export interface TimedSubmission {
   readonly submission: EncodedSubmission;
   /** When the caller stops waiting for the answer, on the monotonic clock. */
   readonly timeoutAtMs: number;
+  /** The stamp of this first try. Undefined if the cluster gives no stamps. */
+  readonly stamp?: string | undefined;
+}
+
+interface Message extends Omit<TimedSubmission, 'submission'> {
+  readonly parts: Buffer[];
+  sizeBytes: number;
 }
 
 /** A message has at most this many submissions, so that a coordinator never reads too many at once. */
@@ -65,19 +72,20 @@ const TIMEOUT_SLACK_MS = 50;
 
 /** Packs submissions into messages, in their order. */
 export function packSubmissions(submissions: Iterable<TimedSubmission>, nowMs: number): Buffer[] {
-  const messages: { readonly timeoutAtMs: number; readonly parts: Buffer[]; sizeBytes: number }[] = [];
-  for (const { submission, timeoutAtMs } of submissions) {
+  const messages: Message[] = [];
+  for (const { submission, timeoutAtMs, stamp } of submissions) {
     const last = messages.at(-1);
     const isFull = !last || last.parts.length >= FULL_MESSAGE_SUBMISSIONS || last.sizeBytes >= FULL_MESSAGE_BYTES;
-    if (isFull || Math.abs(timeoutAtMs - last.timeoutAtMs) > TIMEOUT_SLACK_MS) {
-      messages.push({ timeoutAtMs, parts: [submission.bytes], sizeBytes: submission.bytes.length });
+    if (isFull || stamp !== last.stamp || Math.abs(timeoutAtMs - last.timeoutAtMs) > TIMEOUT_SLACK_MS) {
+      messages.push({ timeoutAtMs, stamp, parts: [submission.bytes], sizeBytes: submission.bytes.length });
     } else {
       last.parts.push(submission.bytes);
       last.sizeBytes += submission.bytes.length;
     }
   }
-  return messages.map(({ timeoutAtMs, parts }) => {
+  return messages.map(({ timeoutAtMs, stamp, parts }) => {
     const timeoutMs = Math.max(1, Math.round(timeoutAtMs - nowMs));
-    return Buffer.concat([...parts, services.JobService.service.SubmitStream.requestSerialize({ timeoutMs })]);
+    const settings = stamp === undefined ? { timeoutMs } : { timeoutMs, stamp, tryNumber: 1 };
+    return Buffer.concat([...parts, services.JobService.service.SubmitStream.requestSerialize(settings)]);
   });
 }

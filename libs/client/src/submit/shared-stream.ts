@@ -12,6 +12,7 @@ import type {
 import type { Coordinator } from '../connection/channels.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../connection/faults.js';
+import type { Stamps } from '../connection/stamps.js';
 import { realTimers } from '../real-time/timers.js';
 import { packSubmissions, type EncodedSubmission, type TimedSubmission } from './encoded-submission.js';
 
@@ -61,6 +62,7 @@ export class SharedStream {
   constructor(
     coordinator: Coordinator,
     private readonly time: Clock & Timers,
+    private readonly stamps: Pick<Stamps, 'received'>,
     private readonly onHint: (hint: WireLeaderHint) => void,
   ) {
     this.address = coordinator.address;
@@ -81,14 +83,14 @@ export class SharedStream {
   }
 
   /** Rejects with a `SynodClientError` if this submission is refused or times out, or if the stream fails first. */
-  submit(submission: EncodedSubmission, timeoutMs: number): Promise<StreamedAnswer> {
+  submit(submission: EncodedSubmission, timeoutMs: number, stamp?: string): Promise<StreamedAnswer> {
     this.wasUsed = true;
     this.idleCheck.ref();
     this.planFlush();
     return new Promise((resolve, reject) => {
       const timeoutAtMs = this.time.monotonicMs() + timeoutMs;
       const cancelTimeout = this.time.after(timeoutMs, () => this.timedOut(submission.requestId));
-      const caller = { submission, timeoutMs, timeoutAtMs, resolve, reject, cancelTimeout };
+      const caller = { submission, stamp, timeoutMs, timeoutAtMs, resolve, reject, cancelTimeout };
       this.callers.set(submission.requestId, caller);
       this.unsent.add(caller);
     });
@@ -133,7 +135,8 @@ export class SharedStream {
     this.unsent = new Set();
   };
 
-  private received({ answers, ends, leaderHint }: WireSubmitStreamResponse): void {
+  private received({ answers, ends, leaderHint, stamp }: WireSubmitStreamResponse): void {
+    this.stamps.received(stamp);
     for (const answer of answers) this.answered(answer);
     for (const { requestId, job } of ends) take(this.endWaiters, Number(requestId))?.resolve(job);
     this.releaseIfIdle();

@@ -1,9 +1,8 @@
 import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import type { WireSubmitJobResponse } from '@synod/wire';
-import type { CallOptions, Calls } from '../connection/calls.js';
+import type { CallOptions, Calls, OnceOptions } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
 import { SynodClientError } from '../errors.js';
-import { submitUnderKey } from './own-keys.js';
 import { SHORT_WAIT_MS } from '../waiting/wait.js';
 import { decodeSubmission, encodeSubmission } from './encoded-submission.js';
 import type { EncodedSubmission, SingleJobRequest } from './encoded-submission.js';
@@ -41,12 +40,16 @@ export class SingleJobs {
     // Encode the job at once, because the caller may change its spec after the call.
     let unsent = encodeSubmission(request, this.lastRequestId, options[STREAMED_END] ? SHORT_WAIT_MS : 0);
     const tryOptions = { deadlineMs, signal, firstTries: unsent && this.firstTries };
-    const response = await submitUnderKey(this.calls, request.idempotencyKey, tryOptions, (coordinator, once) => {
-      const submission = unsent;
-      unsent = undefined;
-      if (submission === undefined) return callUnary(coordinator.jobs, 'submitJob', request, once);
-      return this.firstTry(coordinator, submission, once.deadlineMs, options);
-    });
+    const response = await this.calls.write(
+      (coordinator, once) => {
+        const submission = unsent;
+        unsent = undefined;
+        if (submission === undefined) return callUnary(coordinator.jobs, 'submitJob', request, once);
+        return this.firstTry(coordinator, submission, once, options);
+      },
+      tryOptions,
+      request.idempotencyKey,
+    );
     return submitResultOf(warnOfSubmission(response));
   }
 
@@ -57,7 +60,7 @@ export class SingleJobs {
   private async firstTry(
     coordinator: Coordinator,
     submission: EncodedSubmission,
-    timeoutMs: number,
+    { deadlineMs: timeoutMs, identity }: OnceOptions,
     { [STREAMED_END]: streamedEnd }: WithStreamedEnd,
   ): Promise<WireSubmitJobResponse> {
     const { address } = coordinator;
@@ -65,7 +68,7 @@ export class SingleJobs {
     const startedAtMs = time.monotonicMs();
     if (this.older?.address !== address || startedAtMs >= this.older.untilMs) {
       try {
-        const { response, end } = await this.streamTo(coordinator).submit(submission, timeoutMs);
+        const { response, end } = await this.streamTo(coordinator).submit(submission, timeoutMs, identity?.stamp);
         const job = end?.catch(() => {
           channels.moveOnFrom(coordinator);
           return null;
@@ -78,15 +81,15 @@ export class SingleJobs {
       }
     }
     const deadlineMs = timeoutMs - (time.monotonicMs() - startedAtMs);
-    return callUnary(coordinator.jobs, 'submitJob', decodeSubmission(submission), { deadlineMs });
+    return callUnary(coordinator.jobs, 'submitJob', decodeSubmission(submission), { deadlineMs, identity });
   }
 
   private streamTo(coordinator: Coordinator): SharedStream {
     const { address } = coordinator;
     if (this.stream?.isOpen === true && this.stream.address === address) return this.stream;
-    const { channels, time } = this.calls;
+    const { channels, time, stamps } = this.calls;
     this.stream?.retire();
-    this.stream = new SharedStream(coordinator, time, (hint) => void channels.followHint(hint, address));
+    this.stream = new SharedStream(coordinator, time, stamps, (hint) => void channels.followHint(hint, address));
     return this.stream;
   }
 }

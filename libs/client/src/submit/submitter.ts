@@ -12,6 +12,8 @@ import { required } from '../convert/checks.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from '../connection/faults.js';
+import { NO_STAMP } from '../connection/stamps.js';
+import { unknownOutcomeError, Write } from '../connection/write.js';
 import { submitWithMiddleware, type SubmitMiddleware } from '../middleware/submissions.js';
 import { generateKey } from './own-keys.js';
 import { detachLargePayloads } from '../stored-values/large-payloads.js';
@@ -99,6 +101,8 @@ interface Batch {
    * that later jobs don't overtake them, and duplicates are merged in order.
    */
   readonly isOrdered: boolean;
+  /** The batch's tries on the stream. */
+  readonly write: Write;
 }
 
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
@@ -147,6 +151,7 @@ export class Submitter {
   private jobsInMiddleware = 0;
   private stream: Stream | undefined;
   private connecting = false;
+  private isFetchingStamp = false;
   private planned = false;
   private closing = false;
   private readonly outage: Outage;
@@ -272,6 +277,7 @@ export class Submitter {
 
   private send(): void {
     if (this.waiting.size === 0 || this.connecting) return;
+    if (this.calls.stamps.fresh(this.calls.time.monotonicMs()) === undefined) return void this.sendAfterStamp();
     this.stream ??= this.open();
     const batches: Batch[] = [];
     let isBlocked = [...this.inFlight.values()].some(({ isOrdered }) => isOrdered);
@@ -282,6 +288,15 @@ export class Submitter {
       isBlocked = batch.isOrdered;
     }
     this.start(batches);
+  }
+
+  private async sendAfterStamp(): Promise<void> {
+    if (this.isFetchingStamp) return;
+    this.isFetchingStamp = true;
+    const fault = await this.calls.fetchStamp().catch(toClientError);
+    this.isFetchingStamp = false;
+    if (fault !== undefined) for (const unit of this.waiting.takeAll()) this.fail(unit, fault);
+    this.proceed();
   }
 
   /** Sends batches for the first time. */
@@ -312,20 +327,22 @@ export class Submitter {
   private write(batches: Iterable<Batch>): void {
     const { stream } = this;
     if (stream === undefined) return;
-    let submissions: WireSubmissionInput[] = [];
+    let message: { submissions: WireSubmissionInput[]; stamp: string; tryNumber: number } | undefined;
     let bytes = 0;
     for (const batch of batches) {
       if (!batch.isStreamed) continue;
+      if (!batch.write.isInDoubt) batch.write.stamp = this.calls.stamps.latest;
+      const { stamp = NO_STAMP, tryNumber = 0 } = batch.write.identity ?? {};
       const size = batch.units.reduce((sum, unit) => sum + unit.bytes, 0);
-      if (submissions.length > 0 && bytes + size > MAX_BUNDLE_BYTES) {
-        stream.write({ submissions });
-        submissions = [];
+      if (message?.stamp !== stamp || message.tryNumber !== tryNumber || bytes + size > MAX_BUNDLE_BYTES) {
+        if (message !== undefined) stream.write(message);
+        message = { submissions: [], stamp, tryNumber };
         bytes = 0;
       }
-      submissions.push(submissionOf(batch, this.submittedBy));
+      message.submissions.push(submissionOf(batch, this.submittedBy));
       bytes += size;
     }
-    if (submissions.length > 0) stream.write({ submissions });
+    if (message !== undefined) stream.write(message);
   }
 
   private nextBatch(): Batch {
@@ -350,20 +367,27 @@ export class Submitter {
     const isStreamed = !mayNeedStore && units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
     const isOrdered =
       mayNeedStore || (!isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey))));
-    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed, isOrdered };
+    const write = new Write(this.calls.stamps);
+    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed, isOrdered, write };
   }
 
   private open(): Stream {
     const coordinator = this.calls.channels.current();
     const stream = coordinator.jobs.submitStream();
     let over = false;
+    let isAccepted = false;
     const lost = (error: unknown) => {
       if (over) return;
       over = true;
       if (this.stream === stream) this.stream = undefined;
+      // A coordinator may cut off a stream for any reason, such as an expired token, after it has accepted some jobs.
+      const fault = isAccepted ? unknownOutcomeError(toClientError(error)) : toClientError(error);
+      for (const batch of this.inFlight.values()) if (batch.isStreamed) batch.write.tryFailed(fault);
       if (this.pendingJobs > 0) void this.reconnect(error, coordinator);
     };
-    stream.on('data', ({ answers }: WireSubmitStreamResponse) => {
+    stream.on('metadata', () => (isAccepted = true));
+    stream.on('data', ({ answers, stamp }: WireSubmitStreamResponse) => {
+      this.calls.stamps.received(stamp);
       for (const answer of answers) this.answer(answer);
     });
     stream.on('error', lost);
@@ -407,14 +431,15 @@ export class Submitter {
   }
 
   private refused(batch: Batch, fault: SynodClientError): void {
-    if (isRetryable(fault) && this.outage.leftMs() > 0) {
-      // The error is temporary, so resend the batch later with the same idempotency key.
+    if (batch.write.tryFailed(fault) && isRetryable(fault) && this.outage.leftMs() > 0) {
+      // The error is temporary, so resend the batch later with the same idempotency key. A new stream does so by itself.
+      const { stream } = this;
       this.calls.time.after(fault.facts.retryAfterMs ?? 100, () => {
-        if (this.inFlight.has(batch.requestId)) this.write([batch]);
+        if (this.inFlight.has(batch.requestId) && this.stream === stream) this.write([batch]);
       });
       return;
     }
-    if (batch.units.length > 1 || !isSizeRefusal(fault)) return this.rejected(batch, fault);
+    if (batch.units.length > 1 || !isSizeRefusal(fault)) return this.rejected(batch, batch.write.errorOf(fault));
     // Only a call of its own can move the batch's payloads to the value store.
     const unstreamed = { ...batch, isStreamed: false, isOrdered: true };
     this.inFlight.set(batch.requestId, unstreamed);
@@ -448,9 +473,13 @@ export class Submitter {
   }
 
   private failAll(fault: SynodClientError): void {
-    const units = [...this.inFlight.values()].flatMap((batch) => batch.units).concat(this.waiting.takeAll());
+    for (const { units, isStreamed, write } of this.inFlight.values()) {
+      // The fault is the stream's, so it says nothing about a batch that was sent earlier, or in a call of its own.
+      const error = write.isInDoubt || !isStreamed ? unknownOutcomeError(fault) : fault;
+      for (const unit of units) this.fail(unit, error);
+    }
     this.inFlight.clear();
-    for (const unit of units) this.fail(unit, fault);
+    for (const unit of this.waiting.takeAll()) this.fail(unit, fault);
     this.proceed();
   }
 

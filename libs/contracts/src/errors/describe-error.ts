@@ -151,6 +151,18 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         refusal.limit,
         `The cluster has ${refusal.limit} schedules, its limit: delete some that are no longer needed.`,
       );
+    case 'writeSuperseded':
+      return status(
+        'UNAVAILABLE',
+        'WRITE_SUPERSEDED',
+        'Another try of this write has overtaken this one: repeat the write with a higher try number to get its answer.',
+      );
+    case 'writeExpired':
+      return status(
+        'OUT_OF_RANGE',
+        'WRITE_EXPIRED',
+        "The write's stamp is too old, or is from another cluster, so this try has had no effect. An earlier try may have had one: check that, and then send the write with a new id and a new stamp.",
+      );
     case 'sessionEvicted':
       return status(
         'ABORTED',

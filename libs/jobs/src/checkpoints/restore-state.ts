@@ -84,6 +84,8 @@ export class StateRestore {
     yield* state.keyReservations.finishRestore();
     yield* state.keptJobs.finishRestore();
     state.keyDrops.finishRestore();
+    state.writes.finishRestore();
+    state.stampFloors.finishRestore();
     state.sweeps.finishRestore();
     state.orphanedJobs.finishRestore();
     state.secrets.finishRestore();
@@ -171,6 +173,10 @@ export class StateRestore {
           return rows.orphanedJobs.restore(number, value, (row) =>
             requireRestored(this.state.orphanedJobs.restore(row)),
           );
+        case 'wf':
+          return rows.stampFloors.restore(number, value, (row) => requireRestored(this.state.stampFloors.restore(row)));
+        case 'wr':
+          return rows.writes.restore(number, value, (row) => requireRestored(this.state.writes.restore(row)));
         case 'u':
           return rows.audit.restore(number, value, (row) => this.state.audit.restore(row));
         case 'i':

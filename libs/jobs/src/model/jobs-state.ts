@@ -5,6 +5,7 @@ import {
   STORED_PACKS_LEVEL,
   VALUE_RETENTION_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
+  WRITE_IDENTITIES_LEVEL,
 } from './records/feature-levels.js';
 import { MAX_AGING_STEP_MS } from './records/values/value-store.js';
 import type { StateChange, StateRecord } from './rows/state-record.js';
@@ -78,6 +79,8 @@ import { RUN_VALUES_ROWS, RunValues } from './tables/values/run-values.js';
 import { VALUE_STORE_ROWS, ValueStoreRow } from './tables/values/value-store-row.js';
 import { VALUE_BLOCK_ROWS, ValueTable } from './tables/values/value-table.js';
 import { VALUE_UPLOAD_ROWS, ValueUploads } from './tables/values/value-uploads.js';
+import { stampFloor, StampFloors } from './tables/keys/stamp-floors.js';
+import { rememberedWrite, WriteTable } from './tables/write-table.js';
 import { KEPT_JOB_ROWS, KeptJobs } from './tables/jobs/kept-jobs.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
@@ -141,6 +144,8 @@ export class JobsState {
     valueStore: new RowTable(VALUE_STORE_ROWS, this.hash),
     valueUploads: new RowTable(VALUE_UPLOAD_ROWS, this.hash),
     workers: new RowTable(WORKER_ROWS, this.hash),
+    stampFloors: new RowTable(keyedRowKind('wf', stampFloor), this.hash),
+    writes: new RowTable(keyedRowKind('wr', rememberedWrite), this.hash),
     access: new RowTable(ACCESS_ROWS, this.hash),
     tokens: new RowTable(TOKEN_ROWS, this.hash),
     sso: new RowTable(SSO_ROWS, this.hash),
@@ -171,6 +176,8 @@ export class JobsState {
   readonly keyReservations: KeyReservations;
   readonly keptJobs = new KeptJobs(this.rows.keptJobs);
   readonly keyDrops = new KeyedRows(this.rows.keyDrops, (drops) => keyDropsId(drops));
+  readonly writes = new WriteTable(this.rows.writes);
+  readonly stampFloors = new StampFloors(this.rows.stampFloors);
   readonly activeByQueue = new ActiveByQueue();
   readonly parents = new Parents();
   readonly members: MembersRow;
@@ -239,7 +246,9 @@ export class JobsState {
     this.sessions = new ClientSessions(rows.sessions);
     this.members = new MembersRow(rows.members);
     this.held = new HoldRow(rows.hold);
-    this.keys = new IdempotencyKeys(options, rows.keys, rows.keyBlocks);
+    this.keys = new IdempotencyKeys(options, rows.keys, rows.keyBlocks, (key, cause) => {
+      if (this.featureLevel >= WRITE_IDENTITIES_LEVEL) this.stampFloors.keyForgotten(key, cause);
+    });
     this.keyReservations = new KeyReservations(rows.keyReservations, options.maxQueues);
   }
 

@@ -55,6 +55,7 @@ import { submitJobs } from '../features/jobs/submit-jobs.js';
 import { isNotificationCommand } from '../model/commands/notification-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
+import { applyWrite } from '../features/writes/apply-write.js';
 import { reviseAdoption, setValueStore } from '../features/values/set-value-store.js';
 import {
   abortValueUpload,
@@ -77,6 +78,13 @@ export function applyCommand(state: JobsState, entry: EntryContext, envelope: Co
   if (state.hold !== undefined && isRefusedWhileHeld(body.type)) return { type: 'refused', refusal: { code: 'held' } };
   const refusal = checkCaller(state, body, envelope.caller);
   if (refusal !== undefined) return { type: 'refused', refusal };
+  const { write } = envelope;
+  if (write === undefined) return applyPermitted(state, entry, envelope);
+  return applyWrite(state, entry, envelope, write, () => applyPermitted(state, entry, envelope));
+}
+
+function applyPermitted(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
+  const { body } = envelope;
   const recalling = recallBeforeChange(state, entry, body);
   if (recalling !== undefined) return recalling;
   if (!isDefinitionCommand(body)) return recordAuditEvent(state, envelope, () => handle(state, entry, envelope));
@@ -227,6 +235,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return revokeToken(state, body);
     case 'noteRequest':
       return { type: 'requestNoted' };
+    case 'fenceWrite':
+      return { type: 'writeFenced', tookEffect: false };
     default:
       return unreachable(body);
   }

@@ -344,6 +344,8 @@ function checkBounds(state: JobsState): void {
   assert(keys.pools.generated.size <= Math.max(1, options.maxIdempotencyKeys), 'J8 generated keys are bounded');
   assert(keys.pools.user.size <= Math.max(1, options.maxUserKeys), "J8 users' keys are bounded");
   assert(nodes.size <= options.maxNodes, 'J8 nodes are bounded');
+  assert(state.writes.size <= options.maxWrites, 'J8 remembered writes are bounded');
+  assert(state.writes.answerLength <= options.maxWriteAnswerUnits, 'J8 answers of writes are bounded');
   state.sessions.check();
   for (const job of jobs.values()) {
     assert(job.attempts.length <= MAX_KEPT_ATTEMPTS, 'J8 kept attempts are bounded', () => job.jobId);

@@ -46,6 +46,13 @@ import type { ValuesView } from '../features/values/values-view.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
 import type { KeptJobsView } from '../features/deletion/kept-jobs-view.js';
+import type { Execution } from '../model/records/cluster/write-try.js';
+
+/** The execution of a write that has had an effect, and the reply to its first command that had one. */
+export interface WriteEffect {
+  readonly execution: Execution;
+  readonly reply: CommandReply;
+}
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -123,6 +130,8 @@ export interface JobsView {
   /** Whether the cluster still remembers a submission that it accepted with this idempotency key. */
   knowsKey(idempotencyKey: string): boolean;
   readonly idempotencyKeys: KeysView;
+  /** Returns the effect of a write, if a try has had one and the cluster still remembers the write. */
+  writeEffect(principal: string, idHash: string): WriteEffect | undefined;
   /**
    * Whether this job was accepted but doesn't exist yet. That happens because a large submission's jobs are created
    * gradually.

@@ -52,7 +52,7 @@ import { submissionRefusal } from '../features/jobs/submit-jobs.js';
 import type { EncryptedValue } from '../model/records/secrets/named-secret.js';
 import { secretsView } from '../features/secrets/secrets-view.js';
 import type { WorkdaySet } from '../model/records/schedules/workdays.js';
-import type { AppliedEntry, Interruption, JobsStateMachine } from './state-machine-port.js';
+import type { AppliedEntry, Interruption, JobsStateMachine, WriteEffect } from './state-machine-port.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
 import type { JobFilter } from '../model/records/jobs/job-filter.js';
@@ -81,6 +81,7 @@ import { valuesView } from '../features/values/values-view.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
 import { awaitedHandler, handlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
+import { keyOf as keyOfWrite } from '../features/writes/apply-write.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
@@ -376,6 +377,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   knowsKey(idempotencyKey: string): boolean {
     return this.state.keys.has(idempotencyKey, this.state.timeMs);
+  }
+
+  writeEffect(principal: string, idHash: string): WriteEffect | undefined {
+    const effect = this.state.writes.get(keyOfWrite(principal, idHash))?.effect;
+    return effect && { execution: effect.execution, reply: this.expand(effect.reply) };
   }
 
   isStillStaged(jobId: JobId): boolean {

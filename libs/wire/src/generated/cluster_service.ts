@@ -62,6 +62,8 @@ import type { GetJobTimelineRequest as _synod_v1_GetJobTimelineRequest, GetJobTi
 import type { GetJobTimelineResponse as _synod_v1_GetJobTimelineResponse, GetJobTimelineResponse__Output as _synod_v1_GetJobTimelineResponse__Output } from './synod/v1/GetJobTimelineResponse.js';
 import type { GetMemberStatusRequest as _synod_v1_GetMemberStatusRequest, GetMemberStatusRequest__Output as _synod_v1_GetMemberStatusRequest__Output } from './synod/v1/GetMemberStatusRequest.js';
 import type { GetMemberStatusResponse as _synod_v1_GetMemberStatusResponse, GetMemberStatusResponse__Output as _synod_v1_GetMemberStatusResponse__Output } from './synod/v1/GetMemberStatusResponse.js';
+import type { GetStampRequest as _synod_v1_GetStampRequest, GetStampRequest__Output as _synod_v1_GetStampRequest__Output } from './synod/v1/GetStampRequest.js';
+import type { GetStampResponse as _synod_v1_GetStampResponse, GetStampResponse__Output as _synod_v1_GetStampResponse__Output } from './synod/v1/GetStampResponse.js';
 import type { GetStatsRequest as _synod_v1_GetStatsRequest, GetStatsRequest__Output as _synod_v1_GetStatsRequest__Output } from './synod/v1/GetStatsRequest.js';
 import type { GetStatsResponse as _synod_v1_GetStatsResponse, GetStatsResponse__Output as _synod_v1_GetStatsResponse__Output } from './synod/v1/GetStatsResponse.js';
 import type { GetTaskMapRequest as _synod_v1_GetTaskMapRequest, GetTaskMapRequest__Output as _synod_v1_GetTaskMapRequest__Output } from './synod/v1/GetTaskMapRequest.js';
@@ -300,6 +302,8 @@ export interface ProtoGrpcType {
       GetJobTimelineResponse: MessageTypeDefinition<_synod_v1_GetJobTimelineResponse, _synod_v1_GetJobTimelineResponse__Output>
       GetMemberStatusRequest: MessageTypeDefinition<_synod_v1_GetMemberStatusRequest, _synod_v1_GetMemberStatusRequest__Output>
       GetMemberStatusResponse: MessageTypeDefinition<_synod_v1_GetMemberStatusResponse, _synod_v1_GetMemberStatusResponse__Output>
+      GetStampRequest: MessageTypeDefinition<_synod_v1_GetStampRequest, _synod_v1_GetStampRequest__Output>
+      GetStampResponse: MessageTypeDefinition<_synod_v1_GetStampResponse, _synod_v1_GetStampResponse__Output>
       GetStatsRequest: MessageTypeDefinition<_synod_v1_GetStatsRequest, _synod_v1_GetStatsRequest__Output>
       GetStatsResponse: MessageTypeDefinition<_synod_v1_GetStatsResponse, _synod_v1_GetStatsResponse__Output>
       GetTaskMapRequest: MessageTypeDefinition<_synod_v1_GetTaskMapRequest, _synod_v1_GetTaskMapRequest__Output>

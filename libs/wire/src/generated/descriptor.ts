@@ -7333,6 +7333,14 @@ const schema: unknown = {
                 "timeoutMs": {
                   "type": "uint32",
                   "id": 2
+                },
+                "stamp": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "tryNumber": {
+                  "type": "uint32",
+                  "id": 4
                 }
               }
             },
@@ -7389,6 +7397,10 @@ const schema: unknown = {
                 "leaderHint": {
                   "type": "LeaderHint",
                   "id": 3
+                },
+                "stamp": {
+                  "type": "uint64",
+                  "id": 4
                 }
               }
             },
@@ -9938,6 +9950,10 @@ const schema: unknown = {
                 "ResetTime": {
                   "requestType": "ResetTimeRequest",
                   "responseType": "ResetTimeResponse"
+                },
+                "GetStamp": {
+                  "requestType": "GetStampRequest",
+                  "responseType": "GetStampResponse"
                 }
               }
             },
@@ -10659,6 +10675,17 @@ const schema: unknown = {
                 "beforeSlot": {
                   "type": "uint64",
                   "id": 3
+                }
+              }
+            },
+            "GetStampRequest": {
+              "fields": {}
+            },
+            "GetStampResponse": {
+              "fields": {
+                "stamp": {
+                  "type": "uint64",
+                  "id": 1
                 }
               }
             },

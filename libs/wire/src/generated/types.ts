@@ -358,6 +358,8 @@ export type { MakeBackupResponse as WireMakeBackupResponseInput, MakeBackupRespo
 export type { ReleaseClusterRequest as WireReleaseClusterRequestInput, ReleaseClusterRequest__Output as WireReleaseClusterRequest } from './synod/v1/ReleaseClusterRequest.js';
 export type { ReleaseClusterResponse as WireReleaseClusterResponseInput, ReleaseClusterResponse__Output as WireReleaseClusterResponse } from './synod/v1/ReleaseClusterResponse.js';
 export type { Hold as WireHoldInput, Hold__Output as WireHold } from './synod/v1/Hold.js';
+export type { GetStampRequest as WireGetStampRequestInput, GetStampRequest__Output as WireGetStampRequest } from './synod/v1/GetStampRequest.js';
+export type { GetStampResponse as WireGetStampResponseInput, GetStampResponse__Output as WireGetStampResponse } from './synod/v1/GetStampResponse.js';
 export type { ResetTimeRequest as WireResetTimeRequestInput, ResetTimeRequest__Output as WireResetTimeRequest } from './synod/v1/ResetTimeRequest.js';
 export type { ResetTimeResponse as WireResetTimeResponseInput, ResetTimeResponse__Output as WireResetTimeResponse } from './synod/v1/ResetTimeResponse.js';
 export type { TransferLeadershipRequest as WireTransferLeadershipRequestInput, TransferLeadershipRequest__Output as WireTransferLeadershipRequest } from './synod/v1/TransferLeadershipRequest.js';

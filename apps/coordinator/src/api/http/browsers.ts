@@ -11,7 +11,7 @@ const TICKET_KEY_BYTES = 48;
 const PREFLIGHT = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
   'access-control-allow-headers':
-    'authorization, content-type, idempotency-key, idempotency-key-lifetime-ms, last-event-id, prefer, synod-submitter, synod-token',
+    'authorization, content-type, idempotency-key, idempotency-key-lifetime-ms, last-event-id, prefer, synod-submitter, synod-token, synod-write-id, synod-write-stamp, synod-write-try',
   'access-control-max-age': '600',
 };
 

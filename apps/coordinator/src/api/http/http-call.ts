@@ -5,6 +5,7 @@ import { Metadata } from '@grpc/grpc-js';
 import type { FastifyRequest } from 'fastify';
 import type { Identity } from '@synod/base';
 import { KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
+import { WRITE_HEADERS } from '@synod/wire';
 import { fieldsKnownTo } from './known-fields.js';
 
 /**
@@ -42,8 +43,11 @@ export class HttpCall extends EventEmitter {
     // The Python library of 0.2 is the only HTTP client that a handler must recognize, and metadata can't hold every text.
     if (headers['user-agent'] === 'synod-python') this.metadata.set('user-agent', 'synod-python');
     const authorization = authorizationOf(headers, cookieName);
-    // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
-    if (authorization) this.metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
+    if (authorization) this.metadata.set('authorization', asMetadata(authorization));
+    for (const name of WRITE_HEADERS) {
+      const value = headers[name];
+      if (value !== undefined) this.metadata.set(name, asMetadata(String(value)));
+    }
   }
 
   getPeer(): string {
@@ -60,6 +64,11 @@ export class HttpCall extends EventEmitter {
     this.cancelled = true;
     this.emit('cancelled');
   }
+}
+
+/** Replaces the characters that HTTP allows but gRPC metadata doesn't. No valid token or write id contains them. */
+function asMetadata(value: string): string {
+  return value.replace(/[^ -~]/g, '?');
 }
 
 /**

@@ -8,9 +8,10 @@ import {
 import type { GivenDefinition } from '@synod/contracts';
 import type { JobsView, SetDefinition } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
-import { generatedSigningKey, setNotificationCommand } from '../notifications/index.js';
+import { generatedSigningKey, offeredSigningKey, setNotificationCommand } from '../notifications/index.js';
 import { refuseDroppedSettings } from '../queues/index.js';
 import { refuseDroppedFields, setScheduleCommand } from '../schedules/index.js';
+import { keyOfFirstAnswer } from '../writes/index.js';
 
 export interface PreparedDefinition {
   readonly command: SetDefinition;
@@ -67,9 +68,14 @@ function fieldInDefinition(field: string, { kind }: GivenDefinition): string {
   return field === 'schedule_id' || field === 'queue' ? 'name' : field.replace(/^(spec|settings)\b/, kind);
 }
 
+/** Returns the key that was generated for a definition, in case the cluster has none for it yet. */
+export function offeredKeyOf({ command, webhookKey }: PreparedDefinition): string | undefined {
+  return command.type === 'setNotification' ? offeredSigningKey(command) : webhookKey;
+}
+
 /** Returns the key that was generated for an applied command, if the cluster has stored that key. Otherwise empty. */
-export function generatedKeyOf(view: JobsView, { command, webhookKey = '' }: PreparedDefinition): string {
-  if (command.type === 'setNotification') return generatedSigningKey(view, command);
+export function generatedKeyOf(view: JobsView, { command, webhookKey }: PreparedDefinition, call: CallContext): string {
+  if (command.type === 'setNotification') return generatedSigningKey(view, command, call);
   const stored = command.type === 'setSchedule' ? view.schedule(command.scheduleId)?.spec.webhook?.key : undefined;
-  return stored === webhookKey ? webhookKey : '';
+  return (stored === webhookKey ? stored : keyOfFirstAnswer(call, stored)) ?? '';
 }

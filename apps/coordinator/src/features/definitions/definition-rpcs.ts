@@ -7,7 +7,8 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { checkMayChange } from './definition-access.js';
-import { generatedKeyOf, prepareDefinition } from './definition-command.js';
+import { noteGeneratedKey } from '../writes/index.js';
+import { generatedKeyOf, offeredKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
 import type { PlanModules } from './plan-definitions.js';
 import { proposeUnlessWaitsBreak, replyForCaller } from '../schedules/index.js';
@@ -64,11 +65,12 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
         await readPoint();
         const prepared = await prepareDefinition(view, definition, request.submitter, call);
         const { command } = prepared;
+        noteGeneratedKey(call, offeredKeyOf(prepared));
         const apply = (checked: DefinitionCommand) => change({ ...checked, apply: terms }, call);
         const changed = await (command.type === 'setSchedule'
           ? proposeUnlessWaitsBreak({ view, readPoint }, command, call, apply)
           : apply(command));
-        return { change: changed, generatedKey: generatedKeyOf(view, prepared) };
+        return { change: changed, generatedKey: generatedKeyOf(view, prepared, call) };
       }),
     },
 

@@ -8,6 +8,7 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
+import { expectSeveralCommands } from '../writes/index.js';
 import { clearOutput } from './clear-output.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
@@ -89,6 +90,8 @@ export function changeRpcs(context: RpcContext & WaitModules) {
         const change = changeJobFromWire(request);
         if (change.clearOutput !== undefined) {
           await modules.readPoint();
+          // The output of a step that was retried is in several jobs.
+          if ((await modules.findJob(change.jobId))?.part?.previous !== undefined) expectSeveralCommands(call);
           return { revision: await clearOutput(modules, change) };
         }
         const command = await changeOfChild(modules, change);

@@ -1,11 +1,8 @@
-import type { Command, JobId } from '@synod/jobs';
-import type { CallContext } from '@synod/rpc';
+import type { JobId } from '@synod/jobs';
 import { aSpec } from '../../testing/basics.spec-support.js';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
-import { deleteJob } from './delete-job.js';
+import { prepareDeletion } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
-
-const call = { remainingMs: Infinity, signal: new AbortController().signal } as CallContext;
 
 /** Returns a cancelled workflow with the steps `plain` and `list`, and the id of the job of `list`, which has items. */
 async function cancelledWorkflow() {
@@ -20,13 +17,12 @@ async function deleteWorkflow(run: TestParent) {
   const modules = {
     view: run.machine,
     stampClock: { wallMs: () => Infinity },
-    propose: (command: Command) => Promise.resolve(run.apply(command).replies[0]),
     findJob(jobId: JobId) {
       lookedUp.add(jobId);
       return run.findJob(jobId);
     },
   };
-  const { related } = await deleteJob(modules as unknown as DeleteModules, await run.job(), call);
+  const { related } = await prepareDeletion(modules as unknown as DeleteModules, await run.job());
   return { related, lookedUp: [...lookedUp] };
 }
 

@@ -12,6 +12,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { isChildName } from '../workflows/index.js';
+import { storeAnswer } from '../writes/index.js';
 import { changingFor } from './ended-jobs.js';
 import type { Ancestor } from './own-ancestors.js';
 
@@ -50,8 +51,11 @@ export function deleteRpcs(modules: DeleteModules) {
         }
         if (ifRevision !== undefined && ifRevision !== job.revision)
           throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
-        const { ancestorIds } = await deleteJob(modules, job, call, request);
-        return { parent: ancestorIds.at(-1) };
+        const command = await prepareDeletion(modules, job, request);
+        const answer = { parent: command.ancestorIds.at(-1) };
+        storeAnswer(call, answer);
+        await proposeDeletion(modules, command, call);
+        return answer;
       }),
     },
   });
@@ -74,14 +78,22 @@ async function freeKeyOfPrunedJob(modules: DeleteModules, jobId: JobId, call: Ca
     ancestorIds: [],
     related: [],
   };
+  await proposeDeletion(modules, command, call);
+}
+
+/** Deletes a job that the caller may see. Throws if the deletion is refused. */
+export async function deleteJob(modules: DeleteModules, job: JobRecord, call: CallContext): Promise<void> {
+  await proposeDeletion(modules, await prepareDeletion(modules, job), call);
+}
+
+async function proposeDeletion(modules: DeleteModules, command: DeleteJob, call: CallContext): Promise<void> {
   expectReply(await changingFor(modules, call).propose(command), 'jobDeleted');
 }
 
-/** Deletes a job that the caller may see, and returns the command that did it. Throws if the deletion is refused. */
-export async function deleteJob(
+/** Resolves with the command that deletes a job, when it is time to propose it. Throws if the job can't be deleted. */
+export async function prepareDeletion(
   modules: DeleteModules,
   job: JobRecord,
-  call: CallContext,
   { immediate = false } = {},
 ): Promise<DeleteJob> {
   const { findJob } = modules;
@@ -106,7 +118,6 @@ export async function deleteJob(
     ...(firing && { scheduleId: firing.scheduleId }),
   };
   if (!immediate) await letCallersFetchResult(modules, ancestors.at(-1) ?? job);
-  expectReply(await changingFor(modules, call).propose(command), 'jobDeleted');
   return command;
 }
 

@@ -13,7 +13,7 @@ import {
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
-import type { JobRecord, SubmitJobs } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
 import { callUnary, encodedUnary, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
@@ -37,6 +37,8 @@ import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { copyWarnings, explainingViewOfCaller, withNotCounted } from '../schedules/index.js';
 import type { LivenessReader } from '../workers/index.js';
 import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflows/index.js';
+import { submitOnce, withIdentityOfCall } from '../writes/index.js';
+import type { SubmissionTry } from '../writes/index.js';
 import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
@@ -95,23 +97,18 @@ export function jobRpcs(modules: JobRpcModules) {
       permission: SUBMIT,
       handler: unary(async (request, call) => {
         if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
-        const submitted = await submit(modules, submitJobFromWire(request, queueDefaults(modules.view)), call, {
-          fieldOf: () => 'spec',
-        });
-        return singleAnswer(submitted);
+        const submission = withIdentityOfCall(submitJobFromWire(request, queueDefaults(modules.view)), call);
+        return singleAnswer(await submit(modules, submission, call, { fieldOf: () => 'spec' }));
       }),
     },
 
     submitJobs: {
       permission: SUBMIT,
       http: submitRoute,
-      handler: encodedUnary(async (request, call) =>
-        submit(
-          modules,
-          await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin()),
-          call,
-        ),
-      ),
+      handler: encodedUnary(async (request, call) => {
+        const submission = await readEncodedSubmission(request, queueDefaults(modules.view), modules.pacing.begin());
+        return submit(modules, withIdentityOfCall(submission, call), call);
+      }),
     },
 
     submitStream: {
@@ -170,7 +167,7 @@ export function jobRpcs(modules: JobRpcModules) {
           throw new CommandRefusedError({ code: 'uniqueKeyReserved', jobId: job.jobId, queue: job.spec.queue });
         }
         const copy = copyOf(job, modules.view.featureLevel);
-        const { warning, ...submitted } = await submit(modules, { ...submission, ...copy }, call);
+        const { warning, ...submitted } = await submit(modules, { submission: { ...submission, ...copy } }, call);
         return {
           ...singleAnswer(submitted),
           warnings: [...copyWarnings(modules.view, job), ...copyPayloadWarnings(job), ...(warning ? [warning] : [])],
@@ -368,15 +365,18 @@ interface SubmitAnswer {
 
 async function submit(
   modules: JobRpcModules,
-  submission: SubmitJobs,
+  current: SubmissionTry,
   call: CallContext,
   { fieldOf = (index: number) => `specs[${index}]`, remainingMs = () => call.remainingMs } = {},
 ): Promise<SubmitAnswer> {
-  if (submission.specs.some(hasDemands)) {
-    await modules.reads.pass(leaderWaitMs(remainingMs()));
-    await checkHoldable(modules.view, submission.specs, fieldOf);
-  }
-  const submitted = await modules.submissions.submit(readableBy(modules.view, submission), call, remainingMs());
+  const { submission, write } = current;
+  const submitted = await submitOnce(modules, current, { call, remainingMs }, async (isAccepted) => {
+    if (!isAccepted && submission.specs.some(hasDemands)) {
+      await modules.reads.pass(leaderWaitMs(remainingMs()));
+      await checkHoldable(modules.view, submission.specs, fieldOf);
+    }
+    return modules.submissions.submit(readableBy(modules.view, submission), call, remainingMs(), write);
+  });
   const { jobIds, replayed, duplicates, handlerConflict } = submitted;
   const warning = submission.source?.file ? undefined : roomWarningOf(submission.specs);
   return {

@@ -20,6 +20,7 @@ import {
   withMarks,
   withRunValues,
 } from '../workflows/index.js';
+import { storeAnswer } from '../writes/index.js';
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
 import { abandoningCall, journalRetryModules, prepareJournalRetry } from './journal-retry.js';
@@ -50,19 +51,19 @@ export async function handleRetry(
       ? { command: planned.command, journal: undefined }
       : await prepareJournalRetry(journals, job, planned.command);
   const abandonedBy = job && (await abandoningCall(journals, job));
-  const revision = dryRun ? (job?.revision ?? 0) : await retryJob(modules, command);
-  if (job === undefined) return { revision };
-  if (command.corrected === undefined || plan === undefined) {
-    return {
-      revision,
-      scheduleChanged: command.corrected === undefined && hasScheduleChanged(view, job),
-      ...(plan && { plan }),
-      ...(journal && { journal }),
-      ...(abandonedBy && { abandonedBy }),
-    };
-  }
-  const correction = describeCorrection(job.spec, command.corrected, plan.steps);
-  return { revision, correction, plan, ...(journal && { journal }) };
+  const { corrected } = command;
+  const answer = job && {
+    ...(plan && { plan }),
+    ...(journal && { journal }),
+    ...(corrected === undefined || plan === undefined
+      ? {
+          scheduleChanged: corrected === undefined && hasScheduleChanged(view, job),
+          ...(abandonedBy && { abandonedBy }),
+        }
+      : { correction: describeCorrection(job.spec, corrected, plan.steps) }),
+  };
+  storeAnswer(call, answer ?? {});
+  return { ...answer, revision: dryRun ? (job?.revision ?? 0) : await retryJob(modules, command) };
 }
 
 /** Checks the request's corrected spec, if it has one, and adds it to the command. */

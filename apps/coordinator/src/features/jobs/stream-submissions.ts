@@ -1,3 +1,4 @@
+import type { WriteTry } from '@synod/jobs';
 import { messageFields, messageIn } from '@synod/wire';
 import type { WireSubmission, WireSubmitStreamRequest } from '@synod/wire';
 import type { OpenedMessage } from '../../api/grpc/answer-each.js';
@@ -12,13 +13,15 @@ export interface StreamedSubmission extends WireSubmission {
   /** Set if the submission's message is too large to decode. The specs are then left out. */
   readonly refusal?: Error;
   /** When the client stops waiting for the answer, in Unix milliseconds. Set if its message has a timeout. */
-  readonly deadlineMs?: number;
+  readonly deadlineMs?: number | undefined;
+  /** Set if its message has a stamp. */
+  readonly write?: WriteTry | undefined;
 }
 
 /** The number of the field `SubmitStreamRequest.submissions`. */
 const SUBMISSIONS_FIELD = 1;
-/** The first byte of the field `SubmitStreamRequest.timeout_ms`, which is a varint with the number 2. */
-const TIMEOUT_TAG = 16;
+/** The first bytes of the fields `timeout_ms`, `stamp` and `try_number`, which are varints with the numbers 2 to 4. */
+const SETTING_TAGS: ReadonlySet<number | undefined> = new Set([16, 24, 32]);
 /** The first byte of the field `Submission.request_id`, which is a varint with the number 1. */
 const REQUEST_ID_TAG = 8;
 /** The tag and the longest varint. */
@@ -52,10 +55,12 @@ export function scanMessage(
 
 function* decodeSubmissions(message: Uint8Array): SlicedWork<readonly StreamedSubmission[]> {
   const request = yield* decodeMessage('SubmitStreamRequest', message);
-  const { submissions, timeoutMs } = request as unknown as WireSubmitStreamRequest;
-  if (timeoutMs === 0) return submissions;
-  const deadline = { deadlineMs: Date.now() + timeoutMs };
-  return submissions.map((submission) => Object.assign(submission, deadline));
+  const { submissions, timeoutMs, stamp, tryNumber } = request as unknown as WireSubmitStreamRequest;
+  const settings = {
+    deadlineMs: timeoutMs === 0 ? undefined : Date.now() + timeoutMs,
+    write: stamp === '0' ? undefined : { stamp: Number(stamp), tryNumber: tryNumber === 0 ? undefined : tryNumber },
+  };
+  return submissions.map((submission) => Object.assign(submission, settings));
 }
 
 function* refuseEach(message: Uint8Array, refusal: Error): SlicedWork<StreamedSubmission[]> {
@@ -63,7 +68,7 @@ function* refuseEach(message: Uint8Array, refusal: Error): SlicedWork<StreamedSu
   const refused: StreamedSubmission[] = [];
   for (const field of messageFields(message)) {
     yield 1 / FIELDS_PER_UNIT;
-    if (field[0] === TIMEOUT_TAG) continue;
+    if (SETTING_TAGS.has(field[0])) continue;
     const submission = messageIn(field, SUBMISSIONS_FIELD);
     const requestId = submission && (yield* requestIdIn(submission));
     if (requestId === undefined || refused.length === MAX_REFUSED_SUBMISSIONS) throw refusal;

@@ -10,7 +10,7 @@ import {
   UNTRACED_KEYS_LEVEL,
   withoutTraceContext,
 } from '@synod/jobs';
-import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
+import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs, WriteTry } from '@synod/jobs';
 import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../../api/access/caller.js';
@@ -67,19 +67,31 @@ export class Submissions {
    * Submits the jobs, and resolves once they all exist in this coordinator's state. Rejects if the command can't be
    * written to the log, or is refused.
    */
-  async submit(submission: SubmitJobs, call: CallContext, remainingMs = call.remainingMs): Promise<Submitted> {
+  async submit(
+    submission: SubmitJobs,
+    call: CallContext,
+    remainingMs = call.remainingMs,
+    write?: WriteTry,
+  ): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(remainingMs);
     const isStaged = submission.specs.length > this.sizes.maxUnstagedJobs && view.featureLevel >= STAGING_LEVEL;
     if (isStaged) refuseUniqueKeys(submission.specs);
-    const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
+    const reply = await (isStaged
+      ? this.stageInTurn(submission, call, endMs, write)
+      : this.propose(submission, call, endMs, write));
     const submitted = expectReply(reply, 'jobsSubmitted');
     const lastJobId = submitted.jobIds.at(-1);
     if (lastJobId !== undefined && view.isStillStaged(lastJobId)) await this.untilCreated(lastJobId, call, endMs);
     return submitted;
   }
 
-  private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
+  private async stageInTurn(
+    submission: SubmitJobs,
+    call: CallContext,
+    endMs: number,
+    write?: WriteTry,
+  ): Promise<CommandReply> {
     const { timers, memoryCheck } = this.modules;
     // Check the caller's permissions for all jobs up front. A large submission is written to the log in batches. If
     // only a later batch were refused, the earlier batches would waste space until they expire a minute later.
@@ -89,13 +101,13 @@ export class Submissions {
     try {
       const refusal = await memoryCheck.check(submission, this.remainingMs(endMs));
       if (refusal !== undefined) return { type: 'refused', refusal };
-      const reply = await this.stage(submission, call, endMs);
+      const reply = await this.stage(submission, call, endMs, write);
       // Try once more if the submission was refused with `stagedJobsLost`, which means that its batches of jobs are
       // missing. This can happen when the idempotency key was already known. `stage` then expects a duplicate and
       // doesn't write the batches. If the key expires just before the submit command is applied, that command needs the
       // batches after all.
       const wasKeyForgotten = reply.type === 'refused' && reply.refusal.code === 'stagedJobsLost';
-      return wasKeyForgotten ? await this.stage(submission, call, endMs) : reply;
+      return wasKeyForgotten ? await this.stage(submission, call, endMs, write) : reply;
     } finally {
       release();
     }
@@ -111,7 +123,12 @@ export class Submissions {
    * a slow submission would never finish. So once the first batch is in the log, writing continues even after the call
    * has ended.
    */
-  private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
+  private async stage(
+    submission: SubmitJobs,
+    call: CallContext,
+    endMs: number,
+    write?: WriteTry,
+  ): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
     const { specs, idempotencyKey } = submission;
     const { sliceJobs } = this.sizes;
@@ -132,7 +149,7 @@ export class Submissions {
       untilMs = laterEndMs;
       if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
     }
-    return this.propose({ ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced }, call, untilMs);
+    return this.propose({ ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced }, call, untilMs, write);
   }
 
   /**
@@ -147,8 +164,8 @@ export class Submissions {
     }
   }
 
-  private propose(command: Command, call: CallContext, endMs: number): Promise<CommandReply> {
-    return this.modules.propose(command, { sheddable: true, timeoutMs: this.remainingMs(endMs) }, call);
+  private propose(command: Command, call: CallContext, endMs: number, write?: WriteTry): Promise<CommandReply> {
+    return this.modules.propose(command, { sheddable: true, timeoutMs: this.remainingMs(endMs), write }, call);
   }
 
   private remainingMs(endMs: number): number {

@@ -1,6 +1,6 @@
 import type { Clock, Timers } from '@synod/base';
 import type { SubmitJobs } from '@synod/jobs';
-import { acceptStream, encodedBidi, encodeStatus, refuseUnknownFields, toRpcError } from '@synod/rpc';
+import { acceptStream, encodedBidi, encodeStatus, invalidArgument, refuseUnknownFields, toRpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { StatusDescription, WireSubmissionAnswerInput, WireSubmitStreamResponseInput } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
@@ -14,6 +14,8 @@ import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { LazyTimeouts } from '../../kernel/time/lazy-timeouts.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
+import { stampOf } from '../writes/index.js';
+import type { SubmissionTry } from '../writes/index.js';
 import { readSubmission } from './read-submission.js';
 import { scanMessage } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';
@@ -35,7 +37,7 @@ export interface SubmitStreamModules extends Pick<RpcContext, 'view' | 'findJob'
 
 /** Submits validated jobs for a caller. `remainingMs` says how much longer the caller waits for the answer. */
 type Submit = (
-  submission: SubmitJobs,
+  submission: SubmissionTry,
   call: CallContext,
   remainingMs: () => number,
 ) => Promise<WireSubmissionAnswerInput & { readonly jobIds: readonly string[] }>;
@@ -67,12 +69,13 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
     call.onEnd(() => ends.stop());
 
     const answer = async (submission: StreamedSubmission): Promise<WireSubmissionAnswerInput> => {
-      const { requestId, refusal, usedFields, waitMs, deadlineMs = Infinity } = submission;
+      const { requestId, refusal, usedFields, waitMs, write, deadlineMs = Infinity } = submission;
       try {
         if (refusal !== undefined) throw refusal;
         refuseUnknownFields(usedFields);
-        const command = await read(submission);
-        const submitted = await submit(command, call, () => Math.min(call.remainingMs, deadlineMs - Date.now()));
+        if (write && (submission.idempotencyKey === '' || !Number.isSafeInteger(write.stamp))) throw invalidStamp();
+        const current = { submission: await read(submission), write };
+        const submitted = await submit(current, call, () => Math.min(call.remainingMs, deadlineMs - Date.now()));
         if (waitMs > 0) ends.add(requestId, submitted.jobIds[0] ?? '', waitMs);
         return { requestId, ...submitted };
       } catch (error) {
@@ -90,7 +93,7 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
         length < LARGE_REQUEST_BYTES ? undefined : workingMemory.enter(length, { signal: call.signal }),
       open: (message) => scanMessage(message, call.signal),
       answer,
-      repliesOf: (answers) => bundles(answers, advise),
+      repliesOf: (answers) => bundles(answers, advise, stampOf(view)),
     });
     await ends.allSent();
   });
@@ -114,16 +117,21 @@ function streamReader({ view, pacing }: SubmitStreamModules): (submission: Strea
   };
 }
 
+function invalidStamp(): Error {
+  return invalidArgument([{ field: 'stamp', description: 'must be from GetStamp, and needs an idempotency_key' }]);
+}
+
 function bundles(
   answers: readonly WireSubmissionAnswerInput[],
   advise: Adviser | undefined,
+  stamp: number,
 ): WireSubmitStreamResponseInput[] {
   const messages: (WireSubmitStreamResponseInput & { answers: WireSubmissionAnswerInput[] })[] = [];
   let room = 0;
   for (const answer of answers) {
     const size = 1 + (answer.jobIds?.length ?? 0);
     if (size > room) {
-      messages.push({ answers: [], leaderHint: advise?.() });
+      messages.push({ answers: [], leaderHint: advise?.(), stamp });
       room = MAX_BUNDLED_JOB_IDS;
     }
     messages.at(-1)?.answers.push(answer);

@@ -20,7 +20,7 @@ import { scheduleDays } from './run-text.js';
 import { sender } from './send.js';
 import { notificationWarnings } from './set-notification.js';
 
-export { generatedSigningKey, setNotificationCommand } from './set-notification.js';
+export { generatedSigningKey, offeredSigningKey, setNotificationCommand } from './set-notification.js';
 
 /** Returns what will go wrong with a notification because of this coordinator's settings. */
 export type NotificationWarnings = (spec: NotificationSpec) => string[];

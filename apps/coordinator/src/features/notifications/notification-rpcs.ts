@@ -13,10 +13,16 @@ import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { noteGeneratedKey } from '../writes/index.js';
 import { incidentKeyOf, messageOf, testMessage, titleOf } from './message.js';
 import type { MessageSource } from './message.js';
 import type { Send } from './send.js';
-import { generatedSigningKey, notificationWarnings, setNotificationCommand } from './set-notification.js';
+import {
+  generatedSigningKey,
+  notificationWarnings,
+  offeredSigningKey,
+  setNotificationCommand,
+} from './set-notification.js';
 
 export interface NotificationRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, MessageSource {
   readonly send: Send;
@@ -142,11 +148,12 @@ async function set(
   call: CallContext,
 ): Promise<WireSetNotificationResponseInput> {
   const command = setNotificationCommand(name, spec);
+  noteGeneratedKey(call, offeredSigningKey(command));
   const { change } = expectReply(await propose(modules, command, call), 'notificationChanged');
   return {
     change,
     warnings: notificationWarnings(modules, spec),
-    signingKey: generatedSigningKey(modules.view, command),
+    signingKey: generatedSigningKey(modules.view, command, call),
   };
 }
 

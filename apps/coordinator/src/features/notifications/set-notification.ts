@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { parseReceiver, shownReceiver } from '@synod/contracts';
 import type { Command, JobsView, NotificationSpec } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import { keyOfFirstAnswer } from '../writes/index.js';
 import { NO_MAIL_SERVER } from './send.js';
 
 type SetNotification = Extract<Command, { readonly type: 'setNotification' }>;
@@ -20,10 +22,15 @@ export function setNotificationCommand(name: string, spec: NotificationSpec): Se
   return { type: 'setNotification', name, notification: keepsKey ? { ...spec, signingKey: newKey } : spec, keepsKey };
 }
 
+/** Returns the signing key that the command carries in case its notification has none yet. */
+export function offeredSigningKey({ notification, keepsKey }: SetNotification): string | undefined {
+  return keepsKey ? notification.signingKey : undefined;
+}
+
 /** Returns the key that was generated for an applied command, if the cluster has stored that key. Otherwise empty. */
-export function generatedSigningKey(view: JobsView, { name, notification, keepsKey }: SetNotification): string {
-  const { signingKey = '' } = notification;
-  return keepsKey && view.notifications.get(name)?.spec.signingKey === signingKey ? signingKey : '';
+export function generatedSigningKey(view: JobsView, command: SetNotification, call: CallContext): string {
+  const stored = view.notifications.get(command.name)?.spec.signingKey;
+  return (stored === offeredSigningKey(command) ? stored : keyOfFirstAnswer(call, stored)) ?? '';
 }
 
 /** Returns what will go wrong with a notification because of this coordinator's settings. */

@@ -27,6 +27,7 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { showValuesOfSchedule } from '../../api/shown-values.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import { keyOfFirstAnswer, noteGeneratedKey } from '../writes/index.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { downstreamModules } from './downstream-modules.js';
@@ -107,6 +108,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const warnings = await strandingWarnings(view, command, call, wallMs());
         if (upsert)
           warnings.push("the schedule keeps its overlap policy skipIfPending, which this client doesn't know");
+        noteGeneratedKey(call, webhookKey);
         const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
         // A job file gets these warnings as notices, which name their lines and can be turned off.
@@ -115,7 +117,8 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
           const ofRoom = roomWarningOf([command.spec.job]);
           if (ofRoom !== undefined) warnings.push(ofRoom);
         }
-        return { revision, change: what, webhookKey, warnings };
+        const storedKey = view.schedule(command.scheduleId)?.spec.webhook?.key;
+        return { revision, change: what, webhookKey: webhookKey ?? keyOfFirstAnswer(call, storedKey), warnings };
       }),
     },
 

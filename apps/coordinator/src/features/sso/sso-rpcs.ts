@@ -7,6 +7,7 @@ import { ADMIN } from '../../api/access/permissions.js';
 import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import { storeAnswer } from '../writes/index.js';
 import { tokensCreatedBy, usersLeftSignedIn } from './created-tokens.js';
 import { refuseDroppedFor } from './older-edits.js';
 import type { SsoModules } from './sessions.js';
@@ -45,13 +46,14 @@ export function ssoRpcs({ view, reads, propose, clock }: SsoModules) {
         const stored = view.access.ssoProviders();
         const command = setSsoFromWire(request, stored);
         refuseDroppedFor(stored, command.providers, call);
-        const { count } = expectReply(await proposeFor(command, call), 'sessionsEnded');
         const kept = new Set(command.providers.map(({ name }) => name));
-        return {
-          endedSessions: count,
+        const answer = {
           removedProviders: stored.map(({ name }) => name).filter((name) => !kept.has(name)),
           warnings: command.providers.flatMap(warningsOf),
         };
+        storeAnswer(call, answer);
+        const { count } = expectReply(await proposeFor(command, call), 'sessionsEnded');
+        return { endedSessions: count, ...answer };
       }),
     },
 

@@ -227,7 +227,7 @@ export class CommandGateway {
 
   private envelopeOf(
     body: Command,
-    { principal = '', traceContext = '', caller }: ProposeOptions,
+    { principal = '', traceContext = '', caller, write }: ProposeOptions,
     sequence: number,
   ): CommandEnvelope {
     const { groupId, nodeId, incarnation } = this.options;
@@ -241,6 +241,7 @@ export class CommandGateway {
       traceContext,
       origin,
       body,
+      ...(write === undefined ? {} : { write }),
     };
   }
 

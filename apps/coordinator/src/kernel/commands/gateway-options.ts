@@ -1,4 +1,4 @@
-import type { Command, CommandCaller, CommandReply } from '@synod/jobs';
+import type { Command, CommandCaller, CommandReply, WriteTry } from '@synod/jobs';
 
 /** Limits of a CommandGateway. */
 export interface GatewayLimits {
@@ -77,6 +77,8 @@ export interface ProposeOptions {
   readonly principal?: string;
   readonly caller?: CommandCaller;
   readonly traceContext?: string;
+  /** The try of a caller's write that the command belongs to. Needs feature level 18. */
+  readonly write?: WriteTry | undefined;
   /**
    * If true, the command may be refused when the cluster is overloaded. That is so for job submissions, but not for
    * workers' reports, cancellations or administrative commands.

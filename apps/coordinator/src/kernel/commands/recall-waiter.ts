@@ -128,6 +128,7 @@ function waitMsOf(command: Command): number {
     case 'setQueue':
     case 'resetQueue':
     case 'deleteSchedule':
+    case 'fenceWrite':
       return RECALL_WAIT_MS;
     case 'setWorkerScheduling':
       return command.incarnation === undefined ? RECALL_WAIT_MS : 0;

@@ -133,6 +133,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'addPods':
     case 'claimPod':
     case 'notePods':
+    case 'fenceWrite':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -71,6 +71,7 @@ function dependsOnStart(state: JobsState, spec: JobSpec): boolean {
 export function recallAfterCommand(state: JobsState, entry: EntryContext, command: Command, firstEvent: number): void {
   const { prefetched } = state.workers;
   if (prefetched.isEmpty) return;
+  if (command.type === 'fenceWrite') return repeatOpenRecalls(state, entry);
   const { ready } = state.jobs;
   const subjects = subjectsOf(command, entry.events.slice(firstEvent));
   if (subjects === undefined && ready.grown.size === 0) return;
@@ -84,6 +85,13 @@ export function recallAfterCommand(state: JobsState, entry: EntryContext, comman
       (jobs.some((job) => isStopped(state, job, worker, subjects)) ||
         hasRival(state, last, worker, reorderedClasses(state, last, subjects)));
     if (isAffected || hasRival(state, last, worker, ready.grown)) recall(state, entry, worker);
+  }
+}
+
+/** The repeat of a write must wait as the first try would have, and it is not known which jobs that try has recalled. */
+function repeatOpenRecalls(state: JobsState, entry: EntryContext): void {
+  for (const worker of state.workers.prefetched.workers()) {
+    if (isBeingRecalled(state, worker)) recall(state, entry, worker);
   }
 }
 

@@ -48,6 +48,7 @@ import {
   setValueStoreCommand,
 } from '../records/values/value-store.js';
 import { valueRef } from '../records/values/value-ref.js';
+import { submissionKey, writeTry } from '../records/cluster/write-try.js';
 import { stoppedHandler } from '../records/workers/stopped-handler.js';
 
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
@@ -634,6 +635,14 @@ export type RevokeToken = ValueOf<typeof revokeToken>;
 /** Writes an audit record for a request that is not itself a command, such as a backup. */
 const noteRequest = record({ type: only('noteRequest'), request: text, target: text });
 
+const fenceWrite = record({
+  type: only('fenceWrite'),
+  /** Set if the write is a submission. */
+  key: optional(submissionKey),
+});
+/** Has the state machine refuse all later commands from the earlier tries of the write that the envelope names. */
+export type FenceWrite = ValueOf<typeof fenceWrite>;
+
 export const COMMANDS = {
   submitJobs,
   stageJobs: since(9, stageJobs),
@@ -696,6 +705,7 @@ export const COMMANDS = {
   reviseAdoption: since(15, reviseAdoptionCommand),
   ...SSO_COMMANDS,
   ...POD_COMMANDS,
+  fenceWrite: since(18, fenceWrite),
 };
 
 export const command = choice('type', COMMANDS);
@@ -757,6 +767,8 @@ export const unstampedEnvelope = record({
    * since feature level 7.
    */
   caller: optional(commandCaller),
+  /** Set if the caller's write has an identity. Available since feature level 18. */
+  write: optional(writeTry),
 });
 
 /**

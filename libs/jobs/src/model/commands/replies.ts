@@ -313,6 +313,10 @@ const commandRefusal = choice('code', {
    * the workflow step that the value belongs to, and is empty for the job's payload.
    */
   valueExpired: record({ code: only('valueExpired'), sha256: text, use: expiredValueUse, name: text }),
+  /** Another try of the write has had an effect, or a later try has fenced this one. */
+  writeSuperseded: record({ code: only('writeSuperseded') }),
+  /** The write's stamp is so old that an earlier try may have been forgotten, or it is not from this cluster's log. */
+  writeExpired: record({ code: only('writeExpired') }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -456,6 +460,8 @@ export const storedReply = choice('type', {
   valueUploadAborted: record({ type: only('valueUploadAborted') }),
   /** `object` now holds the value. It is an earlier object if the cluster already had the value. */
   valueCommitted: record({ type: only('valueCommitted'), object: text }),
+  /** `tookEffect` says whether a try of the write has had an effect. If none has, no earlier try ever will. */
+  writeFenced: record({ type: only('writeFenced'), tookEffect: flag }),
 });
 export type StoredReply = ValueOf<typeof storedReply>;
 

@@ -447,5 +447,8 @@ export const POD_REASONS_LEVEL = 17;
 /** The feature level from which a pod's start deadline stands still while the pod waits for room in a quota. */
 export const POD_QUOTAS_LEVEL = 17;
 
+/** The feature level from which a write can have an identity, so that it takes effect once however often it is sent. */
+export const WRITE_IDENTITIES_LEVEL = 18;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 18;

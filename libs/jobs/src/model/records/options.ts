@@ -84,6 +84,10 @@ export interface JobsOptions {
   readonly maxUserKeys: number;
   /** How long an idempotency key is remembered, by the state machine's clock. Default 24 h. */
   readonly idempotencyKeyLifetimeMs: number;
+  /** How many writes are remembered, so that their other tries have no effect. Default 10,000. The oldest goes first. */
+  readonly maxWrites: number;
+  /** The maximum total size of those writes' stored answers, in UTF-16 code units. Default 4 * 2^20. */
+  readonly maxWriteAnswerUnits: number;
   /**
    * The maximum number of offline workers (lost or shut down) that are remembered. Default 10,000. At the limit, the
    * largest group of similar workers loses the one that has been offline longest.
@@ -126,6 +130,8 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxIdempotencyKeys: 100_000,
   maxUserKeys: 100_000_000,
   idempotencyKeyLifetimeMs: 24 * 3_600_000,
+  maxWrites: 10_000,
+  maxWriteAnswerUnits: 4 * 2 ** 20,
   maxOfflineWorkers: 10_000,
   maxSchedules: 20_000,
   maxNodes: 10_000,
@@ -174,6 +180,8 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   maxIdempotencyKeys: [0, 10_000_000],
   maxUserKeys: [0, 100_000_000],
   idempotencyKeyLifetimeMs: [0, 366 * 24 * 3_600_000],
+  maxWrites: [1, 1_000_000],
+  maxWriteAnswerUnits: [0, 2 ** 40],
   maxOfflineWorkers: [0, 1_000_000],
   maxSchedules: [0, 1_000_000],
   maxNodes: [1, 1_000_000],

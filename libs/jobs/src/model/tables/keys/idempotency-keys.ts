@@ -15,6 +15,7 @@ import { EarlierKeys } from './earlier-keys.js';
 import type { KeyedSubmission, KeyEntry } from './earlier-keys.js';
 import type { KeyBlock } from './key-blocks.js';
 import { KeyPool } from './key-pool.js';
+import type { OnKeyForgotten } from './key-pool.js';
 
 /** What an idempotency key remembers of its submission: the hash of the specs, and the jobs that it created. */
 export type KnownSubmission = Pick<
@@ -49,11 +50,12 @@ export class IdempotencyKeys {
     private readonly options: JobsOptions,
     earlierRows: RowTable<KeyEntry>,
     blockRows: RowTable<KeyBlock>,
+    onForgotten: OnKeyForgotten,
   ) {
     this.earlier = new EarlierKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, earlierRows);
     this.pools = {
-      user: new KeyPool('user', blockRows, options.maxQueues),
-      generated: new KeyPool('generated', blockRows, options.maxQueues),
+      user: new KeyPool('user', blockRows, options.maxQueues, onForgotten),
+      generated: new KeyPool('generated', blockRows, options.maxQueues, onForgotten),
     };
   }
 
@@ -119,7 +121,7 @@ export class IdempotencyKeys {
     return this.pools.user.find(fingerprint, nowMs) ?? this.pools.generated.find(fingerprint, nowMs);
   }
 
-  private fingerprintOf(key: string): Fingerprint {
+  fingerprintOf(key: string): Fingerprint {
     if (this.last?.key !== key) this.last = { key, fingerprint: fingerprintOf(key) };
     return this.last.fingerprint;
   }

@@ -7,6 +7,8 @@ import type { KeyBlock, KeyBlockRow } from './key-blocks.js';
 import { KeyQueues } from './key-queues.js';
 import { KeyStore } from './key-store.js';
 
+export type OnKeyForgotten = (key: StoredKey, cause: 'expired' | 'dropped') => void;
+
 /**
  * The idempotency keys of one kind, outside the JavaScript heap (ADR 0043). An expired key is unknown at once, but is
  * removed later, a few at a time.
@@ -18,7 +20,12 @@ export class KeyPool {
   private readonly blocks: Blocks<KeyBlockRow>;
   private totalWeight = 0;
 
-  constructor(kind: KeyPoolKind, rows: RowTable<KeyBlock>, maxQueues: number) {
+  constructor(
+    kind: KeyPoolKind,
+    rows: RowTable<KeyBlock>,
+    maxQueues: number,
+    private readonly onForgotten?: OnKeyForgotten,
+  ) {
     this.queues = new KeyQueues(this.store, maxQueues);
     this.blocks = new Blocks<KeyBlockRow>(rows, {
       rowOf: (order, handles) => ({ kind, order, keys: handles.map((handle) => this.read(handle)) }),
@@ -56,8 +63,7 @@ export class KeyPool {
     while (this.totalWeight > weightToKeep) {
       if (this.forgetFirstExpired(key.atMs)) continue;
       const oldest = this.queues.nextToDrop(queue, weight);
-      dropped.push(this.read(oldest));
-      this.remove(oldest);
+      dropped.push(this.remove(oldest, 'dropped'));
     }
     const handle = this.keep(key, queue);
     this.queues.append(handle);
@@ -65,10 +71,11 @@ export class KeyPool {
     return dropped;
   }
 
+  /** Removes a key that has expired, if it is still stored. */
   forget(fingerprint: Fingerprint): void {
     if (this.totalWeight === 0) return;
     const handle = this.store.fingerprints.find(fingerprint);
-    if (handle !== undefined) this.remove(handle);
+    if (handle !== undefined) this.remove(handle, 'expired');
   }
 
   /** Removes expired keys, until `maxWeight` is freed or none is left. */
@@ -111,15 +118,18 @@ export class KeyPool {
   private forgetFirstExpired(nowMs: number): boolean {
     const { first } = this.expiry;
     if (first === undefined || this.store.expiresAtMs(first) > nowMs) return false;
-    this.remove(first);
+    this.remove(first, 'expired');
     return true;
   }
 
-  private remove(handle: number): void {
+  private remove(handle: number, cause: 'expired' | 'dropped'): StoredKey {
+    const key = this.read(handle);
+    this.onForgotten?.(key, cause);
     this.totalWeight -= this.store.weightOf(handle);
     this.expiry.remove(handle);
     this.queues.remove(handle);
     this.blocks.remove(handle);
     this.store.remove(handle);
+    return key;
   }
 }

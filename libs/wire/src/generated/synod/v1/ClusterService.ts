@@ -6,6 +6,8 @@ import type { GetClusterStatusRequest as _synod_v1_GetClusterStatusRequest, GetC
 import type { GetClusterStatusResponse as _synod_v1_GetClusterStatusResponse, GetClusterStatusResponse__Output as _synod_v1_GetClusterStatusResponse__Output } from '../../synod/v1/GetClusterStatusResponse.js';
 import type { GetMemberStatusRequest as _synod_v1_GetMemberStatusRequest, GetMemberStatusRequest__Output as _synod_v1_GetMemberStatusRequest__Output } from '../../synod/v1/GetMemberStatusRequest.js';
 import type { GetMemberStatusResponse as _synod_v1_GetMemberStatusResponse, GetMemberStatusResponse__Output as _synod_v1_GetMemberStatusResponse__Output } from '../../synod/v1/GetMemberStatusResponse.js';
+import type { GetStampRequest as _synod_v1_GetStampRequest, GetStampRequest__Output as _synod_v1_GetStampRequest__Output } from '../../synod/v1/GetStampRequest.js';
+import type { GetStampResponse as _synod_v1_GetStampResponse, GetStampResponse__Output as _synod_v1_GetStampResponse__Output } from '../../synod/v1/GetStampResponse.js';
 import type { InviteMemberRequest as _synod_v1_InviteMemberRequest, InviteMemberRequest__Output as _synod_v1_InviteMemberRequest__Output } from '../../synod/v1/InviteMemberRequest.js';
 import type { InviteMemberResponse as _synod_v1_InviteMemberResponse, InviteMemberResponse__Output as _synod_v1_InviteMemberResponse__Output } from '../../synod/v1/InviteMemberResponse.js';
 import type { MakeBackupRequest as _synod_v1_MakeBackupRequest, MakeBackupRequest__Output as _synod_v1_MakeBackupRequest__Output } from '../../synod/v1/MakeBackupRequest.js';
@@ -39,6 +41,15 @@ export interface ClusterServiceClient extends grpc.Client {
   getMemberStatus(argument: _synod_v1_GetMemberStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetMemberStatusResponse__Output>): grpc.ClientUnaryCall;
   getMemberStatus(argument: _synod_v1_GetMemberStatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetMemberStatusResponse__Output>): grpc.ClientUnaryCall;
   getMemberStatus(argument: _synod_v1_GetMemberStatusRequest, callback: grpc.requestCallback<_synod_v1_GetMemberStatusResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetStamp(argument: _synod_v1_GetStampRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  GetStamp(argument: _synod_v1_GetStampRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  GetStamp(argument: _synod_v1_GetStampRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  GetStamp(argument: _synod_v1_GetStampRequest, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  getStamp(argument: _synod_v1_GetStampRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  getStamp(argument: _synod_v1_GetStampRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  getStamp(argument: _synod_v1_GetStampRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
+  getStamp(argument: _synod_v1_GetStampRequest, callback: grpc.requestCallback<_synod_v1_GetStampResponse__Output>): grpc.ClientUnaryCall;
   
   InviteMember(argument: _synod_v1_InviteMemberRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_InviteMemberResponse__Output>): grpc.ClientUnaryCall;
   InviteMember(argument: _synod_v1_InviteMemberRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_InviteMemberResponse__Output>): grpc.ClientUnaryCall;
@@ -106,6 +117,8 @@ export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementatio
   
   GetMemberStatus: grpc.handleUnaryCall<_synod_v1_GetMemberStatusRequest__Output, _synod_v1_GetMemberStatusResponse>;
   
+  GetStamp: grpc.handleUnaryCall<_synod_v1_GetStampRequest__Output, _synod_v1_GetStampResponse>;
+  
   InviteMember: grpc.handleUnaryCall<_synod_v1_InviteMemberRequest__Output, _synod_v1_InviteMemberResponse>;
   
   MakeBackup: grpc.handleServerStreamingCall<_synod_v1_MakeBackupRequest__Output, _synod_v1_MakeBackupResponse>;
@@ -125,6 +138,7 @@ export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementatio
 export interface ClusterServiceDefinition extends grpc.ServiceDefinition {
   GetClusterStatus: MethodDefinition<_synod_v1_GetClusterStatusRequest, _synod_v1_GetClusterStatusResponse, _synod_v1_GetClusterStatusRequest__Output, _synod_v1_GetClusterStatusResponse__Output>
   GetMemberStatus: MethodDefinition<_synod_v1_GetMemberStatusRequest, _synod_v1_GetMemberStatusResponse, _synod_v1_GetMemberStatusRequest__Output, _synod_v1_GetMemberStatusResponse__Output>
+  GetStamp: MethodDefinition<_synod_v1_GetStampRequest, _synod_v1_GetStampResponse, _synod_v1_GetStampRequest__Output, _synod_v1_GetStampResponse__Output>
   InviteMember: MethodDefinition<_synod_v1_InviteMemberRequest, _synod_v1_InviteMemberResponse, _synod_v1_InviteMemberRequest__Output, _synod_v1_InviteMemberResponse__Output>
   MakeBackup: MethodDefinition<_synod_v1_MakeBackupRequest, _synod_v1_MakeBackupResponse, _synod_v1_MakeBackupRequest__Output, _synod_v1_MakeBackupResponse__Output>
   ReleaseCluster: MethodDefinition<_synod_v1_ReleaseClusterRequest, _synod_v1_ReleaseClusterResponse, _synod_v1_ReleaseClusterRequest__Output, _synod_v1_ReleaseClusterResponse__Output>

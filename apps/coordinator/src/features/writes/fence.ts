@@ -1,0 +1,46 @@
+import { CommandRefusedError, describeError } from '@synod/contracts';
+import { WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
+import type { JobsView, SubmissionKey, WriteTry } from '@synod/jobs';
+import { RpcError } from '@synod/rpc';
+import type { CallContext } from '@synod/rpc';
+import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
+import type { RpcContext } from '../../api/rpc-context.js';
+
+export interface FenceModules extends Pick<RpcContext, 'reads' | 'propose'> {
+  readonly view: Pick<JobsView, 'featureLevel' | 'appliedSlot'>;
+}
+
+/** Returns the stamp for new writes, or 0 if this replica is below the feature level that remembers writes. */
+export function stampOf({ featureLevel, appliedSlot }: FenceModules['view']): number {
+  return featureLevel < WRITE_IDENTITIES_LEVEL ? 0 : appliedSlot;
+}
+
+/** Like {@link stampOf}, but returns 0 only if the whole cluster is below that level. */
+export async function confirmedStamp({ view, reads }: FenceModules, remainingMs: number): Promise<number> {
+  if (stampOf(view) === 0) await reads.pass(leaderWaitMs(remainingMs));
+  return stampOf(view);
+}
+
+/** Throws if the cluster gives no stamps. Its log must then hold no identity, because older members can't decode one. */
+export async function requireStamps(modules: FenceModules, remainingMs: number): Promise<void> {
+  if ((await confirmedStamp(modules, remainingMs)) === 0) throw new CommandRefusedError({ code: 'writeExpired' });
+}
+
+/** Makes sure that no earlier try of the write takes effect from now on. Resolves with whether one has done so already. */
+export async function fenceEarlierTries(
+  { propose }: FenceModules,
+  call: CallContext,
+  write: WriteTry,
+  { key, remainingMs = call.remainingMs }: { readonly key?: SubmissionKey; readonly remainingMs?: number } = {},
+): Promise<boolean> {
+  const options = { sheddable: false, timeoutMs: leaderWaitMs(remainingMs), write };
+  return expectReply(await propose({ type: 'fenceWrite', ...(key && { key }) }, options, call), 'writeFenced')
+    .tookEffect;
+}
+
+/** Whether a caller takes this error to mean that its write has had no effect, whichever tries it has sent. */
+export function isDefinite(error: unknown): boolean {
+  const described = error instanceof RpcError ? error.facts : describeError(error);
+  if (described === undefined || ['OVERLOADED', 'WRITE_EXPIRED'].includes(described.reason)) return false;
+  return described.status !== 'UNAVAILABLE' && described.status !== 'DEADLINE_EXCEEDED';
+}

@@ -1,0 +1,109 @@
+import { createHmac } from 'node:crypto';
+import { RequestRefusedError } from '@synod/contracts';
+import { mayBeRetry } from '@synod/jobs';
+import type { JobsView, WriteTry } from '@synod/jobs';
+import { rpcError, unary } from '@synod/rpc';
+import type { CallContext, UnaryHandler } from '@synod/rpc';
+import { callerOf } from '../../api/access/caller.js';
+import { encodeMessage } from '../../api/large-messages/encode-message.js';
+import type { Values } from '../../api/large-messages/message-parts.js';
+import { shapeOfRpc } from '../../api/rpc-shape.js';
+import type { RpcName, Rpcs } from '../../api/rpc.js';
+import { runInSlices } from '../../kernel/slices.js';
+import { fenceEarlierTries, isDefinite, requireStamps } from './fence.js';
+import type { FenceModules } from './fence.js';
+import { firstAnswer } from './first-answer.js';
+import { setWriteCall } from './write-call.js';
+import type { WriteCall } from './write-call.js';
+import { identityIn, invalidWriteId } from './write-identity.js';
+import { kindOfRequest, WRITE_KINDS } from './write-kinds.js';
+
+export interface WriteModules extends FenceModules {
+  readonly view: FenceModules['view'] & Pick<JobsView, 'writeEffect'>;
+  readonly nextExecutionId: () => string;
+}
+
+/** One try of a write that has an identity. */
+interface Try {
+  readonly call: CallContext;
+  readonly write: WriteTry & { readonly idHash: string };
+  readonly handle: () => Promise<object>;
+}
+
+/** Makes the handler of each write take effect at most once, and never after a definite answer (ADR 0103). */
+export function withWriteIdentities(modules: WriteModules, rpcs: Rpcs): Rpcs {
+  const writes = (Object.keys(WRITE_KINDS) as RpcName[]).map((rpc) => {
+    const { handle } = rpcs[rpc].handler as unknown as UnaryHandler<Values, object>;
+    return [rpc, { ...rpcs[rpc], handler: writeHandler(modules, rpc, handle) }] as const;
+  });
+  return { ...rpcs, ...Object.fromEntries(writes) };
+}
+
+function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<Values, object>['handle']) {
+  const requestType = shapeOfRpc(rpc).request;
+  return unary<Values, object>(async (request, call) => {
+    const identity = identityIn(call);
+    if (identity === undefined) {
+      setWriteCall(call, {});
+      return handle(request, call);
+    }
+    const { id, stamp, tryNumber } = identity;
+    if (id === undefined) throw invalidWriteId();
+    await requireStamps(modules, call.remainingMs);
+    const kind = kindOfRequest(rpc, request);
+    const execution = {
+      executionId: modules.nextExecutionId(),
+      requestHash: keyedHash(id, await runInSlices(encodeMessage(requestType, request))),
+      ...(kind === 'several' && { lacksAnswer: true as const }),
+    };
+    const write = { stamp, tryNumber, idHash: keyedHash(id, rpc), ...(kind !== 'resumable' && { execution }) };
+    return answerTry(modules, { call, write, handle: async () => handle(request, call) });
+  });
+}
+
+function keyedHash(id: string, data: string | Uint8Array): string {
+  return createHmac('sha256', id).update(data).digest().toString('base64url', 0, 16);
+}
+
+async function answerTry(modules: WriteModules, current: Try): Promise<object> {
+  const { call, write } = current;
+  const hasEffectSoFar = () => effectOf(modules, current) !== undefined;
+  if (hasEffectSoFar()) return answerAfterFence(modules, current, outcomeUnknown);
+
+  const writeCall: WriteCall = { write };
+  setWriteCall(call, writeCall);
+  const outcome = current.handle();
+  const isFinal = await outcome.then(() => true, isDefinite);
+  // An error such as NO_LEADER would tell the caller that the try has had no effect.
+  if (writeCall.hasEffect) return isFinal ? outcome : outcomeUnknown();
+  const needsFence = hasEffectSoFar() || (isFinal && mayBeRetry(write));
+  return needsFence ? answerAfterFence(modules, current, () => outcome) : outcome;
+}
+
+/** Answers with what an earlier try has done, or else with `ownOutcome`, which no earlier try can then contradict. */
+async function answerAfterFence(
+  modules: WriteModules,
+  current: Try,
+  ownOutcome: () => Promise<object>,
+): Promise<object> {
+  const { call, write, handle } = current;
+  // The fence also has the state machine check the caller's token.
+  if (!(await fenceEarlierTries(modules, call, write))) return ownOutcome();
+  const effect = effectOf(modules, current);
+  if (effect === undefined) return outcomeUnknown();
+  if (effect.execution.requestHash !== write.execution?.requestHash) throw idReused();
+  return firstAnswer(effect, call, handle);
+}
+
+function effectOf({ view }: WriteModules, { call, write }: Try) {
+  return view.writeEffect(callerOf(call)?.principal ?? '', write.idHash);
+}
+
+function outcomeUnknown(): Promise<never> {
+  return Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' }));
+}
+
+function idReused(): Error {
+  const message = 'This write id was used for another request: choose a new id for a new request.';
+  return rpcError('ALREADY_EXISTS', 'WRITE_ID_REUSED', message);
+}

@@ -1,0 +1,68 @@
+import type { Clock } from '@synod/base';
+import { callUnary } from '@synod/rpc';
+import type { Coordinator } from './channels.js';
+import { toClientError } from './faults.js';
+
+/** What a cluster below feature level 18 has instead of a stamp. Its writes have no identity. */
+export const NO_STAMP = '0';
+
+/** How long new writes use one stamp. The older a write's stamp is, the sooner a busy cluster refuses its retries. */
+const FRESH_FOR_MS = 5_000;
+
+interface Request {
+  readonly coordinator: Coordinator;
+  readonly endsAtMs: number;
+  readonly stamp: Promise<string>;
+}
+
+/** Keeps a recent stamp for a client's writes (ADR 0103). */
+export class Stamps {
+  latest = NO_STAMP;
+  private freshUntilMs = -Infinity;
+  private request: Request | undefined;
+
+  constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
+
+  /** Returns undefined if a stamp must be fetched. While one is, new writes wait too, so that writes keep their order. */
+  fresh(nowMs: number): string | undefined {
+    return nowMs < this.freshUntilMs && this.request === undefined ? this.latest : undefined;
+  }
+
+  /** Asks a coordinator for a stamp. Concurrent callers share a request, unless it could outlast their timeout. */
+  fetch(coordinator: Coordinator, timeoutMs: number): Promise<string> {
+    const endsAtMs = this.clock.monotonicMs() + timeoutMs;
+    if (this.request?.coordinator === coordinator && this.request.endsAtMs <= endsAtMs) return this.request.stamp;
+    const stamp = askForStamp(coordinator, timeoutMs)
+      .then((received) => this.keep(received))
+      .finally(() => {
+        if (this.request?.stamp === stamp) this.request = undefined;
+      });
+    this.request = { coordinator, endsAtMs, stamp };
+    return stamp;
+  }
+
+  /** Takes the stamp that a stream has sent with its answers. Older coordinators send none. */
+  received(stamp: string): void {
+    if (stamp !== NO_STAMP) this.keep(stamp);
+  }
+
+  /** Stops using a stamp that the cluster has refused. */
+  refused(stamp: string): void {
+    if (stamp === this.latest) this.freshUntilMs = -Infinity;
+  }
+
+  private keep(stamp: string): string {
+    this.latest = stamp;
+    this.freshUntilMs = this.clock.monotonicMs() + FRESH_FOR_MS;
+    return stamp;
+  }
+}
+
+async function askForStamp({ cluster }: Coordinator, deadlineMs: number): Promise<string> {
+  try {
+    return (await callUnary(cluster, 'getStamp', {}, { deadlineMs })).stamp;
+  } catch (error) {
+    if (toClientError(error).code === 'unimplemented') return NO_STAMP;
+    throw error;
+  }
+}

@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto';
+import type { WriteIdentity } from '@synod/rpc';
+import { clientError, type SynodClientError, type SynodClientErrorCode } from '../errors.js';
+import { mayHaveTakenEffect } from './faults.js';
+import { NO_STAMP, type Stamps } from './stamps.js';
+
+/** A coordinator answers a retry with one of these codes only once no earlier try can take effect. */
+const DEFINITE_CODES: ReadonlySet<SynodClientErrorCode> = new Set([
+  'invalidArgument',
+  'notFound',
+  'failedPrecondition',
+  'aborted',
+  'resourceExhausted',
+]);
+
+/** The tries of one write, which the cluster lets take effect at most once (ADR 0103). */
+export class Write {
+  /** It must not change while the write is in doubt. */
+  stamp = NO_STAMP;
+  private readonly id = randomUUID();
+  private doubtfulTries = 0;
+
+  /** `idempotencyKey` is set if the caller can repeat the write safely under that key. */
+  constructor(
+    private readonly stamps: Stamps,
+    private readonly idempotencyKey?: string,
+  ) {}
+
+  /** Whether a try has failed that may have taken effect, or may still do so. */
+  get isInDoubt(): boolean {
+    return this.doubtfulTries > 0;
+  }
+
+  /** The identity of the next try. Undefined if the cluster gives no stamps. */
+  get identity(): WriteIdentity | undefined {
+    const { id, stamp } = this;
+    return stamp === NO_STAMP ? undefined : { id, stamp, tryNumber: this.doubtfulTries + 1 };
+  }
+
+  /** Records a try that was sent and has failed. Returns false if no further try could learn the write's outcome. */
+  tryFailed(fault: SynodClientError): boolean {
+    if (mayHaveTakenEffect(fault) || fault.code === 'cancelled') this.doubtfulTries += 1;
+    if (fault.facts.reason !== 'WRITE_EXPIRED') return fault.facts.reason !== 'WRITE_ANSWER_UNKNOWN';
+    this.stamps.refused(this.stamp);
+    return !this.isInDoubt;
+  }
+
+  /** Returns the error for a caller whose write has ended with this fault. */
+  errorOf(fault: SynodClientError): SynodClientError {
+    if (!this.isInDoubt) return fault;
+    const isRefusal = DEFINITE_CODES.has(fault.code) && fault.facts.reason !== 'OVERLOADED';
+    return isRefusal && this.stamp !== NO_STAMP ? fault : unknownOutcomeError(fault, this.idempotencyKey);
+  }
+}
+
+export function unknownOutcomeError(fault: SynodClientError, idempotencyKey?: string): SynodClientError {
+  const message =
+    idempotencyKey === undefined
+      ? `the call failed, but may have taken effect: check before you repeat it (${fault.message})`
+      : `${fault.message}; it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
+  const cause = fault.code === 'cancelled' ? fault.cause : fault;
+  return clientError(fault.code, message, { ...fault.facts, mayHaveTakenEffect: true, idempotencyKey, cause });
+}

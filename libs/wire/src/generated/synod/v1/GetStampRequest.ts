@@ -1,0 +1,8 @@
+// Original file: synod/v1/cluster_service.proto
+
+
+export interface GetStampRequest {
+}
+
+export interface GetStampRequest__Output {
+}
