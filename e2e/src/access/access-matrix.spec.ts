@@ -6,7 +6,7 @@ import { Authority, until } from '../index.js';
 // The expected permissions, written independently of the coordinator's own table. A new RPC or route is expected to be
 // denied to every caller until it is listed here.
 const names = (text: string): string[] => text.trim().split(/\s+/);
-const PUBLIC = names('health readiness openapi logOut listSignInProviders beginSignIn finishSignIn');
+const PUBLIC = names('health readiness openapi getStamp logOut listSignInProviders beginSignIn finishSignIn');
 const OF_NO_QUEUE = names(
   'logIn signOut getCaller getWorker listWorkers getClusterStatus getMemberStatus listNodes watchNodes getWorkdays listWorkdays',
 );

@@ -268,6 +268,7 @@ describeWithPods('jobs in pods (3 coordinators, 1 launcher, a real API server, a
         if (status !== 'PERMISSION_DENIED' && status !== 'UNAUTHENTICATED') notDenied[name] = status;
       }
       expect(notDenied).toEqual({
+        getStamp: 'OK',
         // Anyone may try to sign in.
         listSignInProviders: 'OK',
         beginSignIn: 'NOT_FOUND',

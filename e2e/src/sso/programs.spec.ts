@@ -396,7 +396,7 @@ describe('programs that sign in, without a certificate, at a coordinator with TL
       const signIn = ['beginSignIn', 'finishSignIn', 'listSignInProviders'];
       for (const mode of ['tokens', 'open'] as const) {
         await cluster.client.access.set(mode);
-        expect(await admitted('')).toEqual([...signIn, 'health', 'logOut', 'openapi', 'readiness'].sort());
+        expect(await admitted('')).toEqual([...signIn, 'getStamp', 'health', 'logOut', 'openapi', 'readiness'].sort());
         expect(await admitted(token)).toEqual(withToken);
       }
     });

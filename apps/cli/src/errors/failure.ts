@@ -84,7 +84,8 @@ export function splitRetryAdvice(
   if (key === undefined) return { fault: error, advice: '' };
   const risk = RISKS_OF_COMMANDS[command?.name() ?? ''] ?? 'the job may still run: to repeat this without a second job';
   const advice = `; ${risk}, add --idempotency-key ${shellWord(key)}`;
-  return { fault: (error as SynodClientError).cause, advice };
+  const { cause } = error as SynodClientError;
+  return cause instanceof SynodClientError ? { fault: cause, advice } : { fault: error, advice: '' };
 }
 
 /**
@@ -106,7 +107,7 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
 
 function clientLine(error: SynodClientError, command: Command | undefined): string {
   const { addresses, violations } = error.facts;
-  if (error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
+  if (error.facts.mayHaveTakenEffect || error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
   // The cluster itself is healthy.
   if (error.facts.reason === 'PROVIDER_UNREACHABLE') return causeLine(error);
   if (error.code === 'unavailable' && addresses.length > 0) {

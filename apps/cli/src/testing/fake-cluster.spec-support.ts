@@ -286,6 +286,7 @@ export class FakeCluster {
       }),
       resetTime: unary(async () => ({ previousTimeMs: '1731536000000', timeMs: '1700000000000', schedules: 3 })),
       getMemberStatus: unimplemented,
+      getStamp: unimplemented,
       setBacklogBudget: unary(async () => ({})),
     });
     this.bundles.addTo(server);

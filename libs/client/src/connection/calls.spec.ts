@@ -64,10 +64,10 @@ describe('the tries of one call', () => {
     expect(given).toEqual([1_000, 3_000, 8_000]);
   });
 
-  it('a write gets five seconds or a third of a short deadline, so a hung coordinator can not use it all', async () => {
+  it('a patient call gets five seconds or a third of a short deadline, so a hung coordinator can not use it all', async () => {
     const given: number[] = [];
     const once = (_: Coordinator, { deadlineMs }: { deadlineMs: number }) => Promise.resolve(given.push(deadlineMs));
-    for (const deadlineMs of [60_000, 9_000, 2_000]) await callsOn(['c1']).change(once, { deadlineMs });
+    for (const deadlineMs of [60_000, 9_000, 2_000]) await callsOn(['c1']).patiently(once, { deadlineMs });
     expect(given).toEqual([5_000, 3_000, 1_000]);
   });
 

@@ -58,6 +58,7 @@ export function unknownOutcomeError(fault: SynodClientError, idempotencyKey?: st
     idempotencyKey === undefined
       ? `the call failed, but may have taken effect: check before you repeat it (${fault.message})`
       : `${fault.message}; it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
+  // The cause of an aborted call is its signal's reason.
   const cause = fault.code === 'cancelled' ? fault.cause : fault;
   return clientError(fault.code, message, { ...fault.facts, mayHaveTakenEffect: true, idempotencyKey, cause });
 }

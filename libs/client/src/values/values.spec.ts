@@ -71,7 +71,7 @@ it('a schema that drops a field causes a warning, and one that renames, defaults
 });
 
 it('the data of a signal is checked like a payload', async () => {
-  const calls = { withFailover: () => Promise.reject(new Error('sent')) } as unknown as Calls;
+  const calls = { write: () => Promise.reject(new Error('sent')) } as unknown as Calls;
   await expect(signalJob(calls, 'j1.approve', '', { data: { limit: NaN } })).rejects.toThrow('sent');
   expect(warnings).toEqual([containing('data.limit of the signal for the step approve is NaN')]);
 });

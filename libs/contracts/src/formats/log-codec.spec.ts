@@ -39,6 +39,7 @@ import { GOLDEN_VALUE_REF_COMMANDS } from './golden/golden-value-refs.spec-suppo
 import { GOLDEN_POD_COMMANDS } from './golden/golden-pods.spec-support.js';
 import { GOLDEN_SSO_COMMANDS } from './golden/golden-sso.spec-support.js';
 import { GOLDEN_VALUE_STORE_COMMANDS } from './golden/golden-value-store.spec-support.js';
+import { GOLDEN_WRITE_COMMANDS } from './golden/golden-writes.spec-support.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
 const GOLDEN = [
@@ -70,6 +71,7 @@ const GOLDEN = [
   ...GOLDEN_REFILL_COMMANDS,
   ...GOLDEN_SSO_COMMANDS,
   ...GOLDEN_POD_COMMANDS,
+  ...GOLDEN_WRITE_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental
@@ -114,6 +116,14 @@ describe('a command in the log', () => {
     const envelope = { ...first.envelope, caller: { address: '::1', tokenId: 'a1', trusted: false } };
     const bytes = encodeCommand(envelope);
     expect(Buffer.from(bytes).toString('utf8').endsWith(',[[["::1"],["a1"],[false]]]]')).toBe(true);
+    expect(decodeCommand(bytes)).toStrictEqual(envelope);
+  });
+
+  it('has the try of its write behind its caller', () => {
+    const execution = { executionId: 'c1 3 1', requestHash: 'r', answer: '{}' };
+    const envelope = { ...first.envelope, write: { stamp: 7, tryNumber: 2, idHash: 'i', execution } };
+    const bytes = encodeCommand(envelope);
+    expect(Buffer.from(bytes).toString('utf8')).toContain(',0,[[[7],[[2]],[["i"]],[[["c1 3 1"],["r"],[["{}"]]]]]]]');
     expect(decodeCommand(bytes)).toStrictEqual(envelope);
   });
 

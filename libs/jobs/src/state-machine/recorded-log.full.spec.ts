@@ -134,6 +134,7 @@ describe('the log of all basic commands', () => {
       'createToken',
       'revokeToken',
       'noteRequest',
+      'fenceWrite',
       'deliverWebhook',
       'recordRefusedDeliveries',
       'setSecret',

@@ -1,0 +1,134 @@
+import { acceptStream, bidi, createRpcServer, encodeStatus, rpcError, unary, unimplemented } from '@synod/rpc';
+import type { CallContext, RpcError, RpcServer, ServiceConstructor } from '@synod/rpc';
+import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
+import { services, WRITE_HEADERS } from '@synod/wire';
+import type { WireSubmitStreamRequest } from '@synod/wire';
+import { SynodClient } from '../client.js';
+import type { SynodClientError } from '../errors.js';
+
+jest.useFakeTimers(STEPPED_TIME);
+
+const JOB = { exec: { command: 'true' } };
+const UNKNOWN = rpcError('UNAVAILABLE', 'OUTCOME_UNKNOWN', 'no majority has confirmed it');
+const NO_LEADER = rpcError('UNAVAILABLE', 'NO_LEADER', 'there is no leader');
+const EXPIRED = rpcError('OUT_OF_RANGE', 'WRITE_EXPIRED', 'the stamp is too old');
+const NOT_FOUND = rpcError('NOT_FOUND', 'JOB_UNKNOWN', 'there is no such job');
+const REVOKED = rpcError('UNAUTHENTICATED', 'TOKEN_REVOKED', 'the token was revoked');
+
+let server: RpcServer;
+let client: SynodClient;
+
+afterEach(async () => {
+  client.close();
+  await server.stop(0);
+});
+
+/** Connects `client` to a coordinator that fails the first tries with `faults`, and counts its stamps up from 100. */
+async function connect(faults: readonly RpcError[], { givesStamps = true } = {}) {
+  /** The stamp and the number of each try. */
+  const tries: string[] = [];
+  const ids = new Set<unknown>();
+  let stamp = 100;
+  const write = unary((_request: unknown, { metadata }: CallContext) => {
+    const [id, ...stampAndNumber] = WRITE_HEADERS.flatMap((header) => metadata.get(header));
+    ids.add(id);
+    const fault = faults[tries.push(stampAndNumber.join(' ')) - 1];
+    if (fault !== undefined) throw fault;
+    return {};
+  });
+  const submitStream = bidi<WireSubmitStreamRequest, object>((stream) => {
+    acceptStream(stream);
+    stream.on('data', (message: WireSubmitStreamRequest) => {
+      for (const { requestId } of message.submissions) {
+        const fault = faults[tries.push(`${message.stamp} ${message.tryNumber}`) - 1];
+        const answer = fault === undefined ? { jobIds: ['j1'] } : { error: encodeStatus(fault.facts) };
+        stream.write({ answers: [{ requestId, ...answer }], stamp: stamp++ });
+      }
+    });
+    stream.on('end', () => stream.end());
+  });
+  server = createRpcServer({ security: { insecure: false }, reflection: false });
+  addService(services.JobService, { cancelJob: write, retryJob: write, submitJob: write, submitStream });
+  if (givesStamps) addService(services.ClusterService, { getStamp: unary(() => ({ stamp: stamp++ })) });
+  client = new SynodClient({ addresses: [await server.listen('127.0.0.1:0')], deadlineMs: HANG_LIMIT_MS });
+  return { tries, ids };
+}
+
+function addService(service: ServiceConstructor, handlers: Record<string, unknown>): void {
+  server.addService(service, new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented }) as never);
+}
+
+function failureOf(call: Promise<unknown>) {
+  return call.then(
+    () => undefined,
+    (error: SynodClientError) => error.facts,
+  );
+}
+
+it('all tries of a write have one id and one stamp, and only a try with an unknown outcome raises the number', async () => {
+  const { tries, ids } = await connect([UNKNOWN, NO_LEADER, UNKNOWN]);
+  await client.cancel('j1');
+  expect(tries).toEqual(['100 1', '100 2', '100 2', '100 3']);
+  expect(ids.size).toBe(1);
+});
+
+it('writes share a stamp for five seconds, and each has its own id', async () => {
+  const { tries, ids } = await connect([]);
+  await Promise.all([client.cancel('j1'), client.cancel('j2')]);
+  jest.advanceTimersByTime(5_000);
+  await client.cancel('j3');
+  expect(tries).toEqual(['100 1', '100 1', '101 1']);
+  expect(ids.size).toBe(3);
+});
+
+it('a write with an expired stamp starts again with a new one if no try is in doubt', async () => {
+  const { tries } = await connect([EXPIRED]);
+  await client.cancel('j1');
+  expect(tries).toEqual(['100 1', '101 1']);
+});
+
+it.each([
+  ['an expired stamp', EXPIRED],
+  ['an answer that is not kept', rpcError('OUT_OF_RANGE', 'WRITE_ANSWER_UNKNOWN', 'it has taken effect')],
+  ['a revoked token', REVOKED],
+])('%s leaves the outcome of an earlier try unknown', async (_, fault) => {
+  const { tries } = await connect([UNKNOWN, fault]);
+  expect(await failureOf(client.cancel('j1'))).toMatchObject({ reason: fault.reason, mayHaveTakenEffect: true });
+  expect(tries).toHaveLength(2);
+});
+
+it.each([
+  ['definite if the cluster gives stamps', true, undefined],
+  ['not definite on an older cluster', false, true],
+])('the refusal of a retry is %s', async (_, givesStamps, mayHaveTakenEffect) => {
+  await connect([UNKNOWN, NOT_FOUND], { givesStamps });
+  const facts = await failureOf(client.cancel('j1'));
+  expect([facts?.code, facts?.mayHaveTakenEffect]).toEqual(['notFound', mayHaveTakenEffect]);
+});
+
+it('the retry of a job is resent if the cluster gives stamps', async () => {
+  const { tries } = await connect([UNKNOWN]);
+  await client.retry('j1');
+  expect(tries).toEqual(['100 1', '100 2']);
+});
+
+it('an older cluster gets no identity, and the retry of a job only once', async () => {
+  const { tries } = await connect([UNKNOWN], { givesStamps: false });
+  expect(await failureOf(client.retry('j1'))).toMatchObject({ mayHaveTakenEffect: true });
+  expect(tries).toEqual(['']);
+});
+
+it("a submission keeps its stamp when it leaves the stream, and the next one takes the stream's newest", async () => {
+  const { tries } = await connect([UNKNOWN]);
+  await client.submit(JOB);
+  await client.submit(JOB);
+  expect(tries).toEqual(['100 1', '100 2', '101 1']);
+});
+
+it("a submitter's batch takes a new stamp only while no try is in doubt", async () => {
+  const { tries } = await connect([EXPIRED, UNKNOWN, EXPIRED]);
+  const submitter = client.submitter();
+  expect(await failureOf(submitter.submit(JOB))).toMatchObject({ mayHaveTakenEffect: true });
+  expect(tries).toEqual(['100 1', '101 1', '101 2']);
+  await submitter.close();
+});
