@@ -45,3 +45,4 @@ export { ScheduleTimes } from './features/schedules/schedule-times.js';
 export { JournalWriter } from './features/workers/journal-writer.js';
 export { supportedReports } from './features/workers/supported-reports.js';
 export { findingChildren } from './features/workflows/child-reader.js';
+export { WRITE_KINDS, writesFeature } from './features/writes/index.js';

@@ -1,5 +1,6 @@
 import { FEATURE_LEVELS, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { JobId, JobsOptions } from '@synod/jobs';
+import { weightOf } from './actions/action-type.js';
 import { ACTION_TYPES } from './actions/index.js';
 import { PIPELINE_ACTIONS } from './actions/pipelines.js';
 import { drain } from './checks/drain.js';
@@ -147,6 +148,8 @@ function drawLimits(dice: Dice, isCrowded: boolean): Partial<JobsOptions> {
     maxIdempotencyKeys: 3,
     maxUserKeys: dice.pick([1, 3, 4, 8]),
     idempotencyKeyLifetimeMs: dice.pick([400, 10_000]),
+    maxWrites: dice.pick([1, 4, 30]),
+    maxWriteAnswerUnits: dice.pick([100, 2 ** 20]),
     maxOfflineWorkers: dice.pick([0, 1, 2]),
     maxNodes: 3,
   };
@@ -156,10 +159,11 @@ const ACTION_ENTRIES = Object.entries(ACTION_TYPES);
 
 function drawActions(situation: Situation): readonly Action[] {
   const { dice } = situation;
-  const choices = ACTION_ENTRIES.map(([type, actionType]) => {
-    const weight = typeof actionType.weight === 'number' ? actionType.weight : actionType.weight(situation);
-    return { type, actionType, weight: weight * factorOf(situation, type) };
-  });
+  const choices = ACTION_ENTRIES.map(([type, actionType]) => ({
+    type,
+    actionType,
+    weight: weightOf(actionType, situation) * factorOf(situation, type),
+  }));
   return dice.list(1, dice.pick(situation.hasPipelines ? MAX_PIPELINE_ACTIONS_PER_STEP : MAX_ACTIONS_PER_STEP), () => {
     const { type, actionType } = dice.weighted(choices, ({ weight }) => weight);
     return { type, input: actionType.draw(situation) };

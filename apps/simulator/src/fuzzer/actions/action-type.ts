@@ -15,6 +15,8 @@ export type Weight = number | ((situation: Situation) => number);
  */
 export interface ActionType<Input extends object = object> {
   readonly weight: Weight;
+  /** Set if the action only sends its input's `request` to this RPC. */
+  readonly rpc?: RpcName;
   draw(situation: Situation): Input;
   /** Rejects with a `TypedError` if the action is refused. Any other error is a fault. */
   run(cluster: Cluster, input: Input): Promise<unknown> | void;
@@ -25,6 +27,10 @@ export type ActionTypes = Readonly<Record<string, ActionType>>;
 /** The weight of an action that is almost always refused unless a job `suits` it. */
 export function ifAnyJob(suits: (job: JobRecord) => boolean, weight: number): Weight {
   return ({ jobs }) => (jobs.some(suits) ? weight : 0.1);
+}
+
+export function weightOf({ weight }: ActionType, situation: Situation): number {
+  return typeof weight === 'number' ? weight : weight(situation);
 }
 
 /** Returns its argument. It exists so that TypeScript infers the input of `run` from `draw`. */
@@ -40,6 +46,7 @@ export function rpcAction(
 ): ActionType {
   return action({
     weight,
+    rpc: name,
     draw(situation) {
       const drawn = drawMessage(situation, requestMessageOf(name));
       return { request: { ...drawn, ...aim?.(situation, drawn) } };

@@ -13,6 +13,7 @@ import { REPLICA_ACTIONS } from './replicas.js';
 import { SCHEDULE_ACTIONS } from './schedules.js';
 import { WORKER_ACTIONS } from './workers.js';
 import { VALUE_ACTIONS } from './values.js';
+import { WRITE_ACTIONS } from './writes.js';
 
 /** All types of action, by the name that scripts use. */
 export const ACTION_TYPES: ActionTypes = {
@@ -29,5 +30,6 @@ export const ACTION_TYPES: ActionTypes = {
   ...SSO_ACTIONS,
   ...POD_ACTIONS,
   ...VALUE_ACTIONS,
+  ...WRITE_ACTIONS,
   ...REPLICA_ACTIONS,
 };

@@ -16,19 +16,21 @@ import type {
   JobRecord,
   JobsOptions,
   Omission,
+  WriteTry,
 } from '@synod/jobs';
 import type { CountSituation } from '../../used-days/rules.js';
 import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
+import { WritesModel } from '../checks/writes.js';
 import type { Step } from '../script.js';
 import { COORDINATORS, START_MS } from '../world.js';
 import { proposalFor, withRefill } from './assignments.js';
 import { ClientSessions } from './client-sessions.js';
 import { History } from './history.js';
-import { createRpcs } from './rpcs.js';
-import type { Rpcs } from './rpcs.js';
+import { createRpcs, createWriteRpcs } from './rpcs.js';
+import type { Identity, RpcHost, RpcName, Rpcs } from './rpcs.js';
 import { Twin } from './twin.js';
 import { ValueObjects } from '../checks/values.js';
 
@@ -38,6 +40,13 @@ export interface ClusterListeners {
   readonly onApplied?: EntryListener | undefined;
   /** Called whenever the log reaches one of the situations that the checks count. */
   readonly onReached?: CountSituation | undefined;
+}
+
+/** A request with an identity. */
+export interface Write {
+  readonly rpc: RpcName;
+  readonly request: object;
+  readonly identity: Identity;
 }
 
 interface Proposal {
@@ -61,6 +70,9 @@ export class Cluster {
   readonly sessions = new ClientSessions();
   readonly valueObjects = new ValueObjects(this.history);
   readonly rpcs: Rpcs;
+  readonly writeRpcs: Rpcs;
+  /** The writes that have been sent, oldest first. */
+  readonly writes: Write[] = [];
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
   private lastSlotWithoutFinalReturns = 0;
@@ -70,6 +82,7 @@ export class Cluster {
   private failure: { readonly error: unknown } | undefined;
   private readonly usedDays: UsedDaysChecker;
   private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
+  private readonly writesModel = new WritesModel();
   private proposals: Proposal[] = [];
   private sent: readonly Uint8Array[] = [];
 
@@ -80,12 +93,14 @@ export class Cluster {
     this.usedDays = new UsedDaysChecker((situation) => listeners.onReached?.(situation));
     this.machine = createJobsStateMachine(options);
     this.twin = new Twin(options);
-    this.rpcs = createRpcs({
+    const host: RpcHost = {
       view: this.machine,
       history: this.history,
-      propose: (command) => this.propose(command),
+      propose: (command, { write }) => this.propose(command, write),
       wallMs: () => this.step.atMs,
-    });
+    };
+    this.rpcs = createRpcs(host);
+    this.writeRpcs = createWriteRpcs(host, () => this.principal);
   }
 
   findJob(jobId: JobId): JobRecord | undefined {
@@ -93,13 +108,13 @@ export class Cluster {
   }
 
   /** A submission that has recalled a job is repeated, as a coordinator does if the job's worker doesn't answer. */
-  async propose(command: Command): Promise<CommandReply> {
-    const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command)));
+  async propose(command: Command, write?: WriteTry): Promise<CommandReply> {
+    const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command), write));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
     const reply = await this.enqueue(bytes, false);
     const hasRecalled = reply.type === 'refused' && reply.refusal.code === 'jobStateUnfit';
     if (!hasRecalled || command.type !== 'submitJobs' || command.skipsRecall) return reply;
-    return this.propose({ ...command, skipsRecall: true });
+    return this.propose({ ...command, skipsRecall: true }, write);
   }
 
   /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */
@@ -153,18 +168,23 @@ export class Cluster {
     return { ...command, proposedWorker: proposalFor(worker, command.specs[0]?.placement) };
   }
 
-  private envelopeOf(body: Command): CommandEnvelope {
+  private get principal(): string {
+    return this.step.tokenId ?? 'operator';
+  }
+
+  private envelopeOf(body: Command, write: WriteTry | undefined): CommandEnvelope {
     const { atMs, coordinator = COORDINATORS[0], tokenId } = this.step;
     const caller = { address: '10.0.0.1', tokenId: tokenId ?? '', trusted: tokenId === undefined };
     return {
       groupId: this.options.groupId ?? 0,
       version: COMMAND_VERSION,
       stampMs: atMs,
-      principal: tokenId ?? 'operator',
+      principal: this.principal,
       traceContext: '',
       origin: this.sessions.next(coordinator),
       body,
       ...(this.machine.featureLevel >= ACCESS_LEVEL && { caller }),
+      ...(write && { write }),
     };
   }
 
@@ -203,6 +223,7 @@ export class Cluster {
     const isResent = proposals.map((proposal) => proposal.isResent);
     this.history.applied(applied, machine);
     this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
+    this.writesModel.check({ commands, isResent, applied }, levelBefore);
     this.check?.({
       machine,
       options,

@@ -7,17 +7,19 @@ import {
   queueRpcs,
   scheduleRpcs,
   Submissions,
+  WRITE_KINDS,
+  writesFeature,
 } from '@synod/coordinator';
-import type { Command, CommandReply, JobId, JobsView } from '@synod/jobs';
-import { CallContext, knownFieldsMetadata } from '@synod/rpc';
-import { loadWire } from '@synod/wire';
+import type { Command, CommandReply, JobId, JobsView, WriteTry } from '@synod/jobs';
+import { CallContext, knownFieldsMetadata, unimplemented } from '@synod/rpc';
+import { loadWire, WRITE_ID_HEADER, WRITE_STAMP_HEADER, WRITE_TRY_HEADER } from '@synod/wire';
 import type { MessageCodecs } from '@synod/wire';
 import type { History } from './history.js';
 
 export interface RpcHost {
   readonly view: JobsView;
   readonly history: History;
-  readonly propose: (command: Command) => Promise<CommandReply>;
+  readonly propose: (command: Command, options: { readonly write?: WriteTry | undefined }) => Promise<CommandReply>;
   readonly wallMs: () => number;
 }
 
@@ -27,6 +29,13 @@ export type Rpcs = ReturnType<typeof jobRpcs> &
   ReturnType<typeof definitionRpcs> &
   ReturnType<typeof notificationRpcs>;
 export type RpcName = keyof Rpcs;
+
+/** What a caller sends in the headers of a write. */
+export interface Identity {
+  readonly id: string;
+  readonly stamp: number;
+  readonly tryNumber?: number | undefined;
+}
 
 /** Submissions of three jobs are staged. */
 const SUBMISSION_SIZES = { maxUnstagedJobs: 2, sliceJobs: 2 };
@@ -58,6 +67,27 @@ export function createRpcs({ view, history, propose, wallMs }: RpcHost): Rpcs {
   return { ...jobRpcs(all), ...scheduleRpcs(all), ...queueRpcs(all), ...definitionRpcs(all), ...notificationRpcs(all) };
 }
 
+/** Like `createRpcs`, for calls with an identity. `principal` returns the caller whom the log will name. */
+export function createWriteRpcs(host: RpcHost, principal: () => string): Rpcs {
+  const view = {
+    get featureLevel() {
+      return host.view.featureLevel;
+    },
+    get appliedSlot() {
+      return host.view.appliedSlot;
+    },
+    // The handlers know no caller here, because there is no access check.
+    writeEffect: (_principal: string, idHash: string) => host.view.writeEffect(principal(), idHash),
+  };
+  const kernel = { view, reads: { pass: () => Promise.resolve() }, identity: { nodeId: 'c1' }, incarnation: 1 };
+  const { propose, withIdentities } = writesFeature(kernel as never, host).exports;
+  const leftOut = Object.fromEntries(Object.keys(WRITE_KINDS).map((name) => [name, { handler: unimplemented }]));
+  return withIdentities({
+    ...leftOut,
+    ...createRpcs({ ...host, propose: propose as RpcHost['propose'] }),
+  } as never);
+}
+
 function giveUp(): Promise<never> {
   return Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' }));
 }
@@ -72,12 +102,12 @@ export function requestMessageOf(name: RpcName): string {
 }
 
 /** Calls a unary handler with a request that has been through its protobuf encoding. */
-export async function callRpc(rpcs: Rpcs, name: RpcName, request: object): Promise<unknown> {
+export async function callRpc(rpcs: Rpcs, name: RpcName, request: object, identity?: Identity): Promise<unknown> {
   const { handler } = rpcs[name];
   if (handler.kind !== 'unary') throw new TypeError(`${name} is not a unary RPC`);
   const codec = codecOf(requestMessageOf(name));
   const bytes = codec.serialize(request);
-  return handler.handle((handler.takesBytes ? bytes : codec.deserialize(bytes)) as never, newCall());
+  return handler.handle((handler.takesBytes ? bytes : codec.deserialize(bytes)) as never, newCall(identity));
 }
 
 /** Returns a message as a coordinator receives it, with the defaults of all fields that are left out. */
@@ -96,12 +126,16 @@ function codecOf(message: string) {
   };
 }
 
-const METADATA = knownFieldsMetadata('ScheduleSpec', 'QueueSettings');
-
-function newCall(): CallContext {
+function newCall(identity: Identity | undefined): CallContext {
+  const metadata = knownFieldsMetadata('ScheduleSpec', 'QueueSettings').clone();
+  if (identity !== undefined) {
+    metadata.set(WRITE_ID_HEADER, identity.id);
+    metadata.set(WRITE_STAMP_HEADER, String(identity.stamp));
+    if (identity.tryNumber !== undefined) metadata.set(WRITE_TRY_HEADER, String(identity.tryNumber));
+  }
   const call = {
     cancelled: false,
-    metadata: METADATA,
+    metadata,
     identity: undefined,
     getPeer: () => 'fuzzer',
     getDeadline: () => Infinity,
