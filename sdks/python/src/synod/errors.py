@@ -46,7 +46,8 @@ class SynodError(Exception):
         reason: The coordinator's more specific code, such as `REVISION_MISMATCH`. May be empty.
         violations: The invalid fields of the request.
         retry_after: How long the coordinator, or a proxy, asks callers to wait before they try again.
-        idempotency_key: Set if the call failed but may have taken effect anyway. Repeat the call
+        may_have_taken_effect: Whether the call was a write whose outcome is unknown. It may even take effect later.
+        idempotency_key: Set if the call may have taken effect, and has such a key. Repeat the call
             with this key to avoid a duplicate job.
     """
 
@@ -64,6 +65,7 @@ class SynodError(Exception):
         self.reason = reason
         self.violations = violations
         self.retry_after = retry_after
+        self.may_have_taken_effect = False
         self.idempotency_key: str | None = None
 
 

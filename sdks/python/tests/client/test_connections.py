@@ -19,8 +19,8 @@ pytestmark = [pytest.mark.anyio, pytest.mark.filterwarnings("error")]
 
 Send = Callable[[str, Request], Awaitable[dict[str, Any]]]
 
-# A request that is not repeated fails at the first broken connection, and its only try never times out.
-ONCE: dict[str, Any] = {"is_repeatable": False, "min_try_seconds": 300}
+# A request with one round fails at the first broken connection, and its only try never times out.
+ONCE: dict[str, Any] = {"is_one_round": True, "min_try_seconds": 300}
 DEADLINE = timedelta(seconds=300)
 
 
@@ -116,13 +116,13 @@ async def test_a_refusal_is_read_although_the_server_hangs_up_during_the_upload(
 
 async def test_an_answer_that_breaks_off_leaves_the_outcome_unknown(send: Send) -> None:
     class Breaking(Server):
-        def do_GET(self) -> None:
+        def do_POST(self) -> None:
             self.close_connection = True
             self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\n{}")
 
     with serve(Breaking) as url, pytest.raises(errors.UnavailableError) as caught:
-        await send(url, Request("GET", "/", **ONCE))
-    assert caught.value.reason == "OUTCOME_UNKNOWN"
+        await send(url, Request("POST", "/", **ONCE))
+    assert caught.value.may_have_taken_effect
 
 
 async def test_the_environments_proxy_is_ignored(send: Send, monkeypatch: pytest.MonkeyPatch) -> None:

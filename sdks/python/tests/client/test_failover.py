@@ -18,6 +18,7 @@ import pytest
 
 from synod import errors
 from synod.client import Client
+from synod.client._stamps import NO_STAMP, Stamps
 from synod.models import JobSpec, NotKept
 from synod.testing.cluster import LocalCluster
 
@@ -87,21 +88,18 @@ def test_a_sign_in_whose_code_a_failed_try_has_spent_reports_that_try() -> None:
             client.sso.finish_sign_in("handle")
 
 
-def test_a_submission_in_doubt_reports_its_key(client: Client, lossy_url: str, name: str) -> None:
+def test_a_submission_in_doubt_reports_its_key(
+    client: Client, lossy_url: str, name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     job: JobSpec = {**LATER, "queue": name}
+    # Without a request for a stamp, the first try is sent however slow the machine is.
+    monkeypatch.setattr(Stamps, "fresh", lambda _: NO_STAMP)
     with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:
         lossy.submit(job)
+    assert caught.value.may_have_taken_effect
     assert str(caught.value.idempotency_key).startswith("synod-auto-")
     job_id = client.submit(job, idempotency_key=caught.value.idempotency_key)
     assert [job.job_id for job in client.list(queue=name)] == [job_id]
-
-
-def test_a_call_without_a_key_is_not_repeated(client: Client, lossy_url: str, name: str) -> None:
-    client.schedules.set(name, cron="@yearly", paused=True, overlap="allowAll", job={"exec": {"command": "true"}})
-    with Client(lossy_url) as lossy, pytest.raises(errors.UnavailableError) as caught:
-        lossy.schedules.trigger(name)
-    assert caught.value.reason == "OUTCOME_UNKNOWN"
-    assert client.count(schedule=name).total == 1
 
 
 def test_a_coordinator_without_long_polls_is_polled() -> None:
@@ -139,7 +137,7 @@ def test_a_wrong_address_fails_even_calls_without_a_deadline() -> None:
         client = Client(url, connect_deadline=timedelta(0))
         with pytest.raises(errors.UnavailableError, match=url) as caught:
             client.submit(LATER)
-        assert caught.value.idempotency_key is None
+        assert (caught.value.may_have_taken_effect, caught.value.idempotency_key) == (False, None)
         with pytest.raises(errors.UnavailableError):
             client.wait("j1")
         with pytest.raises(errors.UnavailableError):

@@ -1,10 +1,12 @@
 """Calls through a proxy that limits their rate, or that can't reach a coordinator."""
 
 import asyncio
+import json
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from datetime import timedelta
+from email.message import Message
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -34,26 +36,47 @@ def refusal(status: int, retry_after: str | None = None, body: bytes = b"<html>S
     return status, headers, body
 
 
-class Proxy(ThreadingHTTPServer):
-    """Gives its answers in order, and repeats the last one."""
+def problem(status: int, code: str, **fields: object) -> Answer:
+    """A coordinator's refusal, which the proxy passes on."""
+    body = {"type": "urn:synod:problem:x", "status": status, "code": code, "detail": "Refused.", **fields}
+    return status, {}, json.dumps(body).encode()
 
-    def __init__(self, answers: tuple[Answer, ...]) -> None:
+
+def stamp(slot: int) -> Answer:
+    return 200, {}, json.dumps({"stamp": str(slot)}).encode()
+
+
+class Proxy(ThreadingHTTPServer):
+    """Gives its answers in order, and repeats the last one. Requests for a stamp have a list of their own."""
+
+    def __init__(self, answers: tuple[Answer, ...], stamps: Sequence[Answer]) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.answers = answers
         self.request_times: list[float] = []
         self.keys: set[str | None] = set()
+        self.stamps = stamps
+        self.stamp_requests = 0
+        self.write_ids: set[str | None] = set()
+        self.stamps_and_tries: list[tuple[str | None, str | None]] = []
+
+    def answer_to(self, path: str, headers: Message) -> Answer:
+        if path == "/v1/cluster/stamp":
+            self.stamp_requests += 1
+            return self.stamps[min(self.stamp_requests, len(self.stamps)) - 1]
+        self.request_times.append(monotonic_seconds())
+        self.keys.add(headers["Idempotency-Key"])
+        self.write_ids.add(headers["Synod-Write-Id"])
+        self.stamps_and_tries.append((headers["Synod-Write-Stamp"], headers["Synod-Write-Try"]))
+        return self.answers[min(len(self.request_times), len(self.answers)) - 1]
 
 
 class Handler(BaseHTTPRequestHandler):
     server: Proxy
 
     def do_GET(self) -> None:
-        proxy = self.server
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        status, headers, body = proxy.answers[min(len(proxy.request_times), len(proxy.answers) - 1)]
-        proxy.request_times.append(monotonic_seconds())
-        proxy.keys.add(self.headers["Idempotency-Key"])
+        status, headers, body = self.server.answer_to(self.path, self.headers)
         self.send_response_only(status)
         for name, value in headers.items():
             self.send_header(name, value)
@@ -71,8 +94,8 @@ Call = Callable[..., Any]
 def start_proxy() -> Iterator[StartProxy]:
     with ExitStack() as stack:
 
-        def start(*answers: Answer) -> Proxy:
-            proxy = stack.enter_context(Proxy(answers))
+        def start(*answers: Answer, stamps: Sequence[Answer] = (stamp(7),)) -> Proxy:
+            proxy = stack.enter_context(Proxy(answers, stamps))
             threading.Thread(target=proxy.serve_forever, args=(0.01,)).start()
             stack.callback(proxy.shutdown)
             return proxy
@@ -159,13 +182,100 @@ def test_a_call_that_must_not_happen_twice_is_repeated_after_a_rate_limit(start_
 
 
 @pytest.mark.parametrize("status", [408, 500, 502, 503, 504, 524])
-def test_a_call_that_must_not_happen_twice_is_not_repeated_if_the_proxy_may_have_passed_it_on(
+def test_an_older_cluster_gets_no_repeat_of_a_call_that_must_not_happen_twice_if_the_proxy_may_have_passed_it_on(
     start_proxy: StartProxy, call: Call, status: int
 ) -> None:
-    proxy = start_proxy(refusal(status, "1"), SUCCESS)
+    proxy = start_proxy(refusal(status, "1"), SUCCESS, stamps=[stamp(0)])
     with pytest.raises(errors.UnavailableError, match=f"answered {status}.*a proxy") as caught:
         call(proxy.url, lambda client: client._calls.send(ONCE))
     assert (caught.value.reason, len(proxy.request_times)) == ("OUTCOME_UNKNOWN", 1)
+    assert caught.value.may_have_taken_effect
+
+
+LOST = refusal(504)
+NO_LEADER = problem(503, "NO_LEADER")
+EXPIRED = problem(410, "WRITE_EXPIRED")
+
+
+@pytest.fixture
+def lasting_stamps(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("synod.client._stamps._FRESH_FOR_SECONDS", LONG.total_seconds())
+
+
+def test_a_writes_try_number_rises_and_its_stamp_stays_after_a_try_that_may_have_taken_effect(
+    start_proxy: StartProxy, call: Call, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("synod.client._stamps._FRESH_FOR_SECONDS", 0)
+    proxy = start_proxy(NO_LEADER, LOST, NO_LEADER, LOST, SUCCESS, stamps=[LOST, stamp(7), stamp(8), stamp(9)])
+    call(proxy.url, lambda client: client.queues.pause("mail"))
+    assert proxy.stamps_and_tries == [("7", "1"), ("8", "1"), ("8", "2"), ("8", "2"), ("8", "3")]
+    assert len(proxy.write_ids) == 1
+
+
+@pytest.mark.usefixtures("lasting_stamps")
+def test_writes_share_a_stamp_but_no_id_and_reads_have_neither(start_proxy: StartProxy) -> None:
+    proxy = start_proxy(SUCCESS)
+    with Client(proxy.url, deadline=LONG) as client:
+        client.get("j1")
+        client.submit(JOB)
+        client.cancel("j1")
+    assert proxy.stamps_and_tries == [(None, None), ("7", "1"), ("7", "1")]
+    assert (proxy.stamp_requests, len(proxy.write_ids - {None})) == (1, 2)
+
+
+@pytest.mark.parametrize("no_stamp", [stamp(0), problem(404, "NOT_FOUND"), refusal(404)])
+def test_an_older_cluster_gets_no_identity_and_its_refusal_of_a_repeat_is_not_definite(
+    start_proxy: StartProxy, no_stamp: Answer
+) -> None:
+    proxy = start_proxy(LOST, problem(404, "JOB_UNKNOWN"), stamps=[no_stamp])
+    with Client(proxy.url, deadline=LONG) as client, pytest.raises(errors.NotFoundError) as caught:
+        client.cancel("j1")
+    assert caught.value.may_have_taken_effect
+    assert (proxy.write_ids, set(proxy.stamps_and_tries)) == ({None}, {(None, None)})
+
+
+def test_a_write_whose_stamp_never_came_has_had_no_effect(start_proxy: StartProxy, call: Call) -> None:
+    proxy = start_proxy(SUCCESS, stamps=[LOST])
+    with pytest.raises(errors.UnavailableError) as caught:
+        call(proxy.url, lambda client: client.submit(JOB), deadline=SHORT)
+    assert (caught.value.may_have_taken_effect, caught.value.idempotency_key, proxy.request_times) == (False, None, [])
+
+
+@pytest.mark.usefixtures("lasting_stamps")
+def test_an_expired_stamp_is_replaced_if_no_try_is_in_doubt(start_proxy: StartProxy, call: Call) -> None:
+    proxy = start_proxy(EXPIRED, SUCCESS, stamps=[stamp(7), stamp(8)])
+    assert call(proxy.url, lambda client: client.submit(JOB)) == "j1"
+    assert proxy.stamps_and_tries == [("7", "1"), ("8", "1")]
+
+
+NEVER = refusal(429, "3600")
+"""Ends a call at once, as its deadline would later."""
+
+
+@pytest.mark.parametrize(
+    ("answers", "error_type", "is_unknown"),
+    [
+        ([LOST, problem(409, "REVISION_MISMATCH")], errors.ConflictError, False),
+        ([LOST, problem(429, "QUEUE_CAP_REACHED")], errors.ResourceExhaustedError, False),
+        ([problem(401, "TOKEN_INVALID")], errors.UnauthenticatedError, False),
+        ([LOST, problem(401, "TOKEN_INVALID")], errors.UnauthenticatedError, True),
+        ([LOST, problem(429, "OVERLOADED")], errors.ResourceExhaustedError, True),
+        ([LOST, NO_LEADER, NEVER], errors.ResourceExhaustedError, True),
+        ([LOST, refusal(400)], errors.InvalidArgumentError, True),
+        ([LOST, problem(429, "TOO_MANY_JOBS", retryAfterMs=1), NEVER], errors.ResourceExhaustedError, False),
+        ([problem(429, "TOO_MANY_JOBS", retryAfterMs=1), LOST, NEVER], errors.ResourceExhaustedError, True),
+        ([LOST, EXPIRED], errors.UnavailableError, True),
+        ([LOST, problem(410, "WRITE_ANSWER_UNKNOWN")], errors.UnavailableError, True),
+    ],
+)
+def test_an_error_says_whether_its_write_may_have_taken_effect(
+    start_proxy: StartProxy, answers: list[Answer], error_type: type[errors.SynodError], is_unknown: bool
+) -> None:
+    proxy = start_proxy(*answers, SUCCESS)
+    with Client(proxy.url, deadline=LONG) as client, pytest.raises(error_type) as caught:
+        client.submit(JOB, idempotency_key="key")
+    assert caught.value.may_have_taken_effect == is_unknown
+    assert caught.value.idempotency_key == ("key" if is_unknown else None)
 
 
 @pytest.mark.parametrize("status", [302, 403, 404, 501])

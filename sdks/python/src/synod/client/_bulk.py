@@ -1,5 +1,6 @@
 """Checks which jobs a bulk action selects, so that an unset variable never selects more than its caller meant."""
 
+import math
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -18,8 +19,12 @@ _SWITCHES = ("child_jobs", "awaiting_signal", "needs_attention")
 def bulk_action(
     action: str, job_ids: Iterable[str] | None, conditions: Mapping[str, object], **fields: object
 ) -> Request:
-    """Create the request that applies an action, such as `cancel`, to many jobs."""
-    return Request("POST", f"/v1/jobs:{action}", {**_encode_selection(job_ids, conditions), **fields})
+    """Create the request that applies an action, such as `cancel`, to many jobs.
+
+    A try never times out before the call does, because the cluster keeps no answer for a repeat.
+    """
+    body = {**_encode_selection(job_ids, conditions), **fields}
+    return Request("POST", f"/v1/jobs:{action}", body, min_try_seconds=math.inf, is_dry_run=bool(fields.get("dryRun")))
 
 
 def selected_ids(job_ids: Iterable[str] | None, conditions: Mapping[str, object]) -> list[str] | None:

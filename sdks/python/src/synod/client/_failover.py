@@ -10,6 +10,7 @@ from synod.client._http import ConnectError, Endpoint, TransportError, Transport
 from synod.client._no_answer import no_answer_error
 from synod.client._problems import error_of_tls
 from synod.client._request import PATIENT_TRY_SECONDS, Request
+from synod.client._write import Write
 from synod.errors import ResourceExhaustedError, SynodError, UnavailableError
 
 # A first try is short, so that a call soon leaves a coordinator that hangs. Later tries get longer, so that a slow
@@ -20,21 +21,6 @@ _SHORTEST_TRY_SECONDS = 0.05
 
 _FIRST_PAUSE_SECONDS = 0.025
 _LONGEST_PAUSE_SECONDS = 1.0
-
-_REFUSED_REASONS = frozenset(
-    {
-        "NO_LEADER",
-        "STARTING",
-        "SHUTTING_DOWN",
-        "DISK_FULL",
-        "CHECKPOINT_FAILING",
-        "CATCHING_UP",
-        "VALUE_STORE_UNAVAILABLE",
-        "PROVIDER_UNREACHABLE",
-        "SESSION_ENDED",
-    }
-)
-"""The reasons with which an unavailable coordinator says that it did nothing."""
 
 
 class Coordinators:
@@ -55,9 +41,12 @@ class Coordinators:
 class Failover:
     """The retry state of one call. It tries the coordinators in turn, and pauses after each round."""
 
-    def __init__(self, coordinators: Coordinators, request: Request, deadline_seconds: float) -> None:
+    def __init__(
+        self, coordinators: Coordinators, request: Request, deadline_seconds: float, write: Write | None = None
+    ) -> None:
         self._coordinators = coordinators
         self._request = request
+        self._write = write
         self._deadline_seconds = deadline_seconds
         self._index = coordinators.preferred
         self._transfer_seconds_left = request.transfer_seconds
@@ -72,7 +61,6 @@ class Failover:
         self._failed_tries = 0
         self._tls_failures = 0
         self._last_refusal: SynodError | None = None
-        self._may_have_taken_effect = False
         self._first_failure: Exception | None = None
         self._was_slow = False
         self._stall_seconds = 0.0
@@ -87,7 +75,8 @@ class Failover:
     @property
     def try_seconds(self) -> float:
         """The time limit of the next try."""
-        return max(_SHORTEST_TRY_SECONDS, min(self._try_seconds, self._seconds_left()))
+        is_only_try = self._write is not None and self._write.has_only_one_chance
+        return max(_SHORTEST_TRY_SECONDS, min(math.inf if is_only_try else self._try_seconds, self._seconds_left()))
 
     def succeeded(self) -> None:
         """Record a successful try. After a slow answer, later calls start with a longer try."""
@@ -108,15 +97,12 @@ class Failover:
         self._record(failure)
         self._allow_for_transfer(failure)
         self._move_on()
-        if self._may_have_taken_effect and not self._request.is_repeatable:
-            raise UnavailableError(
-                f"the call failed, but may have taken effect: check before you repeat it ({failure})",
-                reason="OUTCOME_UNKNOWN",
-            ) from None
+        if self._write is not None and not self._write.may_be_resent:
+            raise failure if isinstance(failure, SynodError) else UnavailableError(str(failure))
         retry_after_seconds = self._retry_after_seconds(self._index)
         was_last_try = self._request.is_one_round and self._failed_tries >= len(self._coordinators.endpoints)
         if was_last_try or self._seconds_left() <= retry_after_seconds or self._is_cluster_absent():
-            raise self._with_key(self._last_refusal or self._unreachable(failure)) from None
+            raise self._last_refusal or self._unreachable(failure) from None
 
         now = monotonic_seconds()
         if now - self._try_started_at > self._try_seconds / 2:
@@ -142,12 +128,10 @@ class Failover:
         if isinstance(failure, SynodError):
             self._coordinators.has_answered = True
             if not _is_retryable(failure):
-                raise self._with_key(failure)
+                raise failure
             self._last_refusal = failure
             if is_temporary_proxy_error(failure) and failure.retry_after:
                 self._retry_at_by_index[self._index] = monotonic_seconds() + failure.retry_after.total_seconds()
-            if isinstance(failure, UnavailableError) and failure.reason not in _REFUSED_REASONS:
-                self._may_have_taken_effect = True
         elif tls_error := error_of_tls(failure, self.endpoint.url):
             # One coordinator's certificate may have expired, so give up only if TLS fails with all of them.
             self._tls_failures += 1
@@ -155,7 +139,6 @@ class Failover:
             if self._tls_failures == self._failed_tries == len(self._coordinators.endpoints):
                 raise tls_error from None
         elif not isinstance(failure, ConnectError):
-            self._may_have_taken_effect = True
             self._was_slow |= isinstance(failure, TransportTimeout)
 
     def _allow_for_transfer(self, failure: Exception) -> None:
@@ -203,11 +186,6 @@ class Failover:
     def _unreachable(self, failure: Exception) -> SynodError:
         urls = ", ".join(endpoint.url for endpoint in self._coordinators.endpoints)
         return no_answer_error(urls, failure, stall_seconds=self._stall_seconds, was_connected=self._was_slow)
-
-    def _with_key(self, error: SynodError) -> SynodError:
-        if self._may_have_taken_effect:
-            error.idempotency_key = self._request.idempotency_key
-        return error
 
 
 def _is_retryable(error: SynodError) -> bool:

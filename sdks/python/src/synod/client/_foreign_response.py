@@ -30,9 +30,13 @@ def error_of_foreign_response(response: Response, url: str) -> errors.SynodError
     return error_type(message, reason=_REASON, retry_after=retry_after)
 
 
+def is_foreign(error: errors.SynodError) -> bool:
+    return error.reason == _REASON
+
+
 def is_temporary_proxy_error(error: Exception) -> bool:
     """Whether a proxy has limited the rate of calls, or got no answer from a coordinator."""
-    return isinstance(error, errors.ResourceExhaustedError | errors.UnavailableError) and error.reason == _REASON
+    return isinstance(error, errors.ResourceExhaustedError | errors.UnavailableError) and is_foreign(error)
 
 
 def _meaning_of(status: int) -> tuple[type[errors.SynodError], str]:

@@ -27,6 +27,13 @@ _ERROR_TYPES: dict[int, type[errors.SynodError]] = {
     504: errors.UnavailableError,
 }
 
+_ERROR_TYPES_BY_REASON: dict[str, type[errors.SynodError]] = {
+    "VALUE_MISSING": errors.DataLossError,
+    "VALUE_DAMAGED": errors.DataLossError,
+    "WRITE_EXPIRED": errors.UnavailableError,
+    "WRITE_ANSWER_UNKNOWN": errors.UnavailableError,
+}
+
 _TOO_OLD_FOR_VALUES = "this cluster is too old to store large values: upgrade all coordinators, and set --value-store"
 
 _PYTHON_NAMES = {field.json_name: name for fields in FIELDS.values() for name, field in fields.items()}
@@ -56,8 +63,7 @@ def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
     if any(it.field.endswith(".payload_ref") and it.description.startswith("is not known") for it in violations):
         return errors.InvalidArgumentError(_TOO_OLD_FOR_VALUES, reason="FEATURE_LEVEL_TOO_LOW", violations=violations)
     retry_after_ms = problem.get("retryAfterMs")
-    is_data_loss = problem["code"] in ("VALUE_MISSING", "VALUE_DAMAGED")
-    error_type = errors.DataLossError if is_data_loss else _ERROR_TYPES.get(problem["status"], errors.SynodError)
+    error_type = _ERROR_TYPES_BY_REASON.get(problem["code"]) or _ERROR_TYPES.get(problem["status"], errors.SynodError)
     return error_type(
         _with_python_names(problem["detail"]) if violations else problem["detail"],
         reason=problem["code"],

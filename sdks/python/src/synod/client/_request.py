@@ -59,7 +59,9 @@ class Request:
     idempotency_key: str | None = None
     """The key in the headers or the body, to report if the outcome is unknown."""
     is_repeatable: bool = True
-    """Whether the request may be sent again after a try that may have taken effect."""
+    """Whether a write may be sent again after a try with an unknown outcome, even if the cluster gives no stamps."""
+    is_exempt: bool = False
+    """Whether the request is one of the writes that have no identity, which docs/reference/writes.md lists."""
     spent_reason: str | None = None
     """The reason with which the cluster refuses the request if an earlier try has used up what it presents."""
     is_one_round: bool = False
@@ -76,6 +78,11 @@ class Request:
     specs: Specs = ()
     """The jobs in `body`. If they are too large together, their payloads are replaced in place."""
 
+    @property
+    def is_write(self) -> bool:
+        """Whether the request changes the cluster, and its tries need an identity."""
+        return self.method != "GET" and not self.is_dry_run and not self.is_exempt
+
     def encode_body(self, refs: PayloadRefs) -> bytes:
         """Return the content for `build`. Afterwards, `refs` has the large payloads that it names."""
         if self.body is None:
@@ -87,13 +94,21 @@ class Request:
             if len(content) <= MAX_REQUEST_BYTES or not detach_surplus(self.specs):
                 return content
 
-    def build(self, endpoint: Endpoint, token: str, try_seconds: float, content: bytes = b"") -> HttpRequest:
-        """Create one try of this request."""
+    def build(
+        self,
+        endpoint: Endpoint,
+        token: str,
+        try_seconds: float,
+        content: bytes = b"",
+        identity: Mapping[str, str] | None = None,
+    ) -> HttpRequest:
+        """Create one try of this request. `identity` has the headers that identify a try of a write."""
         headers = {
             "Accept-Encoding": "identity",
             "Prefer": f"wait={math.ceil(try_seconds + self.transfer_seconds)}",
             "User-Agent": _USER_AGENT,
             **self.headers,
+            **(identity or {}),
         }
         if token:
             headers["Authorization"] = f"Bearer {token}"
@@ -111,7 +126,7 @@ def upload(archive: bytes) -> Request:
     """Create the request that stores a gzipped tar as a bundle."""
     try_seconds = PATIENT_TRY_SECONDS + len(archive) / _SLOWEST_BYTES_PER_SECOND
     headers = {"Content-Type": "application/gzip"}
-    return Request("POST", "/v1/bundles", headers=headers, content=archive, min_try_seconds=try_seconds)
+    return Request("POST", "/v1/bundles", headers=headers, content=archive, is_exempt=True, min_try_seconds=try_seconds)
 
 
 def value_upload(data: bytes) -> Request:
@@ -125,6 +140,7 @@ def value_upload(data: bytes) -> Request:
         "/v1/values",
         headers={"Content-Type": "application/octet-stream"},
         content=bytes(data),
+        is_exempt=True,
         min_try_seconds=PATIENT_TRY_SECONDS,
         transfer_seconds=len(data) / _SLOWEST_BYTES_PER_SECOND,
     )

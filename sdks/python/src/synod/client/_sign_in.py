@@ -31,11 +31,11 @@ class _HttpSignIn:
         self._calls = Calls(settings, _DEADLINE_SECONDS, _DEADLINE_SECONDS)
 
     def exchange(self, identity_token: str, renew: str) -> tuple[str, float]:
-        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew})
+        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew}, is_exempt=True)
         answer = self._calls.send(replace(request, is_one_round=True, min_try_seconds=PATIENT_TRY_SECONDS))
         session = decode(NewSession, answer["session"])
         return session.token, session.ttl.total_seconds()
 
     def sign_out(self, token: str) -> None:
         headers = {"Authorization": f"Bearer {token}"}
-        self._calls.send(Request("POST", "/v1/sso:signOut", {}, headers=headers, is_one_round=True))
+        self._calls.send(Request("POST", "/v1/sso:signOut", {}, headers=headers, is_exempt=True, is_one_round=True))

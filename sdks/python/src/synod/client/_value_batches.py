@@ -30,4 +30,4 @@ def batches_of(values: Iterable[bytes]) -> list[list[bytes]]:
 def batch_upload(values: Sequence[bytes]) -> Request:
     """Create the request that puts one batch into the value store."""
     body = {"values": [base64.b64encode(value).decode() for value in values]}
-    return Request("POST", "/v1/values:batch", body, min_try_seconds=PATIENT_TRY_SECONDS)
+    return Request("POST", "/v1/values:batch", body, is_exempt=True, min_try_seconds=PATIENT_TRY_SECONDS)

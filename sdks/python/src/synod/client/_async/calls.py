@@ -2,10 +2,10 @@
 
 import hashlib
 import math
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 
 from synod._clock import monotonic_seconds
 from synod._identity import ENDED_TOKEN_REASONS, IdentitySession
@@ -14,13 +14,15 @@ from synod.client._async.exchange import AsyncExchange
 from synod.client._async_io import AsyncPool, run_blocking, run_in_parallel, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
-from synod.client._http import ConnectError, TransportError
+from synod.client._http import ConnectError, Response, TransportError
 from synod.client._large_payloads import PayloadRefs
 from synod.client._problems import explain_failed_upload, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
+from synod.client._stamps import NO_STAMP, Stamps
 from synod.client._surplus_payloads import detach_surplus, is_size_refusal
 from synod.client._value_batches import batch_upload, batches_of
+from synod.client._write import Write
 from synod.errors import (
     ClientClosedError,
     DataLossError,
@@ -38,6 +40,14 @@ _PARALLEL_BATCHES = 4
 
 _NO_STORE_REASONS = ("NO_VALUE_STORE", "FEATURE_LEVEL_TOO_LOW")
 
+_STAMP_REQUEST = Request("GET", "/v1/cluster/stamp")
+
+
+class _Answer(NamedTuple):
+    response: Response
+    body: bytes
+    url: str
+
 
 class AsyncCalls:
     """The connections and the failover state that all parts of a client share."""
@@ -53,6 +63,7 @@ class AsyncCalls:
         self.deadline_seconds = deadline_seconds
         self.coordinators = Coordinators(settings.endpoints, connect_deadline_seconds)
         self.pool = AsyncPool(settings.endpoints)
+        self._stamps = Stamps()
         self._session = session
         if session is not None:
             session.users.add(self)
@@ -88,7 +99,19 @@ class AsyncCalls:
 
         The request's large payloads are uploaded first, each with a deadline of its own. If the cluster refuses the
         request for its size, further payloads are uploaded, and the request is sent again.
+
+        From feature level 18, a write takes effect at most once, and never after this call has ended, unless its error
+        has `may_have_taken_effect`.
         """
+        write = Write(request, self._stamps) if request.is_write else None
+        try:
+            return await self._send(request, write, deadline_seconds)
+        except SynodError as error:
+            if write is None or not write.may_have_taken_effect:
+                raise
+            raise write.unknown_outcome_error(error) from None
+
+    async def _send(self, request: Request, write: Write | None, deadline_seconds: float | None) -> dict[str, Any]:
         refs = PayloadRefs()
         refusal: SynodError | None = None
         while True:
@@ -103,11 +126,11 @@ class AsyncCalls:
                     ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
                 else:
                     ends_at = started_at + deadline_seconds
-                failover = Failover(self.coordinators, request, ends_at - monotonic_seconds())
+                failover = Failover(self.coordinators, request, ends_at - monotonic_seconds(), write)
                 while True:
                     self.check_open()
                     try:
-                        answer = await self._try(request, content, failover)
+                        answer = await self._try(request, content, failover, write)
                     except TransportError as failure:
                         pause_seconds = failover.failed(failure)
                     except SynodError as failure:
@@ -122,12 +145,16 @@ class AsyncCalls:
 
     async def send_patiently(self, request: Request) -> dict[str, Any]:
         """Like `send`, but wait longer for a slow coordinator before the request is repeated."""
-        return await self.send(replace(request, min_try_seconds=min(PATIENT_TRY_SECONDS, self.deadline_seconds / 3)))
+        patient_seconds = min(PATIENT_TRY_SECONDS, self.deadline_seconds / 3)
+        return await self.send(replace(request, min_try_seconds=max(request.min_try_seconds, patient_seconds)))
 
     async def send_once(self, request: Request) -> dict[str, Any]:
-        """Send a request that must not take effect twice. A cheap read first finds a coordinator that serves."""
+        """Send a write that would do harm if it took effect twice. A cheap read first finds a coordinator that serves.
+
+        An older cluster gets the write again only after a try that certainly had no effect.
+        """
         await self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
-        return await self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
+        return await self.send_patiently(replace(request, is_repeatable=False))
 
     async def upload_value(self, data: bytes, sha256: str | None = None) -> ValueRef:
         """Put a value into the value store. `sha256` is its hash, if the caller knows that."""
@@ -214,15 +241,40 @@ class AsyncCalls:
             refusal.args = (f"{refusal} Their payloads wouldn't count if the coordinators had a --value-store.",)
             raise refusal from None
 
-    async def _try(self, request: Request, content: bytes, failover: Failover) -> dict[str, Any]:
-        endpoint = failover.endpoint
+    async def _try(self, request: Request, content: bytes, failover: Failover, write: Write | None) -> dict[str, Any]:
         token = await self.token()
-        outgoing = request.build(endpoint, token, failover.try_seconds, content)
+        if write is None:
+            return self._json_of(await self._exchange(request, content, failover, token), token)
+        if write.takes_new_stamp:
+            write.stamp = self._stamps.fresh() or await self._fetch_stamp(failover, token)
+        try:
+            answer = await self._exchange(request, content, failover, token, write.headers)
+            return self._json_of(answer, token)
+        except (TransportError, SynodError) as failure:
+            write.try_failed(failure)
+            raise
+
+    async def _fetch_stamp(self, failover: Failover, token: str) -> str:
+        answer = await self._exchange(_STAMP_REQUEST, b"", failover, token)
+        stamp = NO_STAMP if answer.response.status == 404 else self._json_of(answer, token).get("stamp", NO_STAMP)
+        self._stamps.keep(stamp)
+        return stamp
+
+    async def _exchange(
+        self,
+        request: Request,
+        content: bytes,
+        failover: Failover,
+        token: str,
+        identity: Mapping[str, str] | None = None,
+    ) -> _Answer:
+        endpoint = failover.endpoint
+        outgoing = request.build(endpoint, token, failover.try_seconds, content, identity)
         connection = await self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
             exchange = AsyncExchange(connection, outgoing)
             await exchange.start()
-            answer = await exchange.read_body()
+            body = await exchange.read_body()
         except BaseException:
             await connection.aclose()
             raise
@@ -230,7 +282,10 @@ class AsyncCalls:
             await self.pool.release(connection)
         else:
             await connection.aclose()
+        return _Answer(exchange.response, body, endpoint.url)
+
+    def _json_of(self, answer: _Answer, token: str) -> dict[str, Any]:
         try:
-            return json_of(exchange.response, answer, endpoint.url)
+            return json_of(answer.response, answer.body, answer.url)
         except SynodError as error:
             raise self.note_refusal(error, token) from None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import builtins
+import math
 from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from datetime import timedelta
 from functools import partial
@@ -341,7 +342,7 @@ class AsyncClient:
                 raise InvalidArgumentError.for_field("payload", f"is given for job {job_id}, which has no handler")
             corrected = {**task, "payload": large, "payload_ref": changes.get("payload_ref")}
             body["payloadRef"] = checked_large_payload(corrected, "payload")
-        # A resent request could empty the journal again, after the job has recorded new steps.
+        # On an older cluster, a resent request could empty the journal again, after the job has recorded new steps.
         send = self._calls.send_once if changes.get("fresh") else self._calls.send_patiently
         await send(Request("PATCH", path_of("jobs", job_id), body))
 
@@ -594,7 +595,7 @@ class AsyncClient:
 
     async def reset_time(self) -> models.TimeReset:
         """Set cluster time to the coordinators' clocks, even if they are earlier. No job is changed."""
-        request = Request("POST", "/v1/cluster:resetTime", {})
+        request = Request("POST", "/v1/cluster:resetTime", {}, is_exempt=True)
         return decode(models.TimeReset, await self._calls.send_patiently(request))
 
     async def adopt_value_store(self) -> str:
@@ -604,7 +605,7 @@ class AsyncClient:
         a restore, once the original cluster is gone, or after the store was replaced. It fails while another cluster
         runs on the store.
         """
-        answer = await self._calls.send_once(Request("POST", "/v1/values:adoptStore", {}))
+        answer = await self._calls.send_once(Request("POST", "/v1/values:adoptStore", {}, min_try_seconds=math.inf))
         return str(answer["location"])
 
     async def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:

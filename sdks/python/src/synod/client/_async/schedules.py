@@ -1,5 +1,6 @@
 """The client's methods for schedules."""
 
+import math
 from collections.abc import AsyncIterator, Sequence
 from datetime import datetime
 
@@ -76,10 +77,7 @@ class AsyncSchedules:
         await self._calls.send_patiently(request)
 
     async def trigger(self, schedule_id: str, **options: Unpack[models.TriggerOptions]) -> models.TriggerResult:
-        """Fire a schedule now, even if it is paused.
-
-        A try that may have taken effect is repeated only if you give an `idempotency_key`.
-        """
+        """Fire a schedule now, even if it is paused."""
         key = options.get("idempotency_key")
         path = path_of("schedules", schedule_id, ":trigger")
         request = Request("POST", path, encode("TriggerOptions", options), idempotency_key=key)
@@ -93,22 +91,24 @@ class AsyncSchedules:
         `missing=True` leaves out the times that have a successful run, and `max_running` lets several run at once.
         `downstream=True` also runs again what this makes outdated, and `dry_run=True` only returns the plan.
 
-        A try that may have taken effect is repeated only with `downstream` or an `idempotency_key`.
+        With `downstream` or an `idempotency_key`, a backfill that a coordinator has left half done goes on at another.
         """
         key = options.get("idempotency_key")
         is_dry_run = options.get("dry_run", False)
         # Older clusters refuse a key, so only a request that they would refuse anyway gets a generated one.
         if options.get("downstream") and not is_dry_run:
             key = options["idempotency_key"] = key_or_random(key)
+        is_resumable = key or is_dry_run
         request = Request(
             "POST",
             path_of("schedules", schedule_id, ":backfill"),
             encode("BackfillOptions", options),
             idempotency_key=key,
             # A search for missing times can be slow, and a new try would start it from the beginning.
-            min_try_seconds=self._calls.deadline_seconds / 2,
+            min_try_seconds=self._calls.deadline_seconds / 2 if is_resumable else math.inf,
+            is_dry_run=is_dry_run,
         )
-        send = self._calls.send if key or is_dry_run else self._calls.send_once
+        send = self._calls.send if is_resumable else self._calls.send_once
         return decode(models.BackfillResult, await send(request))
 
     async def days(self, schedule_id: str, **days: Unpack[models.DaysOptions]) -> models.ScheduleDays:
@@ -130,5 +130,5 @@ class AsyncSchedules:
 
     async def preview(self, **options: Unpack[models.PreviewOptions]) -> Sequence[datetime]:
         """Return the next times of a schedule (`schedule_id`), or of a timing such as `cron="0 9 * * MON"`."""
-        request = Request("POST", "/v1/schedules:preview", encode("PreviewOptions", options))
+        request = Request("POST", "/v1/schedules:preview", encode("PreviewOptions", options), is_dry_run=True)
         return decode(models.SchedulePreview, await self._calls.send(request)).nominal

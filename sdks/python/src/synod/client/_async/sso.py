@@ -57,14 +57,19 @@ class AsyncSso:
     async def begin_sign_in(self, provider: str, *, redirect_uri: str = "") -> models.PendingSignIn:
         """Start a person's sign-in. Without a `redirect_uri`, it uses the device flow."""
         body = {"provider": provider, "redirectUri": redirect_uri}
-        request = Request("POST", "/v1/sso:begin", body, min_try_seconds=_PROVIDER_TRY_SECONDS)
+        request = Request("POST", "/v1/sso:begin", body, is_exempt=True, min_try_seconds=_PROVIDER_TRY_SECONDS)
         return decode(models.PendingSignIn, await self._calls.send(request))
 
     async def finish_sign_in(self, handle: str, *, callback_query: str = "") -> models.SignInOutcome:
         """Finish a sign-in with the query string that the browser has brought back, or ask how a device flow stands."""
         body = {"handle": handle, "callbackQuery": callback_query}
         request = Request(
-            "POST", "/v1/sso:finish", body, min_try_seconds=_PROVIDER_TRY_SECONDS, spent_reason="CODE_REFUSED"
+            "POST",
+            "/v1/sso:finish",
+            body,
+            is_exempt=True,
+            min_try_seconds=_PROVIDER_TRY_SECONDS,
+            spent_reason="CODE_REFUSED",
         )
         return decode(models.SignInOutcome, await self._calls.send(request))
 
@@ -73,10 +78,10 @@ class AsyncSso:
 
         With `identity_token_file`, a client does that by itself.
         """
-        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew})
+        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew}, is_exempt=True)
         answer = await self._calls.send_patiently(request)
         return decode(models.NewSession, answer["session"])
 
     async def sign_out(self) -> None:
         """End this client's own session. It does nothing if the client's token is not a session."""
-        await self._calls.send_patiently(Request("POST", "/v1/sso:signOut", {}))
+        await self._calls.send_patiently(Request("POST", "/v1/sso:signOut", {}, is_exempt=True))

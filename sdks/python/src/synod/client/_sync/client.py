@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import builtins
+import math
 from collections.abc import Iterator, Callable, Iterable, Sequence
 from datetime import timedelta
 from functools import partial
@@ -344,7 +345,7 @@ class Client:
                 raise InvalidArgumentError.for_field("payload", f"is given for job {job_id}, which has no handler")
             corrected = {**task, "payload": large, "payload_ref": changes.get("payload_ref")}
             body["payloadRef"] = checked_large_payload(corrected, "payload")
-        # A resent request could empty the journal again, after the job has recorded new steps.
+        # On an older cluster, a resent request could empty the journal again, after the job has recorded new steps.
         send = self._calls.send_once if changes.get("fresh") else self._calls.send_patiently
         send(Request("PATCH", path_of("jobs", job_id), body))
 
@@ -597,7 +598,7 @@ class Client:
 
     def reset_time(self) -> models.TimeReset:
         """Set cluster time to the coordinators' clocks, even if they are earlier. No job is changed."""
-        request = Request("POST", "/v1/cluster:resetTime", {})
+        request = Request("POST", "/v1/cluster:resetTime", {}, is_exempt=True)
         return decode(models.TimeReset, self._calls.send_patiently(request))
 
     def adopt_value_store(self) -> str:
@@ -607,7 +608,7 @@ class Client:
         a restore, once the original cluster is gone, or after the store was replaced. It fails while another cluster
         runs on the store.
         """
-        answer = self._calls.send_once(Request("POST", "/v1/values:adoptStore", {}))
+        answer = self._calls.send_once(Request("POST", "/v1/values:adoptStore", {}, min_try_seconds=math.inf))
         return str(answer["location"])
 
     def _load_result(self, job: models.Job, *, ends_at: float) -> models.Job:

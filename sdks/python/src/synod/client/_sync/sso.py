@@ -60,14 +60,19 @@ class Sso:
     def begin_sign_in(self, provider: str, *, redirect_uri: str = "") -> models.PendingSignIn:
         """Start a person's sign-in. Without a `redirect_uri`, it uses the device flow."""
         body = {"provider": provider, "redirectUri": redirect_uri}
-        request = Request("POST", "/v1/sso:begin", body, min_try_seconds=_PROVIDER_TRY_SECONDS)
+        request = Request("POST", "/v1/sso:begin", body, is_exempt=True, min_try_seconds=_PROVIDER_TRY_SECONDS)
         return decode(models.PendingSignIn, self._calls.send(request))
 
     def finish_sign_in(self, handle: str, *, callback_query: str = "") -> models.SignInOutcome:
         """Finish a sign-in with the query string that the browser has brought back, or ask how a device flow stands."""
         body = {"handle": handle, "callbackQuery": callback_query}
         request = Request(
-            "POST", "/v1/sso:finish", body, min_try_seconds=_PROVIDER_TRY_SECONDS, spent_reason="CODE_REFUSED"
+            "POST",
+            "/v1/sso:finish",
+            body,
+            is_exempt=True,
+            min_try_seconds=_PROVIDER_TRY_SECONDS,
+            spent_reason="CODE_REFUSED",
         )
         return decode(models.SignInOutcome, self._calls.send(request))
 
@@ -76,10 +81,10 @@ class Sso:
 
         With `identity_token_file`, a client does that by itself.
         """
-        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew})
+        request = Request("POST", "/v1/sso:exchange", {"identityToken": identity_token, "renew": renew}, is_exempt=True)
         answer = self._calls.send_patiently(request)
         return decode(models.NewSession, answer["session"])
 
     def sign_out(self) -> None:
         """End this client's own session. It does nothing if the client's token is not a session."""
-        self._calls.send_patiently(Request("POST", "/v1/sso:signOut", {}))
+        self._calls.send_patiently(Request("POST", "/v1/sso:signOut", {}, is_exempt=True))
