@@ -1,3 +1,4 @@
+import { collectGarbage } from '@synod/testkit';
 import fc from 'fast-check';
 import { ballot, bytes, commands } from './cluster.spec-support.js';
 import { COMMAND_OVERHEAD_BYTES, ENTRY_OVERHEAD_BYTES, entrySizeBytes, equalEntries, NOOP } from './entry.js';
@@ -60,6 +61,18 @@ describe('queue', () => {
     for (let i = 0; i < 700; i += 1) expect(queue.shift()).toBe(i);
     for (let i = 1000; i < 1100; i += 1) queue.push(i);
     expect(queue.drain()).toEqual(Array.from({ length: 400 }, (_, i) => 700 + i));
+  });
+
+  it('does not keep an item that was shifted', async () => {
+    const queue = new Queue<object>();
+    queue.push({});
+    queue.push({});
+    const shifted = new WeakRef(queue.shift() as object);
+
+    await collectGarbage();
+
+    expect(shifted.deref()).toBeUndefined();
+    expect(queue.length).toBe(1);
   });
 });
 

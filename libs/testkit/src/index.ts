@@ -1,3 +1,4 @@
+export { collectGarbage } from './collect-garbage.js';
 export { HANG_LIMIT_MS } from './hang-limit.js';
 export { checkLinearizable } from './linearizability.js';
 export type { Operation, SequentialModel } from './linearizability.js';
