@@ -1,5 +1,5 @@
 import type { Ring } from '@synod/hashing';
-import type { Resources, WorkerRecord } from '@synod/jobs';
+import type { JobId, Resources, WorkerRecord } from '@synod/jobs';
 
 /**
  * The workers' loads and capacities during one run of the planner. Each array has one element per worker, in order of
@@ -26,6 +26,21 @@ export interface WorkerLoads {
   readonly tieBreakIndex: number;
 }
 
+/** The fields of a job that a placement strategy can use. */
+export interface PlacedJob {
+  readonly jobId: JobId;
+  readonly revision: number;
+  readonly queue: string;
+  readonly placementKey: string;
+}
+
+/**
+ * Chooses a worker for the job and returns the worker's index. Returns undefined if no suitable worker has room. The
+ * caller then adds the job to the chosen worker's load. Other choosers may also raise workers' loads between two calls,
+ * but no load falls during one planner run.
+ */
+export type Chooser = (job: PlacedJob) => number | undefined;
+
 /** The state of the workers during one run of the planner. */
 export interface PlanRound extends WorkerLoads {
   readonly roundNumber: number;
@@ -49,6 +64,8 @@ export interface PlanRound extends WorkerLoads {
    * assignments that were planned for it but are not committed to the log yet.
    */
   readonly queueLoads: (queue: string) => Int32Array;
+  /** The choosers that this run has needed so far, by their cached strategies. They are freed with the run. */
+  readonly choosers: Map<object, Chooser>;
 }
 
 export function hasRoom(round: WorkerLoads, workerIndex: number): boolean {

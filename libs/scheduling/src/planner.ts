@@ -314,6 +314,7 @@ export class Planner {
       tieBreakIndex,
       accepts,
       ring,
+      choosers: new Map(),
       queueLoads: (queue) => queueLoads.of(queue),
       hasFree: (workerIndex, wanted) => this.reservations.hasFree(workers[workerIndex] as WorkerRecord, wanted),
     };

@@ -2,9 +2,9 @@ import { assert } from '@synod/base';
 import type { Placement, WorkerChoice, WorkerNeeds } from '@synod/jobs';
 import { isSchedulable, workerFits } from '@synod/jobs';
 import { isFree, relativeLoad } from './plan-round.js';
-import type { PlanRound } from './plan-round.js';
+import type { Chooser, PlacedJob, PlanRound } from './plan-round.js';
 import { createStrategy, strategyKey } from './policies/strategies.js';
-import type { PlacedJob, PlacementStrategy } from './policies/strategy.js';
+import type { PlacementStrategy } from './policies/strategy.js';
 
 interface KeptStrategy {
   readonly strategy: PlacementStrategy;
@@ -59,7 +59,7 @@ export class WorkerPool {
 
   /** Returns the index of the worker that the policy chooses, or undefined if no worker has room. */
   choose(round: PlanRound, placement: Placement, job: PlacedJob): number | undefined {
-    const workerIndex = this.strategyOf(round, placement).choose(job);
+    const workerIndex = this.chooserOf(round, placement)(job);
     assert(
       workerIndex === undefined || isFree(round, workerIndex),
       'a policy chooses a worker that has room',
@@ -93,7 +93,7 @@ export class WorkerPool {
     return { ...round, accepts: (workerIndex) => round.accepts(workerIndex) && round.hasFree(workerIndex, resources) };
   }
 
-  private strategyOf(round: PlanRound, placement: Placement): PlacementStrategy {
+  private chooserOf(round: PlanRound, placement: Placement): Chooser {
     const key = strategyKey(placement);
     let kept = this.strategies.get(key);
     if (kept === undefined) {
@@ -101,11 +101,13 @@ export class WorkerPool {
       kept = { strategy: createStrategy(placement), roundNumber: -1 };
       this.strategies.set(key, kept);
     }
-    if (kept.roundNumber !== round.roundNumber) {
+    let chooser = round.choosers.get(kept);
+    if (chooser === undefined) {
       kept.roundNumber = round.roundNumber;
-      kept.strategy.begin(this.narrowed(round), this.fitting);
+      chooser = kept.strategy(this.narrowed(round), this.fitting);
+      round.choosers.set(kept, chooser);
     }
-    return kept.strategy;
+    return chooser;
   }
 
   /**

@@ -1,7 +1,7 @@
 import { isFree } from '../plan-round.js';
-import type { PlanRound } from '../plan-round.js';
-import { ConsistentHash, keyOf } from './consistent-hash.js';
-import type { PlacedJob, PlacementStrategy } from './strategy.js';
+import type { Chooser, PlanRound } from '../plan-round.js';
+import { consistentHash, keyOf } from './consistent-hash.js';
+import type { PlacementStrategy } from './strategy.js';
 
 export const DEFAULT_LOAD_FACTOR_PERCENT = 125;
 
@@ -16,49 +16,38 @@ export const DEFAULT_LOAD_FACTOR_PERCENT = 125;
  * A worker's load counts all its jobs, whichever policy placed them. The bound never makes a job wait: if every worker
  * with room has reached its bound, the first of them gets the job.
  */
-export class BoundedHash implements PlacementStrategy {
-  private readonly unbounded = new ConsistentHash();
-  private round: PlanRound | undefined;
-  private fitting: readonly number[] = [];
-  /** For each worker index, 1 if that worker meets the job's requirements, and 0 otherwise. */
-  private isFitting = new Uint8Array(0);
-
-  constructor(private readonly loadFactorPercent: number) {}
-
-  begin(round: PlanRound, fitting: readonly number[]): void {
-    this.round = round;
-    this.fitting = fitting;
-    this.isFitting = new Uint8Array(round.workers.length);
-    for (const workerIndex of fitting) this.isFitting[workerIndex] = 1;
-    this.unbounded.begin(round, fitting);
-  }
-
-  choose(job: PlacedJob): number | undefined {
-    const { round } = this;
-    if (round === undefined) return undefined;
-    const boundOfWeight = this.boundOfWeight(round);
+export function boundedHash(loadFactorPercent: number): PlacementStrategy {
+  return (round, fitting) => {
     const { loads, weights } = round;
-    const owner = round.ring().firstAccepted(keyOf(job), (workerId) => {
-      const workerIndex = round.indexById.get(workerId);
-      if (workerIndex === undefined || this.isFitting[workerIndex] !== 1 || !isFree(round, workerIndex)) return false;
-      return (loads[workerIndex] as number) < Math.ceil(boundOfWeight * (weights[workerIndex] as number));
-    });
-    return owner === undefined ? this.unbounded.choose(job) : round.indexById.get(owner);
-  }
+    const isFitting = new Uint8Array(round.workers.length);
+    for (const workerIndex of fitting) isFitting[workerIndex] = 1;
+    let unbounded: Chooser | undefined;
+    return (job) => {
+      const bound = boundOfWeight(round, fitting, loadFactorPercent);
+      const owner = round.ring().firstAccepted(keyOf(job), (workerId) => {
+        const workerIndex = round.indexById.get(workerId);
+        if (workerIndex === undefined || isFitting[workerIndex] !== 1 || !isFree(round, workerIndex)) return false;
+        return (loads[workerIndex] as number) < Math.ceil(bound * (weights[workerIndex] as number));
+      });
+      if (owner !== undefined) return round.indexById.get(owner);
+      unbounded ??= consistentHash(round, fitting);
+      return unbounded(job);
+    };
+  };
+}
 
-  /**
-   * Returns the load limit per unit of worker weight, before rounding. A worker that has reached its limit is skipped
-   * in favour of the next worker on the hash ring. The limit depends on the total load, which rises with every placed
-   * job, so it is recomputed for each job.
-   */
-  private boundOfWeight(round: PlanRound): number {
-    let load = 1;
-    let weight = 0;
-    for (const workerIndex of this.fitting) {
-      if (!round.accepts(workerIndex)) continue;
-      load += round.loads[workerIndex] as number;
-      weight += round.weights[workerIndex] as number;
-    }
-    return weight === 0 ? 0 : (load * this.loadFactorPercent) / (100 * weight);
+/**
+ * Returns the load limit per unit of worker weight, before rounding. A worker that has reached its limit is skipped
+ * in favour of the next worker on the hash ring. The limit depends on the total load, which rises with every placed
+ * job, so it is recomputed for each job.
+ */
+function boundOfWeight(round: PlanRound, fitting: readonly number[], loadFactorPercent: number): number {
+  let load = 1;
+  let weight = 0;
+  for (const workerIndex of fitting) {
+    if (!round.accepts(workerIndex)) continue;
+    load += round.loads[workerIndex] as number;
+    weight += round.weights[workerIndex] as number;
   }
+  return weight === 0 ? 0 : (load * loadFactorPercent) / (100 * weight);
 }

@@ -1,6 +1,5 @@
 import { hasRoom } from '../plan-round.js';
-import type { PlanRound } from '../plan-round.js';
-import type { PlacedJob, PlacementStrategy } from './strategy.js';
+import type { Chooser, PlacedJob, PlanRound } from '../plan-round.js';
 
 /**
  * Returns the text that is hashed to choose a job's worker: the job's placement key, or its id if it has none. A job
@@ -11,25 +10,13 @@ export function keyOf({ placementKey, jobId }: PlacedJob): string {
 }
 
 /** Walks the hash ring from the job's placement key, and chooses the first worker that has room. */
-export class ConsistentHash implements PlacementStrategy {
-  private round: PlanRound | undefined;
-  private fitting: readonly number[] = [];
-  /**
-   * The workers that may still have room in this round of planning, as a map from worker id to worker index. A worker
-   * is removed once it turns out to be full.
-   */
-  private free: Map<string, number> | undefined;
-
-  begin(round: PlanRound, fitting: readonly number[]): void {
-    this.round = round;
-    this.fitting = fitting;
-    this.free = undefined;
+export function consistentHash(round: PlanRound, fitting: readonly number[]): Chooser {
+  // The index of each worker that may still have room, by its id. A worker is removed once it turns out to be full.
+  const free = new Map<string, number>();
+  for (const workerIndex of fitting) {
+    if (hasRoom(round, workerIndex)) free.set(round.workers[workerIndex]?.workerId ?? '', workerIndex);
   }
-
-  choose(job: PlacedJob): number | undefined {
-    const { round } = this;
-    if (round === undefined) return undefined;
-    const free = this.freeWorkers(round);
+  return (job) => {
     const key = keyOf(job);
     const ring = round.ring();
     while (free.size > 0) {
@@ -46,15 +33,5 @@ export class ConsistentHash implements PlacementStrategy {
       free.delete(owner);
     }
     return undefined;
-  }
-
-  private freeWorkers(round: PlanRound): Map<string, number> {
-    if (this.free === undefined) {
-      this.free = new Map();
-      for (const workerIndex of this.fitting) {
-        if (hasRoom(round, workerIndex)) this.free.set(round.workers[workerIndex]?.workerId ?? '', workerIndex);
-      }
-    }
-    return this.free;
-  }
+  };
 }

@@ -1,7 +1,6 @@
 import { murmur3 } from '@synod/hashing';
 import { isFree } from '../plan-round.js';
-import type { PlanRound } from '../plan-round.js';
-import type { PlacedJob } from './strategy.js';
+import type { PlacedJob, PlanRound } from '../plan-round.js';
 
 /**
  * Picks workers that have room for a job, uniformly at random. A worker that turns out to be full or unavailable is

@@ -1,7 +1,6 @@
-import type { PlanRound } from '../plan-round.js';
 import { relativeLoad } from '../plan-round.js';
 import { DrawList } from './draw-list.js';
-import type { PlacedJob, PlacementStrategy } from './strategy.js';
+import type { PlacementStrategy } from './strategy.js';
 
 export const DEFAULT_CHOICES = 2;
 
@@ -10,25 +9,16 @@ export const DEFAULT_CHOICES = 2;
  * Balancing", 2001). This spreads load nearly as evenly as choosing the least loaded of all workers. The randomness
  * helps when several planners work independently, because they don't all pick the same worker.
  */
-export class PowerOfChoices implements PlacementStrategy {
-  private free: DrawList | undefined;
-  private round: PlanRound | undefined;
-
-  constructor(private readonly choices: number) {}
-
-  begin(round: PlanRound, fitting: readonly number[]): void {
-    this.round = round;
-    this.free = new DrawList(round, fitting);
-  }
-
-  choose(job: PlacedJob): number | undefined {
-    const { round, free } = this;
-    if (round === undefined || free === undefined) return undefined;
-    let best: number | undefined;
-    // The first worker drawn wins a tie, which is fair because the draw order is random.
-    for (const workerIndex of free.draw(job, this.choices)) {
-      if (best === undefined || relativeLoad(round, workerIndex) < relativeLoad(round, best)) best = workerIndex;
-    }
-    return best;
-  }
+export function powerOfChoices(choices: number): PlacementStrategy {
+  return (round, fitting) => {
+    const free = new DrawList(round, fitting);
+    return (job) => {
+      let best: number | undefined;
+      // The first worker drawn wins a tie, which is fair because the draw order is random.
+      for (const workerIndex of free.draw(job, choices)) {
+        if (best === undefined || relativeLoad(round, workerIndex) < relativeLoad(round, best)) best = workerIndex;
+      }
+      return best;
+    };
+  };
 }

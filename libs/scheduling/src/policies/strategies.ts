@@ -1,26 +1,26 @@
 import type { Placement, PlacementPolicy } from '@synod/jobs';
-import { BinPack } from './bin-pack.js';
-import { BoundedHash, DEFAULT_LOAD_FACTOR_PERCENT } from './bounded-hash.js';
-import { ConsistentHash } from './consistent-hash.js';
-import { LeastLoaded } from './least-loaded.js';
-import { DEFAULT_CHOICES, PowerOfChoices } from './power-of-choices.js';
-import { Random } from './random.js';
-import { RoundRobin } from './round-robin.js';
-import { Spread } from './spread.js';
+import { binPack } from './bin-pack.js';
+import { boundedHash, DEFAULT_LOAD_FACTOR_PERCENT } from './bounded-hash.js';
+import { consistentHash } from './consistent-hash.js';
+import { leastLoaded } from './least-loaded.js';
+import { DEFAULT_CHOICES, powerOfChoices } from './power-of-choices.js';
+import { random } from './random.js';
+import { roundRobin } from './round-robin.js';
+import { spread } from './spread.js';
 import type { PlacementStrategy, StrategyFactory } from './strategy.js';
-import { WeightedRoundRobin } from './weighted-round-robin.js';
+import { weightedRoundRobin } from './weighted-round-robin.js';
 
 /** The strategy for each policy. To add a policy, add a file to this folder and an entry here. */
 const STRATEGIES: Readonly<Record<PlacementPolicy, StrategyFactory>> = {
-  leastLoaded: () => new LeastLoaded(),
-  consistentHash: () => new ConsistentHash(),
-  random: () => new Random(),
-  roundRobin: () => new RoundRobin(),
-  weightedRoundRobin: () => new WeightedRoundRobin(),
-  powerOfChoices: ({ choices }) => new PowerOfChoices(choices ?? DEFAULT_CHOICES),
-  boundedHash: ({ loadFactorPercent }) => new BoundedHash(loadFactorPercent ?? DEFAULT_LOAD_FACTOR_PERCENT),
-  binPack: () => new BinPack(),
-  spread: ({ spreadLabel }) => new Spread(spreadLabel),
+  leastLoaded: () => leastLoaded,
+  consistentHash: () => consistentHash,
+  random: () => random,
+  roundRobin,
+  weightedRoundRobin,
+  powerOfChoices: ({ choices }) => powerOfChoices(choices ?? DEFAULT_CHOICES),
+  boundedHash: ({ loadFactorPercent }) => boundedHash(loadFactorPercent ?? DEFAULT_LOAD_FACTOR_PERCENT),
+  binPack: () => binPack,
+  spread: ({ spreadLabel }) => spread(spreadLabel),
 };
 
 export function createStrategy({ policy, options = {} }: Placement): PlacementStrategy {
