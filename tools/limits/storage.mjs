@@ -178,6 +178,14 @@ export const STORAGE = [
         ' to ',
         bytes(SEGMENTS, 'MAX_SEGMENT_BYTES'),
       ],
+      [
+        'Cached job specs, which equal jobs share. A new spec replaces an older one.',
+        count('libs/jobs/src/model/storage/shared-specs.ts', 'CACHE_SIZE'),
+      ],
+      [
+        'Counters of limit keys, of 4 bytes each. Their memory is taken as new keys come, and is not given back.',
+        count('libs/jobs/src/model/tables/backlog/shared-charges.ts', 'BUCKETS'),
+      ],
       ['Streams of events', count(`${COORDINATOR}/features/events/event-watch.ts`, 'MAX_WATCHES')],
       ['Connections to `--webhook-listen`', count(`${COORDINATOR}/api/http/webhook-server.ts`, 'MAX_CONNECTIONS')],
       [

@@ -3,6 +3,7 @@ import { defineHandler, SynodWorker } from '@synod/client';
 import type { JobSpec, SynodClient } from '@synod/client';
 
 export const RETENTION_MS = 60_000;
+const LONG_DELAY_MS = 3_600_000;
 
 const echo = defineHandler<string, string>('echo', { queue: 'plain' });
 const failTimes = defineHandler<number, void>('fail-times', { queue: 'plain', retry: { maxAttempts: 2 } });
@@ -48,7 +49,7 @@ export async function runMixedWork(client: SynodClient): Promise<void> {
   };
   const run = async (spec: JobSpec, expected = 'succeeded') => expectEnd(await submit(spec), expected);
   const cancelUniqueJob = async () => {
-    const spec = { ...echo.job(key), uniqueKey: key, delayMs: 3_600_000 };
+    const spec = { ...echo.job(key), uniqueKey: key, delayMs: LONG_DELAY_MS };
     const [jobId] = await Promise.all([submit(spec), submit(spec)]);
     await client.cancel(jobId);
     await expectEnd(jobId, 'cancelled');
@@ -74,6 +75,14 @@ export async function runMixedWork(client: SynodClient): Promise<void> {
 
 export function runLoneJob(client: SynodClient): Promise<string> {
   return client.run(echo.job('alone'), shortLivedKey());
+}
+
+/** Submits jobs that each have a new payload and a new limit key, and cancels them one by one before they are due. */
+export async function cancelNewJobs(client: SynodClient, count: number): Promise<void> {
+  const keys = Array.from({ length: count }, () => randomUUID());
+  const specs = keys.map((key) => ({ ...echo.job(key), limitKey: key, delayMs: LONG_DELAY_MS }));
+  const jobIds = await client.submitMany(specs, shortLivedKey());
+  await Promise.all(jobIds.map((jobId) => client.cancel(jobId)));
 }
 
 /** The keys that the library generates are kept for an hour, so their number would grow throughout the run. */

@@ -1,10 +1,6 @@
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { guardPidOf, LocalCluster, ROOT } from '@synod/e2e';
-import { DEFAULT_JOBS_OPTIONS } from '@synod/jobs';
-import { Api } from '../holds/api.js';
-import { BareWorker } from '../holds/bare-worker.js';
 import { withResources } from '../peers/resources.js';
 import type { Keep } from '../peers/resources.js';
 import { WorkloadProcess } from '../peers/workload-process.js';
@@ -18,6 +14,7 @@ import { growthRows, METRICS, withClusterCpu } from './growth.js';
 import type { Sample } from './growth.js';
 import { RETENTION_MS, setQueuesAndSchedules } from './mixed-work.js';
 import { repeat } from './repeat.js';
+import { fillStores } from './warm-up.js';
 import { WatchedProcess } from './watched-process.js';
 
 /** A prime, so that the samples don't always meet the periodic work in the same phase. */
@@ -26,10 +23,10 @@ const SAMPLES = 53;
 const HEAP_PROBE = `--max-semi-space-size=4 --require "${join(__dirname, 'heap-probe.cjs')}"`;
 /** A coordinator keeps events in proportion to its heap. With this heap, it has all it keeps after about 15 minutes. */
 const SMALL_HEAP = '--max-old-space-size=256';
+const COORDINATORS = ['c1', 'c2', 'c3'];
+const LEADER_CHECK_INTERVAL_MS = 30_000;
 const KILL_INTERVAL_MS = 60_000;
 const KILLED_WORKER_LIFE_MS = 15_000;
-const WORKERS_AT_ONCE = 100;
-const BATCH_LIMIT_MS = 30_000;
 
 /** Runs mixed work at a steady rate, and checks that nothing grows between the third and the last quarter. */
 export function measureSoak({ minutes }: { readonly minutes: number }): Promise<Row[]> {
@@ -38,24 +35,26 @@ export function measureSoak({ minutes }: { readonly minutes: number }): Promise<
   return withResources(async (keep) => {
     const cluster = keep(await createCluster());
     await cluster.startAll();
-    await fillOfflineWorkers(cluster);
+    await fillStores(cluster);
     const watched = await startWork(cluster, python, keep);
     const end = new AbortController();
     setTimeout(() => end.abort(), durationMs).unref();
     const startedAtMs = performance.now();
+    const elapsedMs = () => performance.now() - startedAtMs;
     const samples: Sample[] = [];
-    const sample = async () => samples.push(...(await sampleAll(watched, performance.now() - startedAtMs)));
+    const sample = async () => samples.push(...(await sampleAll(watched, elapsedMs())));
     try {
       await Promise.all([
         repeat(durationMs / SAMPLES, sample, end.signal),
         repeat(KILL_INTERVAL_MS, () => startAndKillWorker(cluster, python), end.signal),
+        repeat(LEADER_CHECK_INTERVAL_MS, () => steerLeadership(cluster, elapsedMs() / durationMs), end.signal),
       ]);
     } catch (error) {
       end.abort();
       cluster.keepDirectory();
       throw error;
     }
-    return growthRows(withClusterCpu(samples, ['c1', 'c2', 'c3']), durationMs);
+    return growthRows(withClusterCpu(samples, COORDINATORS), durationMs);
   });
 }
 
@@ -66,36 +65,14 @@ async function createCluster(): Promise<LocalCluster> {
     `SYNOD_BENCH_HEAP_FILE=${heapFileOf(id, cluster.directory)}`,
   ];
   const cluster = await LocalCluster.create({
-    coordinators: 3,
+    coordinators: COORDINATORS.length,
     agents: 1,
-    coordinatorArgs: [`--history-for=${RETENTION_MS}ms`, `--keep-logs-for=${RETENTION_MS}ms`, '--log-kept-slots=2000'],
+    coordinatorArgs: [`--history-for=${RETENTION_MS}ms`, `--keep-logs-for=${RETENTION_MS}ms`, '--log-kept-slots=1000'],
     argsOf: (id) => (id === 'w1' ? ['--keep-attempts=50'] : []),
     coordinatorWrapper: (id) => withProbe(id, SMALL_HEAP),
     agentWrapperOf: withProbe,
   });
   return cluster;
-}
-
-/** Lets as many workers come and go as the cluster remembers, which no setting lowers. */
-async function fillOfflineWorkers(cluster: LocalCluster): Promise<void> {
-  let visits = 0;
-  const full = new AbortController();
-  const visitInBatch = async () => {
-    // Each worker cancels a stream, and an HTTP/2 server drops a connection on which thousands are cancelled.
-    const api = new Api(cluster.addressOf(await cluster.leader()));
-    const visit = async () => {
-      await (await BareWorker.connect(api, `earlier-${randomUUID()}`)).stop();
-      visits += 1;
-    };
-    const timeout = pause(BATCH_LIMIT_MS, undefined, { ref: false }).then(() => {
-      throw new Error('the workers of the warm-up got no answer');
-    });
-    await Promise.race([Promise.all(Array.from({ length: WORKERS_AT_ONCE }, visit)), timeout]).finally(() =>
-      api.stop(),
-    );
-    if (visits >= DEFAULT_JOBS_OPTIONS.maxOfflineWorkers) full.abort();
-  };
-  await repeat(0, visitInBatch, full.signal);
 }
 
 /** Starts the workers and the clients, and returns all processes that stay. */
@@ -136,6 +113,18 @@ async function startAndKillWorker(cluster: LocalCluster, python: string): Promis
   const worker = startPythonWorker(cluster, python);
   await Promise.race([pause(KILLED_WORKER_LIFE_MS), worker.failure]);
   await worker.stop();
+}
+
+/**
+ * Lets the coordinators lead in turn during the first quarter, and the last of them from then on. A coordinator's heap
+ * grows by a few MiB of compiled code when it first leads, so a late election would look like a leak.
+ */
+async function steerLeadership(cluster: LocalCluster, shareOfRun: number): Promise<void> {
+  const turn = Math.floor(4 * shareOfRun * COORDINATORS.length);
+  const wanted = COORDINATORS[turn] ?? COORDINATORS.at(-1);
+  if ((await cluster.leader()) === wanted) return;
+  // Transfers often time out on a busy machine, which must not end the run. The next check tries again.
+  await cluster.client.transferLeadership(wanted).catch(() => undefined);
 }
 
 /** Samples each process, and prints a line for it. */
