@@ -85,7 +85,7 @@ export function splitRetryAdvice(
   const risk = RISKS_OF_COMMANDS[command?.name() ?? ''] ?? 'the job may still run: to repeat this without a second job';
   const advice = `; ${risk}, add --idempotency-key ${shellWord(key)}`;
   const { cause } = error as SynodClientError;
-  return cause instanceof SynodClientError ? { fault: cause, advice } : { fault: error, advice: '' };
+  return { fault: cause instanceof SynodClientError ? cause : error, advice };
 }
 
 /**

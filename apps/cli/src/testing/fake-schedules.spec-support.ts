@@ -73,7 +73,8 @@ export class FakeSchedules {
       }),
       triggerSchedule: unary(async (request) => {
         this.asked.push(['trigger', request]);
-        if (request.scheduleId === 'dies') throw rpcError('UNAVAILABLE', 'NO_LEADER', 'nobody leads');
+        if (request.scheduleId === 'dies')
+          throw rpcError('UNAVAILABLE', 'OUTCOME_UNKNOWN', 'no majority has confirmed it');
         const fires = request.overlap === 'OVERLAP_POLICY_ALLOW_ALL';
         return fires
           ? { outcome: 'FIRING_OUTCOME_FIRED', reason: 'due', jobId: 'j1' }

@@ -25,6 +25,11 @@ const SHORTEST_TRY_MS = 10;
  * them would time out again.
  */
 const MAX_CONCURRENT_RETRIES = 32;
+/**
+ * The most writes in their first try. The other writes of a burst wait for their turn. They would otherwise time out in
+ * the coordinator's queue, and their stamps would expire before their retries.
+ */
+const MAX_FIRST_WRITES = 512;
 
 /** Passed to `onUnavailable` after each failed try, while no coordinator is serving the call. */
 export interface UnavailableNotice {
@@ -78,6 +83,7 @@ export class Calls {
   private everAnswered = false;
   private readonly answerTimes = new AnswerTimes();
   readonly stamps: Stamps;
+  private readonly firstWrites = new ConcurrencyLimiter(MAX_FIRST_WRITES);
   private readonly retries = new ConcurrencyLimiter(MAX_CONCURRENT_RETRIES);
 
   constructor(
@@ -115,7 +121,7 @@ export class Calls {
         if (signal?.aborted) throw abortedError(signal);
         coordinator = this.channels.current();
         if (write?.isInDoubt === false) {
-          let stamp = isRepeatable ? this.stamps.fresh(triedAtMs) : undefined;
+          let stamp = isRepeatable ? this.stamps.take(triedAtMs) : undefined;
           if (stamp === undefined) {
             const fetchMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, 0);
             stamp = await unlessAborted(this.stamps.fetch(coordinator, fetchMs), signal);
@@ -163,7 +169,8 @@ export class Calls {
    */
   write<Answer>(once: Once<Answer>, options: TryOptions, idempotencyKey?: string): Promise<Answer> {
     const write = new Write(this.stamps, idempotencyKey);
-    return this.withFailover(once, options, write).catch((error: unknown) => {
+    const inTurn = options.firstTries === undefined ? { ...options, firstTries: this.firstWrites } : options;
+    return this.withFailover(once, inTurn, write).catch((error: unknown) => {
       throw write.isInDoubt ? write.errorOf(toClientError(error)) : error;
     });
   }

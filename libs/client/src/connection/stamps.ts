@@ -8,6 +8,8 @@ export const NO_STAMP = '0';
 
 /** How long new writes use one stamp. The older a write's stamp is, the sooner a busy cluster refuses its retries. */
 const FRESH_FOR_MS = 5_000;
+/** How many writes use one stamp. It is a small share of the writes that a cluster remembers. */
+const FRESH_FOR_WRITES = 1_000;
 
 interface Request {
   readonly coordinator: Coordinator;
@@ -19,13 +21,15 @@ interface Request {
 export class Stamps {
   latest = NO_STAMP;
   private freshUntilMs = -Infinity;
+  private writesLeft = 0;
   private request: Request | undefined;
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  /** Returns undefined if a stamp must be fetched. While one is, new writes wait too, so that writes keep their order. */
-  fresh(nowMs: number): string | undefined {
-    return nowMs < this.freshUntilMs && this.request === undefined ? this.latest : undefined;
+  /** Returns the stamp for a new write, or undefined if one must be fetched. No write overtakes one that is fetching. */
+  take(nowMs: number): string | undefined {
+    if (this.latest !== NO_STAMP) this.writesLeft -= 1;
+    return nowMs < this.freshUntilMs && this.writesLeft > 0 && this.request === undefined ? this.latest : undefined;
   }
 
   /** Asks a coordinator for a stamp. Concurrent callers share a request, unless it could outlast their timeout. */
@@ -54,6 +58,7 @@ export class Stamps {
   private keep(stamp: string): string {
     this.latest = stamp;
     this.freshUntilMs = this.clock.monotonicMs() + FRESH_FOR_MS;
+    this.writesLeft = FRESH_FOR_WRITES;
     return stamp;
   }
 }

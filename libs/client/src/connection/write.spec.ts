@@ -1,10 +1,13 @@
 import { acceptStream, bidi, createRpcServer, encodeStatus, rpcError, unary, unimplemented } from '@synod/rpc';
 import type { CallContext, RpcError, RpcServer, ServiceConstructor } from '@synod/rpc';
-import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
+import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
 import { services, WRITE_HEADERS } from '@synod/wire';
 import type { WireSubmitStreamRequest } from '@synod/wire';
 import { SynodClient } from '../client.js';
 import type { SynodClientError } from '../errors.js';
+import { toClientError } from './faults.js';
+import { Stamps } from './stamps.js';
+import { Write } from './write.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
@@ -104,6 +107,23 @@ it.each([
   await connect([UNKNOWN, NOT_FOUND], { givesStamps });
   const facts = await failureOf(client.cancel('j1'));
   expect([facts?.code, facts?.mayHaveTakenEffect]).toEqual(['notFound', mayHaveTakenEffect]);
+});
+
+it('a refusal is not definite if a later try has an unknown outcome', () => {
+  const refusal = toClientError(rpcError('RESOURCE_EXHAUSTED', 'BACKLOG_FULL', 'the backlog is full'));
+  const write = new Write(new Stamps(new VirtualClock()));
+  write.stamp = '100';
+  write.tryFailed(refusal);
+  write.tryFailed(toClientError(UNKNOWN));
+  expect(write.errorOf(refusal).facts.mayHaveTakenEffect).toBe(true);
+  write.tryFailed(refusal);
+  expect(write.errorOf(refusal)).toBe(refusal);
+});
+
+it('a burst of writes renews its stamp long before the cluster could forget a write that has it', async () => {
+  const { tries } = await connect([]);
+  await Promise.all(Array.from({ length: 1_600 }, () => client.cancel('j1')));
+  expect(new Set(tries)).toContain('101 1');
 });
 
 it('the retry of a job is resent if the cluster gives stamps', async () => {

@@ -19,6 +19,8 @@ export class Write {
   stamp = NO_STAMP;
   private readonly id = randomUUID();
   private doubtfulTries = 0;
+  /** Whether a coordinator has refused the write since the last doubtful try, which can then have no effect. */
+  private isRefused = false;
 
   /** `idempotencyKey` is set if the caller can repeat the write safely under that key. */
   constructor(
@@ -26,7 +28,7 @@ export class Write {
     private readonly idempotencyKey?: string,
   ) {}
 
-  /** Whether a try has failed that may have taken effect, or may still do so. */
+  /** Whether a try has failed with an unknown outcome. All further tries are then retries. */
   get isInDoubt(): boolean {
     return this.doubtfulTries > 0;
   }
@@ -39,7 +41,12 @@ export class Write {
 
   /** Records a try that was sent and has failed. Returns false if no further try could learn the write's outcome. */
   tryFailed(fault: SynodClientError): boolean {
-    if (mayHaveTakenEffect(fault) || fault.code === 'cancelled') this.doubtfulTries += 1;
+    if (mayHaveTakenEffect(fault) || fault.code === 'cancelled') {
+      this.doubtfulTries += 1;
+      this.isRefused = false;
+    } else if (DEFINITE_CODES.has(fault.code) && fault.facts.reason !== 'OVERLOADED') {
+      this.isRefused = this.stamp !== NO_STAMP;
+    }
     if (fault.facts.reason !== 'WRITE_EXPIRED') return fault.facts.reason !== 'WRITE_ANSWER_UNKNOWN';
     this.stamps.refused(this.stamp);
     return !this.isInDoubt;
@@ -47,9 +54,7 @@ export class Write {
 
   /** Returns the error for a caller whose write has ended with this fault. */
   errorOf(fault: SynodClientError): SynodClientError {
-    if (!this.isInDoubt) return fault;
-    const isRefusal = DEFINITE_CODES.has(fault.code) && fault.facts.reason !== 'OVERLOADED';
-    return isRefusal && this.stamp !== NO_STAMP ? fault : unknownOutcomeError(fault, this.idempotencyKey);
+    return this.isInDoubt && !this.isRefused ? unknownOutcomeError(fault, this.idempotencyKey) : fault;
   }
 }
 

@@ -277,7 +277,7 @@ export class Submitter {
 
   private send(): void {
     if (this.waiting.size === 0 || this.connecting) return;
-    if (this.calls.stamps.fresh(this.calls.time.monotonicMs()) === undefined) return void this.sendAfterStamp();
+    if (this.calls.stamps.take(this.calls.time.monotonicMs()) === undefined) return void this.sendAfterStamp();
     this.stream ??= this.open();
     const batches: Batch[] = [];
     let isBlocked = [...this.inFlight.values()].some(({ isOrdered }) => isOrdered);
@@ -474,8 +474,8 @@ export class Submitter {
 
   private failAll(fault: SynodClientError): void {
     for (const { units, isStreamed, write } of this.inFlight.values()) {
-      // The fault is the stream's, so it says nothing about a batch that was sent earlier, or in a call of its own.
-      const error = write.isInDoubt || !isStreamed ? unknownOutcomeError(fault) : fault;
+      // The stream's fault says nothing about a batch in a call of its own.
+      const error = isStreamed ? write.errorOf(fault) : unknownOutcomeError(fault);
       for (const unit of units) this.fail(unit, error);
     }
     this.inFlight.clear();

@@ -39,7 +39,9 @@ export async function upsertScheduler(scope: Scope, upsert: Upsert): Promise<str
 
 /** Returns the id of the new job, or undefined if the schedule already has a pending run. */
 async function addRun({ client }: Scope, scheduleId: string): Promise<string | undefined> {
-  return (await client.schedules.trigger(scheduleId, { idempotencyKey: `synod-auto-${randomUUID()}` })).jobId;
+  const idempotencyKey = `synod-auto-${randomUUID()}`;
+  // A conflict must not restart `updatePendingRuns`, which would no longer find the run that this one replaces.
+  return (await retryOnConflict(() => client.schedules.trigger(scheduleId, { idempotencyKey }))).jobId;
 }
 
 /** Writes the schedule. Returns whether a run is to be added at once. */
