@@ -12,6 +12,7 @@ export const CLUSTER_CALLS = {
   GetMemberStatus: ({ send }) => send('in full', {}),
   SetBacklogBudget: ({ send }) => send('1 GiB', { budgetBytes: 2 ** 30 }),
   ResetTime: ({ send }) => send('with correct clocks', {}),
+  GetStamp: ({ send }) => send('at the newest feature level', {}),
   InviteMember: ({ send }) => send('a coordinator', {}),
   MakeBackup: ({ send }) => send('encrypted', { key: BACKUP_KEY }),
 
