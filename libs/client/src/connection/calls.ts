@@ -125,6 +125,7 @@ export class Calls {
           if (stamp === undefined) {
             const fetchMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, 0);
             stamp = await unlessAborted(this.stamps.fetch(coordinator, fetchMs), signal);
+            this.answered();
             coordinator = this.channels.current();
             triedAtMs = this.time.monotonicMs();
           }

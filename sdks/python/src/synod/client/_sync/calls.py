@@ -261,6 +261,7 @@ class Calls:
         answer = self._exchange(_STAMP_REQUEST, b"", failover, token)
         stamp = NO_STAMP if answer.response.status == 404 else self._json_of(answer, token).get("stamp", NO_STAMP)
         self._stamps.keep(stamp)
+        self.coordinators.has_answered = True
         return stamp
 
     def _exchange(
