@@ -4,6 +4,7 @@ import { LocalCluster } from '../harness/cluster.js';
 import { loseAnswerTo } from '../harness/lost-answer.js';
 import { until } from '../harness/until.js';
 import { expectOneJobForEachId } from './bullmq-race.spec-support.js';
+import { expectFirstAnswersAfterLostOnes, expectFrozenCoordinatorToUndoNothing } from './final-answers.spec-support.js';
 import { expectNewestJobsToWin } from './newest-wins.spec-support.js';
 import { order, ORDER_KEYS, ORDER_QUEUE, OrderCallers, orderJob, type RoundAnswers } from './order-callers.js';
 
@@ -62,6 +63,14 @@ describe('one job for each key (3 coordinators)', () => {
       relay.close();
     }
   });
+
+  it('the library and the CLI get the first answer to a write whose answer was lost', () =>
+    expectFirstAnswersAfterLostOnes(cluster));
+
+  it.each(['follower', 'leader'] as const)(
+    'a frozen %s that wakes undoes and doubles no write of the library or the CLI',
+    (role) => expectFrozenCoordinatorToUndoNothing(cluster, role),
+  );
 
   it('through the death of the leader: one job, 50 equal answers', async () => {
     const leader = await cluster.leader();
