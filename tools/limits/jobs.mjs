@@ -2,6 +2,7 @@ import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const OPTIONS = 'libs/jobs/src/model/records/options.ts';
 const LOG = 'libs/contracts/src/limits.ts';
+const JOB_TIMES = 'libs/jobs/src/model/records/jobs/job-times.ts';
 const HTTP_SNOOZE = 'apps/worker-agent/src/guard/http-tasks/snooze.ts';
 const WITH_VALUE_STORE = [', or ', bytes(WIRE, 'VALUE_MAX_BYTES'), ' with a [value store](../using/large-values.md)'];
 
@@ -65,6 +66,17 @@ export const JOBS = [
       [
         'Attempts that a job may lose to drains, to shutdowns of hosts or container engines, and to disruptions of pods. Further losses to shutdowns and disruptions count towards `maxLostAttempts`.',
         count('libs/jobs/src/model/records/options.ts', 'MAX_EXCUSED_LOSSES'),
+      ],
+      [
+        'Wait of a job from its second loss on, which doubles with each loss',
+        duration(JOB_TIMES, 'FIRST_LOSS_BACK_OFF_MS'),
+        ' to ',
+        duration(JOB_TIMES, 'MAX_LOSS_BACK_OFF_MS'),
+      ],
+      [
+        "Jitter that shortens this wait. It separates a job that kills its worker from the worker's shorter jobs, if a worker is there when their waits end.",
+        count(JOB_TIMES, 'LOSS_JITTER_PERCENT'),
+        '%',
       ],
       ['`--retry-initial`', duration(WIRE, 'BACKOFF_INITIAL_MAX_MS')],
       ['`--retry-max`', duration(WIRE, 'BACKOFF_MAX_MS')],

@@ -11,12 +11,19 @@ import {
   FULL_CLEAN_UPS_LEVEL,
   JOURNALS_V2_LEVEL,
   LOSS_BACK_OFF_LEVEL,
+  LOSS_JITTER_LEVEL,
   RETRY_ADVICE_LEVEL,
   RECALLS_LEVEL,
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
-import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/jobs/job-times.js';
+import {
+  backOffMs,
+  lossBackOffMs,
+  notBeforeMs,
+  spreadLossBackOffMs,
+  startTimeMs,
+} from '../model/records/jobs/job-times.js';
 import {
   cancelWaitingEntries,
   closeCleanUp,
@@ -458,7 +465,12 @@ export function loseAttempt(
   if (job.awaitsCleanUp) return beginCleanUp(state, entry, job);
   if (next === 'failed') return failAfterAttempt(state, entry, job, { ...end, message });
   if (next !== 'ready') return finishJob(state, entry, job, next);
-  runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
+  runAgain(state, entry, job, isNewer && !isDrained ? waitAfterLossMs(state, job) : 0);
+}
+
+function waitAfterLossMs({ featureLevel }: JobsState, job: JobEntry): number {
+  const { lostAttempts } = job;
+  return featureLevel >= LOSS_JITTER_LEVEL ? spreadLossBackOffMs(lostAttempts, job) : lossBackOffMs(lostAttempts);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { aWorker, anEnd, Driver } from '../../testing/machine.spec-support.js';
 import type { CloseWorker } from '../../model/commands/commands.js';
+import { LOSS_JITTER_LEVEL } from '../../model/records/feature-levels.js';
 import { MAX_EXCUSED_LOSSES, MAX_KEPT_ATTEMPTS } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
@@ -128,13 +129,51 @@ describe('a job that loses one attempt after the other', () => {
     }
   }
 
-  it('runs again at once after the first, then waits twice as long after each', () => {
+  const LONGEST_WAITS_MS = [0, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000];
+
+  it('runs again at once after the first loss, then waits between a tenth and all of a delay that doubles', () => {
     const driver = newest();
-    const jobId = driver.submitOne({ maxLostAttempts: 10 });
-    expect(waits(driver, jobId, () => lose(driver, jobId))).toEqual([
-      0, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000,
-    ]);
+    const waitsOfJobs = Array.from({ length: 50 }, () => {
+      const jobId = driver.submitOne({ maxLostAttempts: 10 });
+      return waits(driver, jobId, () => lose(driver, jobId));
+    });
+    for (const [loss, longestMs] of LONGEST_WAITS_MS.entries()) {
+      const waitsMs = waitsOfJobs.map((it) => it[loss] ?? NaN);
+      expect(Math.min(...waitsMs)).toBeGreaterThanOrEqual(longestMs / 10);
+      expect(Math.min(...waitsMs)).toBeLessThanOrEqual(longestMs / 4);
+      expect(Math.max(...waitsMs)).toBeGreaterThanOrEqual(longestMs * 0.75);
+      expect(Math.max(...waitsMs)).toBeLessThanOrEqual(longestMs);
+    }
   });
+
+  it('waits for the whole delay below the feature level of the jitter', () => {
+    const driver = withWorkers();
+    driver.raiseLevel(LOSS_JITTER_LEVEL - 1);
+    const jobId = driver.submitOne({ maxLostAttempts: 10 });
+    expect(waits(driver, jobId, () => lose(driver, jobId))).toEqual(LONGEST_WAITS_MS);
+  });
+
+  it.each([
+    [LOSS_JITTER_LEVEL - 1, 10],
+    [LOSS_JITTER_LEVEL, 1],
+  ])(
+    'at level %i, a job that kills its worker among nine jobs of 50 ms makes %i of the ten fail',
+    (level, failures) => {
+      const driver = new Driver();
+      driver.raiseLevel(level);
+      driver.open(aWorker('w1', { capacity: 10 }));
+      const jobIds = Array.from({ length: 10 }, () => driver.submitOne({ maxLostAttempts: 5 }));
+      const jobsIn = (state: string) => jobIds.filter((jobId) => driver.job(jobId).state === state);
+      while (jobsIn('ready').length + jobsIn('waiting').length > 0) {
+        const running = jobsIn('ready').map((jobId) => driver.assign(jobId, 'w1'));
+        const isKilled = running.some(({ jobId }) => jobId === jobIds[0]);
+        for (const attempt of running) driver.report('w1', attempt, { end: anEnd(isKilled ? 'lost' : 'succeeded') });
+        driver.nowMs += 50;
+        driver.command({ type: 'advanceTime' });
+      }
+      expect(jobsIn('failed')).toEqual(jobIds.slice(0, failures));
+    },
+  );
 
   it('never waited below the feature level', () => {
     const driver = withWorkers();
@@ -159,7 +198,8 @@ describe('a job that loses one attempt after the other', () => {
     const driver = newest();
     const jobId = driver.submitOne({ maxLostAttempts: 3 });
     const loseToHost = () => driver.report('w1', driver.attemptOf(jobId), { end: anEnd('lost'), causedByHost: true });
-    expect(waits(driver, jobId, loseToHost)).toEqual([...Array<number>(MAX_EXCUSED_LOSSES).fill(0), 0, 500]);
+    const hasWaited = waits(driver, jobId, loseToHost).map((waitMs) => waitMs > 0);
+    expect(hasWaited).toEqual([...Array<boolean>(MAX_EXCUSED_LOSSES).fill(false), false, true]);
     expect(driver.job(jobId)).toMatchObject({ drainedAttempts: MAX_EXCUSED_LOSSES, lostAttempts: 3 });
   });
 

@@ -207,7 +207,13 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       "a pod's start deadline stands still behind a quota, and begins again after a disruption",
     ],
   },
-  { level: 18, starts: ['a write takes effect once, however often it is sent'] },
+  {
+    level: 18,
+    starts: [
+      'a write takes effect once, however often it is sent',
+      'jobs that were lost together return at different times',
+    ],
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -228,6 +234,9 @@ export const MEMBERS_CHANGE_LEVEL = 5;
  * started.
  */
 export const LOSS_BACK_OFF_LEVEL = 6;
+
+/** The feature level from which the wait after a repeated loss has jitter. */
+export const LOSS_JITTER_LEVEL = 18;
 
 /**
  * The feature level from which a queue's revision number comes from a cluster-wide counter. With that counter, a queue

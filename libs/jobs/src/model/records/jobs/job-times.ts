@@ -36,16 +36,22 @@ export function expiryMs(spec: StartTimes, submittedAtMs: number, deadlineFromMs
   return expiresAtMs === undefined ? timeoutAtMs : Math.min(expiresAtMs, timeoutAtMs);
 }
 
+/** The position in the log that makes a job's id unique. */
+type JobPosition = { readonly slot: number; readonly index: number };
+
 /**
  * Returns how long a job waits before its retry, given how many times it has failed (at least 1). The jitter is a hash
  * of the job's id and `failures`, so all replicas compute the same wait. The jitter only shortens the wait, which
  * therefore never exceeds `maxMs`.
  */
-export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: number; index: number }): number {
-  const waitMs = Math.min(plainBackOffMs(retry, failures), retry.maxMs);
-  const spreadMs = Math.floor((waitMs * retry.jitterPercent) / 100);
+export function backOffMs(retry: RetryPolicy, failures: number, job: JobPosition): number {
+  return withJitter(Math.min(plainBackOffMs(retry, failures), retry.maxMs), retry.jitterPercent, job, failures);
+}
+
+function withJitter(waitMs: number, jitterPercent: number, job: JobPosition, round: number): number {
+  const spreadMs = Math.floor((waitMs * jitterPercent) / 100);
   if (spreadMs === 0) return waitMs;
-  const { a } = new HashLanes().begin(JITTER_KIND).integer(job.slot).word(job.index).word(failures).finish();
+  const { a } = new HashLanes().begin(JITTER_KIND).integer(job.slot).word(job.index).word(round).finish();
   return waitMs - ((a >>> 0) % (spreadMs + 1));
 }
 
@@ -55,6 +61,8 @@ export function backOffMs(retry: RetryPolicy, failures: number, job: { slot: num
  */
 const FIRST_LOSS_BACK_OFF_MS = 500;
 const MAX_LOSS_BACK_OFF_MS = 30_000;
+/** The wider the spread of the waits, the less likely it is that two jobs which were lost together meet again. */
+const LOSS_JITTER_PERCENT = 90;
 
 /**
  * Returns how long a job waits before it runs again, after `losses` of its attempts were lost with their workers. After
@@ -64,6 +72,14 @@ const MAX_LOSS_BACK_OFF_MS = 30_000;
  */
 export function lossBackOffMs(losses: number): number {
   return losses < 2 ? 0 : Math.min(FIRST_LOSS_BACK_OFF_MS * 2 ** (losses - 2), MAX_LOSS_BACK_OFF_MS);
+}
+
+/**
+ * Like {@link lossBackOffMs}, but shortened by a hash of the job's id. A job that kills its worker is lost together with
+ * the worker's other jobs. With equal waits, they would all return together, and be lost again until all had failed.
+ */
+export function spreadLossBackOffMs(losses: number, job: JobPosition): number {
+  return withJitter(lossBackOffMs(losses), LOSS_JITTER_PERCENT, job, losses);
 }
 
 function plainBackOffMs({ backoff, initialMs, maxMs }: RetryPolicy, failures: number): number {
