@@ -28,6 +28,10 @@ export const SCHEDULES = [
       ["Lines in a schedule's ledger. The oldest are dropped.", count(SCHEDULE, 'MAX_KEPT_DECISIONS')],
       ['Waiting regular runs of a schedule. Further times are skipped.', count(SCHEDULE, 'MAX_WAITING_FIRINGS')],
       ['Waiting backfilled runs of a schedule. Further times are skipped.', count(SCHEDULE, 'MAX_WAITING_FIRINGS')],
+      [
+        'Times in one backfill, including days off, but not those that `--missing` leaves out',
+        count(`${COORDINATOR}/schedules/repair-plan.ts`, 'MAX_PLANNED_RUNS'),
+      ],
       ['`--max-running` of a backfill', count(SCHEDULE, 'MAX_BACKFILL_RUNNING')],
       [
         "Runs of each schedule that a backfill's `--dry-run` lists",

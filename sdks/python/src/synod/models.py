@@ -1573,8 +1573,7 @@ class BackfillOptions(TypedDict, total=False):
     """If true, the call only returns its plan, and fires nothing."""
     idempotency_key: str
     """Makes the call safe to repeat. For 24 hours, a call with the same key fires only what the first has
-    not fired, and reports the runs of both. Such a call is for at most 10,000 runs. Needs feature level
-    14."""
+    not fired, and reports the runs of both. Needs feature level 14."""
 
 
 class PreviewOptions(TypedDict, total=False):

@@ -12,6 +12,7 @@ import { quiet, TestState } from '../../testing/basics.spec-support.js';
 import { bulkRpcs } from '../jobs/bulk-actions.js';
 import type { BulkModules } from '../jobs/bulk-actions.js';
 import { backfill } from './backfill.js';
+import { MAX_PLANNED_RUNS } from './repair-plan.js';
 import { runArchive } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { setScheduleCommand } from './set-schedule.js';
@@ -265,6 +266,41 @@ describe('a backfill with maxRunning', () => {
       await expect(fill(1, 5, changes)).rejects.toMatchObject({ facts: { violations: [{ field: 'max_running' }] } });
     },
   );
+});
+
+describe('the size of a backfill', () => {
+  const firstMinutes = (count: number) => ({ toMs: dayMs(2) + (count - 1) * 60_000 });
+  const ONE_TOO_MANY = firstMinutes(MAX_PLANNED_RUNS + 1);
+
+  beforeEach(async () => {
+    await define({ cron: '* * * * *' });
+    commands = [];
+  });
+
+  it.each<WireBackfillScheduleRequestInput>([
+    {},
+    { missing: true },
+    { overlap: 'OVERLAP_POLICY_ALLOW_ALL' },
+    { idempotencyKey: 'k' },
+    { idempotencyKey: 'k', dryRun: true },
+  ])('a backfill with one time too many and %j is refused before it proposes anything', async (options) => {
+    await expect(fill(2, 19, { ...ONE_TOO_MANY, ...options })).rejects.toMatchObject({ reason: 'BACKFILL_TOO_LARGE' });
+    expect(commands).toEqual([]);
+  });
+
+  it('the times that missing leaves out do not count towards the limit', async () => {
+    await fill(2, 19, firstMinutes(1));
+    const { fired, skipped, unfinished } = await fill(2, 19, { ...ONE_TOO_MANY, missing: true });
+    expect([fired + skipped, unfinished]).toEqual([MAX_PLANNED_RUNS, 1]);
+  });
+
+  it('a plain dry run counts beyond the limit, and warns that the backfill would be refused', async () => {
+    expect(await fill(2, 19, { ...firstMinutes(MAX_PLANNED_RUNS), dryRun: true })).toMatchObject({ warnings: [] });
+    expect(await fill(2, 19, { ...ONE_TOO_MANY, dryRun: true })).toMatchObject({
+      fired: MAX_PLANNED_RUNS + 1,
+      warnings: [expect.stringContaining('would be refused')],
+    });
+  });
 });
 
 describe('a bulk retry of waiting jobs', () => {

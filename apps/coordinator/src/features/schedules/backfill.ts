@@ -37,10 +37,12 @@ interface Backfill {
   readonly report: BackfillReport;
 }
 
+const TOO_LARGE_WARNING = `This backfill would be refused, because it has more than ${MAX_PLANNED_RUNS} times: split the period.`;
+
 /**
  * Starts a job for each time in the query's period at which the schedule was due, except on days off. With
  * `missing`, it leaves out the times that need no run. A long period is split into several log commands, each of which
- * is applied atomically.
+ * is applied atomically. A backfill with too many times is refused before the first command.
  */
 export async function backfill(
   modules: BackfillModules,
@@ -120,12 +122,15 @@ async function fireAlone(modules: BackfillModules, call: Backfill): Promise<void
     if (hasFired && dependentIds.length > 0) firedDates.add(run.date);
     if (hasFired && waitsForItself && replaced.size < MAX_PLANNED_RUNS) replaced.add(record, run);
   };
-  const batches = terms.key ? [await allAskedTimes(modules, call)] : askedTimes(modules, call);
-  for await (const asked of batches) {
-    if (query.dryRun) {
+  if (query.dryRun) {
+    let count = 0;
+    for await (const asked of terms.key ? [await allAskedTimes(modules, call)] : askedTimes(modules, call)) {
+      count += asked.length;
       for (const run of asked) note(run, true);
-      continue;
     }
+    if (count > MAX_PLANNED_RUNS) report.warnings.push(TOO_LARGE_WARNING);
+  } else {
+    const asked = await allAskedTimes(modules, call);
     for (const { command, batch } of backfillCommands(modules, record, asked, terms)) {
       const reply = expectReply(await modules.propose(command), 'scheduleBackfilled');
       // No job finishes in the middle of a command. So once a time on a working day is skipped, the later times are too.

@@ -3,7 +3,10 @@ import type { JobId, JobsView, ScheduleRecord } from '@synod/jobs';
 import { inOrderOfTime } from './backfill-times.js';
 import type { BackfillTime } from './backfill-times.js';
 
-/** The most runs in a repair, and in any backfill with an idempotency key, because each run stores a key. */
+/**
+ * The most times in a backfill or a repair. It bounds the plan's memory, the keys that the runs store, and the harm of a
+ * mistyped date.
+ */
 export const MAX_PLANNED_RUNS = 10_000;
 
 export interface PlannedRun extends BackfillTime {

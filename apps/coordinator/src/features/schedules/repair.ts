@@ -57,8 +57,8 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
 export function tooLarge(): Error {
   return failedPrecondition(
     'BACKFILL_TOO_LARGE',
-    `This backfill needs more than ${MAX_PLANNED_RUNS} runs, which is the limit with "downstream" or an idempotency ` +
-      'key, so nothing was fired. Choose a shorter period, or backfill the schedules one by one.',
+    `This backfill has more than ${MAX_PLANNED_RUNS} times, so nothing was fired. Check the dates, and split a long ` +
+      'period. With "downstream", you can also backfill the schedules one by one.',
   );
 }
 
