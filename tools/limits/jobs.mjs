@@ -2,6 +2,8 @@ import { bytes, count, duration, WIRE } from './figures.mjs';
 
 const OPTIONS = 'libs/jobs/src/model/records/options.ts';
 const LOG = 'libs/contracts/src/limits.ts';
+const COMMANDS = 'apps/coordinator/src/kernel/commands';
+const LARGE_CALLS = 'libs/client/src/connection/large-calls.ts';
 const JOB_TIMES = 'libs/jobs/src/model/records/jobs/job-times.ts';
 const HTTP_SNOOZE = 'apps/worker-agent/src/guard/http-tasks/snooze.ts';
 const WITH_VALUE_STORE = [', or ', bytes(WIRE, 'VALUE_MAX_BYTES'), ' with a [value store](../using/large-values.md)'];
@@ -46,6 +48,18 @@ export const JOBS = [
       [
         'Memory to read one request, at about 1.5 KiB for each job or workflow step',
         "a quarter of the coordinator's JavaScript heap, which is 90,000 steps with 1 GiB of memory",
+      ],
+      [
+        'Large submissions and messages that a TypeScript client has in progress. Further ones [wait](libraries.md#bursts-of-large-jobs).',
+        bytes(LARGE_CALLS, 'MAX_BYTES_IN_FLIGHT'),
+        ' in requests of at least ',
+        bytes(LARGE_CALLS, 'LARGE_CALL_BYTES'),
+      ],
+      [
+        'Large submissions, messages and files that a coordinator is writing to the log. Further ones wait.',
+        bytes(`${COMMANDS}/gateway-options.ts`, 'DEFAULT_GATEWAY_LIMITS.maxLargeBytes'),
+        ' in commands of at least ',
+        bytes(`${COMMANDS}/large-commands.ts`, 'LARGE_COMMAND_BYTES'),
       ],
       ['Characters in an idempotency key', count(WIRE, 'IDEMPOTENCY_KEY_MAX_CHARACTERS')],
       ['`--idempotency-key-lifetime`', duration(WIRE, 'KEY_LIFETIME_MAX_MS')],

@@ -15,6 +15,12 @@ export const PYTHON = [
         ' waits for jobs',
       ],
       [
+        'Concurrent large requests of a client. Further ones wait.',
+        count(`${SOURCE}/client/_request.py`, 'MAX_LARGE_CALLS'),
+        ' of at least ',
+        bytes(`${SOURCE}/client/_request.py`, 'LARGE_BODY_BYTES'),
+      ],
+      [
         'Output of a worker that has not been read. Further lines are dropped and counted.',
         bytes(`${CORE}/output/own_output.py`, '_MAX_UNWRITTEN_BYTES'),
       ],

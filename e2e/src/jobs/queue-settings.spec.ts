@@ -136,6 +136,18 @@ describe('the settings of queues that share a cluster', () => {
     expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
   });
 
+  it("a submitter's burst of large and small jobs is accepted in its order, although the large ones take turns", async () => {
+    const submitter = cluster.client.submitter({ maxBatchJobs: 1 });
+    const jobs = Array.from({ length: 32 }, (_, index) => ({
+      queue: 'burst',
+      handler: { handler: 'absent', payload: Buffer.alloc(index % 2 === 0 ? 200_000 : 1) },
+    }));
+    const jobIds = await Promise.all(jobs.map((job) => submitter.submit(job)));
+    await submitter.close();
+    expect(jobIds).toEqual([...new Set(jobIds)].sort());
+    await cluster.client.bulk.cancel({ jobIds });
+  });
+
   it('a redrive that reaches the cap says how far it got', async () => {
     const { client } = cluster;
     const failing = { queue: 'dead', exec: { command: 'false' } };

@@ -69,6 +69,7 @@ import {
 import { checkedMiddleware } from './middleware/chain.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { keyOf } from './submit/own-keys.js';
+import { submitInTurn } from './submit/submit-in-turn.js';
 import { getLines } from './output/lines.js';
 import { readLogs } from './output/logs.js';
 import { Notifications } from './admin/notifications.js';
@@ -118,7 +119,10 @@ export interface SynodClientOptions {
    * in with it, and keeps its session renewed. Defaults to the environment variable `SYNOD_IDENTITY_TOKEN_FILE`.
    */
   readonly identityTokenFile?: string | undefined;
-  /** The total time allowed for one call, including retries. Defaults to 30,000. */
+  /**
+   * The total time allowed for one call, including retries. Defaults to 30,000. Large submissions take turns, and the
+   * time behind those that succeed doesn't count.
+   */
   readonly deadlineMs?: number;
   /**
    * The time limit that replaces `deadlineMs` until a coordinator has responded to this client for the first time.
@@ -324,10 +328,8 @@ export class SynodClient {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.
       const { jobIds, replayed, duplicates } = await sendSpecs(this.calls, [request.spec], options, () =>
-        this.calls.write(
-          ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
-          withSubmitTimeout([spec], options),
-          request.idempotencyKey,
+        submitInTurn(this.calls, request, withSubmitTimeout([spec], options), ({ jobs }, once, sent) =>
+          callUnary(jobs, 'submitJobs', { ...sent, specs: [sent.spec] }, once),
         ),
       ).then(warnOfSubmission);
       return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
@@ -372,11 +374,7 @@ export class SynodClient {
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
     return sendSpecs(this.calls, request.specs, options, () =>
-      this.calls.write(
-        ({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once),
-        patient,
-        request.idempotencyKey,
-      ),
+      submitInTurn(this.calls, request, patient, ({ jobs }, once, sent) => callUnary(jobs, 'submitJobs', sent, once)),
     )
       .then(warnOfSubmission)
       .then(submitResultsOf);
@@ -588,10 +586,8 @@ export class SynodClient {
     const isSmall = request.data.length <= SMALL_MESSAGE_CHARACTERS;
     const tryOptions = isSmall ? options : { ...options, firstTries: this.sendTurns, enoughMs: SEND_TRY_MS };
     const response = await sendSpecs(this.calls, 'spec' in to ? [to.spec] : [], options, () =>
-      this.calls.write(
-        ({ jobs }, once) => callUnary(jobs, 'sendMessage', request, once),
-        tryOptions,
-        message.idempotencyKey,
+      submitInTurn(this.calls, request, tryOptions, ({ jobs }, once, sent) =>
+        callUnary(jobs, 'sendMessage', sent, once),
       ),
     );
     return readSendMessageResponse(response);

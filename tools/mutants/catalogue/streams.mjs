@@ -42,7 +42,13 @@ export const STREAM_MUTANTS = [
     id: 'p20-burst-sent-at-once',
     title: 'all calls of a burst start their timeouts at once',
     quietBecause: 'few calls overlap',
-    edits: [edit('libs/client/src/submit/single-jobs.ts', 'unsent && this.firstTries', 'undefined')],
+    edits: [
+      edit(
+        'libs/client/src/submit/single-jobs.ts',
+        'firstTries: this.firstTries',
+        'firstTries: new ConcurrencyLimiter(Infinity)',
+      ),
+    ],
     ...IN_CLIENT,
   }),
   mutant({

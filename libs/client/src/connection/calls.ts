@@ -6,6 +6,7 @@ import { warnIfRejected } from '../callbacks.js';
 import type { Channels, Coordinator } from './channels.js';
 import { abortedError, clientError, type SynodClientError } from '../errors.js';
 import { isRetryable, isTimeout, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
+import { LargeCalls } from './large-calls.js';
 import { diagnose } from './no-answer.js';
 import { NO_STAMP, Stamps } from './stamps.js';
 import { unknownOutcomeError, Write } from './write.js';
@@ -85,6 +86,7 @@ export class Calls {
   readonly stamps: Stamps;
   private readonly firstWrites = new ConcurrencyLimiter(MAX_FIRST_WRITES);
   private readonly retries = new ConcurrencyLimiter(MAX_CONCURRENT_RETRIES);
+  readonly large = new LargeCalls(this);
 
   constructor(
     readonly channels: Channels,
@@ -181,7 +183,7 @@ export class Calls {
    * misleading response from an older cluster, such as "unchanged", "not found" or a revision mismatch.
    * @throws SynodClientError
    */
-  change<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+  change<Answer>(once: Once<Answer>, options: TryOptions): Promise<Answer> {
     return this.write(once, this.withPatience(options));
   }
 
@@ -238,8 +240,9 @@ export class Calls {
     await this.withFailover((coordinator, { deadlineMs }) => this.stamps.fetch(coordinator, deadlineMs));
   }
 
-  private withPatience(options: CallOptions): TryOptions {
-    return { ...options, enoughMs: Math.min(LONGEST_TRY_MS, Math.floor((options.deadlineMs ?? this.deadlineMs) / 3)) };
+  private withPatience(options: TryOptions): TryOptions {
+    const patientMs = Math.min(LONGEST_TRY_MS, Math.floor((options.deadlineMs ?? this.deadlineMs) / 3));
+    return { ...options, enoughMs: Math.max(patientMs, options.enoughMs ?? 0) };
   }
 
   private findCoordinator(options: CallOptions): Promise<Coordinator> {
@@ -249,7 +252,7 @@ export class Calls {
     }, options);
   }
 
-  private busyError(): SynodClientError {
+  busyError(): SynodClientError {
     const message = "the call was not sent, because this client's earlier calls took until its deadline";
     return clientError('unavailable', `${message}: check the cluster, or raise deadlineMs`, {
       reason: 'CLIENT_BUSY',

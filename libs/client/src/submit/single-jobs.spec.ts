@@ -56,6 +56,51 @@ async function idsOf(client: SynodClient, specs: readonly JobSpec[]): Promise<st
   return results.map(({ jobId }) => jobId);
 }
 
+describe.each([
+  ['submit, on the stream', 60_000, (client: SynodClient, spec: JobSpec, options = {}) => client.submit(spec, options)],
+  ['submit', 200_000, (client: SynodClient, spec: JobSpec, options = {}) => client.submit(spec, options)],
+  ['submitMany', 200_000, (client: SynodClient, spec: JobSpec, options = {}) => client.submitMany([spec], options)],
+])('a burst of large jobs through %s', (_way, sizeBytes, submit) => {
+  const JOBS = 20;
+  let received: (number | undefined)[];
+  let client: SynodClient;
+
+  /** Submits jobs from one buffer, which has each job's number while that job is submitted. */
+  function submitBurst(): Promise<unknown> {
+    const stdin = Buffer.alloc(sizeBytes);
+    return Promise.all(
+      Array.from({ length: JOBS }, (_, n) => submit(client, { exec: { command: 'a', stdin: stdin.fill(n) } })),
+    );
+  }
+
+  beforeEach(async () => {
+    received = [];
+    const store = (spec: WireSubmission['specs'][number] | null | undefined) =>
+      String(received.push(spec?.exec?.stdin[0]));
+    client = await clientWith({
+      submitJob: ({ spec }) => ({ jobId: store(spec) }),
+      submitJobs: ({ specs }) => ({ jobIds: specs.map(store) }),
+      submitStream: ({ requestId, specs }) => ({ requestId, jobIds: specs.map(store) }),
+    });
+  });
+
+  it('each job is sent once, as it was at its call', async () => {
+    await submitBurst();
+    expect(received.sort((a = 0, b = 0) => a - b)).toEqual([...Array(JOBS).keys()]);
+  });
+
+  it('a job whose deadline ends before its turn is never sent', async () => {
+    const burst = submitBurst();
+    const late = failureOf(
+      submit(client, { exec: { command: 'a', stdin: Buffer.alloc(sizeBytes) } }, { deadlineMs: 100 }),
+    );
+    time.advance(100);
+    expect((await late).facts.reason).toBe('CLIENT_BUSY');
+    await burst;
+    expect(received).toHaveLength(JOBS);
+  });
+});
+
 describe('calls of submit', () => {
   it('use one stream, however long the pauses between them, until the client is closed', async () => {
     let streams = 0;

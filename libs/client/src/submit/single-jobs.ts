@@ -2,6 +2,7 @@ import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import type { WireSubmitJobResponse } from '@synod/wire';
 import type { CallOptions, Calls, OnceOptions } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
+import { LargeCalls } from '../connection/large-calls.js';
 import { SynodClientError } from '../errors.js';
 import { SHORT_WAIT_MS } from '../waiting/wait.js';
 import { decodeSubmission, encodeSubmission } from './encoded-submission.js';
@@ -9,6 +10,7 @@ import type { EncodedSubmission, SingleJobRequest } from './encoded-submission.j
 import { warnOfSubmission } from './submission-warnings.js';
 import { SharedStream } from './shared-stream.js';
 import { STREAMED_END, type WithStreamedEnd } from './streamed-end.js';
+import { submitInTurn } from './submit-in-turn.js';
 import { submitResultOf, type SubmitResult } from './submit-results.js';
 
 /**
@@ -30,31 +32,43 @@ export class SingleJobs {
   private stream: SharedStream | undefined;
   private older: { readonly address: string; readonly untilMs: number } | undefined;
   private lastRequestId = 0;
+  /** The jobs on the stream take turns among themselves, so that they keep their order, and wait for no other call. */
+  private readonly largeOnStream: LargeCalls;
 
-  constructor(private readonly calls: Calls) {}
+  constructor(private readonly calls: Calls) {
+    this.largeOnStream = new LargeCalls(calls, { keepsOrder: true });
+  }
 
   /** @throws SynodClientError */
   async submit(request: SingleJobRequest, options: CallOptions & WithStreamedEnd): Promise<SubmitResult> {
-    const { deadlineMs, signal } = options;
     this.lastRequestId += 1;
     // Encode the job at once, because the caller may change its spec after the call.
-    let unsent = encodeSubmission(request, this.lastRequestId, options[STREAMED_END] ? SHORT_WAIT_MS : 0);
-    const tryOptions = { deadlineMs, signal, firstTries: unsent && this.firstTries };
-    const response = await this.calls.write(
-      (coordinator, once) => {
-        const submission = unsent;
-        unsent = undefined;
-        if (submission === undefined) return callUnary(coordinator.jobs, 'submitJob', request, once);
-        return this.firstTry(coordinator, submission, once, options);
-      },
-      tryOptions,
-      request.idempotencyKey,
-    );
+    const submission = encodeSubmission(request, this.lastRequestId, options[STREAMED_END] ? SHORT_WAIT_MS : 0);
+    const response = await (submission === undefined
+      ? submitInTurn(this.calls, request, options, ({ jobs }, once, sent) => callUnary(jobs, 'submitJob', sent, once))
+      : this.submitOnStream(submission, options));
     return submitResultOf(warnOfSubmission(response));
   }
 
   close(): void {
     this.stream?.retire();
+  }
+
+  private submitOnStream(
+    submission: EncodedSubmission,
+    options: CallOptions & WithStreamedEnd,
+  ): Promise<WireSubmitJobResponse> {
+    const { deadlineMs, signal } = options;
+    let isFirstTry = true;
+    const submit = (coordinator: Coordinator, once: OnceOptions) => {
+      if (!isFirstTry) return callUnary(coordinator.jobs, 'submitJob', decodeSubmission(submission), once);
+      isFirstTry = false;
+      return this.firstTry(coordinator, submission, once, options);
+    };
+    const tryOptions = { deadlineMs, signal, firstTries: this.firstTries };
+    return this.largeOnStream.inTurn(submission.bytes.length, tryOptions, (inTurn) =>
+      this.calls.write(submit, inTurn, submission.idempotencyKey),
+    );
   }
 
   private async firstTry(

@@ -85,6 +85,31 @@ describe('submitter', () => {
     await expect(submitted).resolves.toEqual(['job-acme', 'job-acme']);
   });
 
+  it('large jobs get batches of their own, and later jobs wait while megabytes are unanswered', async () => {
+    const LARGE_JOBS = 7;
+    const sizes: number[] = [];
+    const isFull = new Signal();
+    const mayAnswer = new Signal();
+    const client = await clientWith(1, {
+      submitStream({ requestId, specs }, _from, stream) {
+        if (sizes.push(specs.length) === LARGE_JOBS) isFull.resolve();
+        const answers = [{ requestId, jobIds: specs.map(() => 'job') }];
+        void mayAnswer.happened.then(() => stream.write({ answers }));
+        return undefined;
+      },
+    });
+    const submitter = client.submitter();
+    const large = { exec: { command: 'x', stdin: Buffer.alloc(600_000) } };
+    const early = [...Array<JobSpec>(LARGE_JOBS).fill(large), job('a')].map((spec) => submitter.submit(spec));
+    await isFull.happened;
+    const late = submitter.submit(job('b'));
+    mayAnswer.resolve();
+    await Promise.all([...early, late]);
+    // The two small jobs share a batch only if the first was held back.
+    expect(sizes).toEqual([...Array<number>(LARGE_JOBS).fill(1), 2]);
+    await submitter.close();
+  });
+
   it('batches that are ready together travel in one message, as far as it may hold them', async () => {
     const messages: number[] = [];
     const client = await clientWith(1, {

@@ -8,6 +8,7 @@ import type {
 } from '@synod/wire';
 import type { Calls, Outage } from '../connection/calls.js';
 import type { Coordinator } from '../connection/channels.js';
+import { requestBytes } from '../connection/request-bytes.js';
 import { required } from '../convert/checks.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError, type SynodClientError } from '../errors.js';
@@ -91,6 +92,8 @@ interface Batch {
   readonly requestId: string;
   readonly idempotencyKey: string;
   readonly units: readonly Unit[];
+  /** The estimated size of all units. */
+  readonly bytes: number;
   /**
    * False if a job uses a field that the first 0.2 release doesn't have. An older coordinator would ignore that field
    * in a stream, so the batch is sent as a call of its own, which such a coordinator refuses.
@@ -108,8 +111,14 @@ interface Batch {
 /** The target size of a stream message, well below the 8 MiB limit. A larger batch is sent in its own message. */
 const MAX_BUNDLE_BYTES = 1024 * 1024;
 
-/** Separate submissions are joined into a batch only up to this size, so that the batch fits a request. */
-const MAX_BATCH_BYTES = 2 * 1024 * 1024;
+/** Separate submissions are joined into a batch only up to this size, because a coordinator applies a batch at once. */
+const MAX_BATCH_BYTES = 512 * 1024;
+
+/** No further batch is sent while the unanswered batches have this size together. */
+const MAX_BYTES_IN_FLIGHT = 4 * 1024 * 1024;
+
+/** A submission with more bytes of payloads may not fit a request, and then needs the value store. */
+const MAX_INLINE_BYTES = 2 * 1024 * 1024;
 
 /** `room` doesn't resolve while the payloads that wait for their upload take this much memory. */
 const MAX_UPLOADING_BYTES = 256 * 1024 * 1024;
@@ -222,7 +231,7 @@ export class Submitter {
       // against the new jobs.
       if (this.pendingJobs === 0) this.outage.reset();
       this.pendingJobs += specs.length;
-      const unit = { specs: wire, bytes: textBytes(large.length > 0 ? wire : specs), resolve, reject };
+      const unit = { specs: wire, bytes: requestBytes(wire), resolve, reject };
       if (large.length > 0 || this.heldUnits > 0) return this.queueAfterUpload(unit, large);
       this.waiting.push(unit);
       this.plan();
@@ -281,11 +290,13 @@ export class Submitter {
     this.stream ??= this.open();
     const batches: Batch[] = [];
     let isBlocked = [...this.inFlight.values()].some(({ isOrdered }) => isOrdered);
-    while (this.waiting.size > 0 && this.inFlight.size < this.maxInFlightBatches && !isBlocked) {
+    let room = [...this.inFlight.values()].reduce((left, { bytes }) => left - bytes, MAX_BYTES_IN_FLIGHT);
+    while (this.waiting.size > 0 && this.inFlight.size < this.maxInFlightBatches && !isBlocked && room > 0) {
       const batch = this.nextBatch();
       this.inFlight.set(batch.requestId, batch);
       batches.push(batch);
       isBlocked = batch.isOrdered;
+      room -= batch.bytes;
     }
     this.start(batches);
   }
@@ -313,7 +324,10 @@ export class Submitter {
     // An ordered batch may have failed with all others while it waited for its turn.
     if (!this.inFlight.has(batch.requestId)) return;
     const request = submissionOf(batch, this.submittedBy);
-    const send = () => this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
+    const send = () =>
+      this.calls.large.inTurn(batch.bytes, {}, (options) =>
+        this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), options),
+      );
     try {
       // A batch of several submissions that is too large is split instead, which needs no value store.
       const response = await (batch.units.length === 1 ? sendSpecs(this.calls, request.specs ?? [], {}, send) : send());
@@ -333,14 +347,13 @@ export class Submitter {
       if (!batch.isStreamed) continue;
       if (!batch.write.isInDoubt) batch.write.stamp = this.calls.stamps.latest;
       const { stamp = NO_STAMP, tryNumber = 0 } = batch.write.identity ?? {};
-      const size = batch.units.reduce((sum, unit) => sum + unit.bytes, 0);
-      if (message?.stamp !== stamp || message.tryNumber !== tryNumber || bytes + size > MAX_BUNDLE_BYTES) {
+      if (message?.stamp !== stamp || message.tryNumber !== tryNumber || bytes + batch.bytes > MAX_BUNDLE_BYTES) {
         if (message !== undefined) stream.write(message);
         message = { submissions: [], stamp, tryNumber };
         bytes = 0;
       }
       message.submissions.push(submissionOf(batch, this.submittedBy));
-      bytes += size;
+      bytes += batch.bytes;
     }
     if (message !== undefined) stream.write(message);
   }
@@ -363,12 +376,13 @@ export class Submitter {
     const requestId = String(this.nextRequest);
     this.nextRequest += 1;
     const first = units[0] as Unit;
-    const mayNeedStore = first.bytes > MAX_BATCH_BYTES && movableBytes(first.specs) > MAX_BATCH_BYTES;
+    const mayNeedStore = first.bytes > MAX_INLINE_BYTES && movableBytes(first.specs) > MAX_INLINE_BYTES;
     const isStreamed = !mayNeedStore && units.every(({ specs }) => addedFieldsIn('Submission', { specs }).length === 0);
     const isOrdered =
       mayNeedStore || (!isStreamed && units.some(({ specs }) => specs.some(({ uniqueKey }) => Boolean(uniqueKey))));
     const write = new Write(this.calls.stamps);
-    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, isStreamed, isOrdered, write };
+    const bytes = units.reduce((sum, unit) => sum + unit.bytes, 0);
+    return { requestId, idempotencyKey: `${this.keyPrefix}-${requestId}`, units, bytes, isStreamed, isOrdered, write };
   }
 
   private open(): Stream {
@@ -502,14 +516,4 @@ function submissionOf({ requestId, idempotencyKey, units }: Batch, submitter: st
   const [first] = units;
   const specs = units.length === 1 && first ? [...first.specs] : units.flatMap((unit) => [...unit.specs]);
   return { requestId, idempotencyKey, idempotencyKeyLifetimeMs: GENERATED_KEY_LIFETIME_MS, specs, submitter };
-}
-
-/** Estimates a value's encoded size. Strings count three bytes per UTF-16 code unit, which is the maximum in UTF-8. */
-function textBytes(value: unknown): number {
-  if (typeof value === 'string') return 3 * value.length;
-  if (ArrayBuffer.isView(value)) return value.byteLength;
-  if (typeof value !== 'object' || value === null) return 8;
-  let bytes = 8;
-  for (const key in value) bytes += key.length + textBytes((value as Record<string, unknown>)[key]);
-  return bytes;
 }

@@ -165,7 +165,8 @@ export class Submissions {
   }
 
   private propose(command: Command, call: CallContext, endMs: number, write?: WriteTry): Promise<CommandReply> {
-    return this.modules.propose(command, { sheddable: true, timeoutMs: this.remainingMs(endMs), write }, call);
+    const options = { sheddable: true, timeoutMs: this.remainingMs(endMs), write, sender: call };
+    return this.modules.propose(command, options, call);
   }
 
   private remainingMs(endMs: number): number {

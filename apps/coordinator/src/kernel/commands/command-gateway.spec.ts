@@ -6,7 +6,7 @@ import { codeOf, quiet, settled, stateOf, watched } from '../../testing/basics.s
 import { CommandGateway } from './command-gateway.js';
 import type { SendOutcome } from './command-route.js';
 import { DEFAULT_GATEWAY_LIMITS } from './gateway-options.js';
-import type { GatewayLimits } from './gateway-options.js';
+import type { GatewayLimits, ProposeOptions } from './gateway-options.js';
 
 const body = (reason = ''): Command => ({ type: 'cancelJob', jobId: 'j', reason });
 const reply: CommandReply = { type: 'jobCancelled', jobId: 'j', alreadyFinal: false };
@@ -68,23 +68,96 @@ describe('command gateway', () => {
 
   it('does not pile up copies of a large command while the leader is slow to answer', async () => {
     const gateway = gatewayWith();
-    const passOneResendInterval = async () => {
-      clock.advance(DEFAULT_GATEWAY_LIMITS.resendAfterMs);
-      await settled();
-    };
     gateway.routeChanged(route);
     gateway.propose(body('x'.repeat(2 * 2 ** 20)), unsheddable).catch(() => undefined);
     await settled();
-    for (let interval = 0; interval < 10; interval += 1) await passOneResendInterval();
+    const passIntervals = async (count: number) => {
+      for (let interval = 0; interval < count; interval += 1) {
+        clock.advance(DEFAULT_GATEWAY_LIMITS.resendAfterMs);
+        await settled();
+      }
+    };
+    await passIntervals(10);
+    expect(route.sequences).toEqual([[1]]);
+    await passIntervals(50);
     expect(route.sequences).toEqual([[1], [1]]);
 
     route.batches[0]?.onOutcome('unknown');
-    await passOneResendInterval();
+    await passIntervals(1);
     expect(route.sequences).toEqual([[1], [1], [1]]);
   });
 
   afterEach(() => {
     for (const gateway of gateways.splice(0)) gateway.stop();
+  });
+
+  describe('a burst of large sheddable commands', () => {
+    const LARGE = 10_000;
+    let gateway: CommandGateway;
+    /** Resolves with the code of the command's error. */
+    const propose = (name: string, size: number, options: Partial<ProposeOptions> = {}) =>
+      gateway.propose(body(name.padEnd(size)), { sheddable: true, ...options }).then(() => 'applied', codeOf);
+    /** The first letters of the reasons of all commands that were sent. */
+    const sentNames = async () => {
+      await settled();
+      const commands = route.batches.flatMap((batch) => batch.commands);
+      return commands.map((command) => /"reason":"(.)/.exec(Buffer.from(command).toString())?.[1]).join('');
+    };
+
+    beforeEach(() => {
+      gateway = gatewayWith({ maxLargeBytes: 2 * LARGE, maxPendingBytes: 6 * LARGE });
+      gateway.routeChanged(route);
+    });
+
+    it('large commands are sent in their order, as earlier ones are applied', async () => {
+      for (const name of 'abcd') void propose(name, LARGE);
+      expect(await sentNames()).toBe('ab');
+      gateway.settled(2, reply);
+      expect(await sentNames()).toBe('abc');
+      gateway.settled(1, reply);
+      expect(await sentNames()).toBe('abcd');
+    });
+
+    it('a small command overtakes the large ones of other senders, and one that is not sheddable overtakes all', async () => {
+      const sender = {};
+      for (const name of 'abc') void propose(name, LARGE, { sender });
+      void propose('d', 1, { sender });
+      void propose('e', 1, { sender: {} });
+      void propose('f', LARGE, { sheddable: false });
+      expect(await sentNames()).toBe('abef');
+      gateway.settled(1, reply);
+      void propose('g', 1, { sender });
+      expect(await sentNames()).toBe('abefcdg');
+    });
+
+    it('retries are refused without effect while the commands whose callers gave up are not applied', async () => {
+      const first = propose('a', 2 * LARGE, { timeoutMs: 1_000 });
+      await settled();
+      clock.advance(1_000);
+      expect(await first).toBe('outcomeUnknown');
+      const retry = propose('b', 2 * LARGE, { timeoutMs: 1_000 });
+      clock.advance(500);
+      expect(await retry).toBe('overloaded');
+      gateway.settled(1, reply);
+      expect(await sentNames()).toBe('a');
+    });
+
+    it("the wait for a turn counts against a command's timeout", async () => {
+      void propose('a', 2 * LARGE);
+      const second = propose('b', LARGE, { timeoutMs: 1_000 });
+      clock.advance(400);
+      gateway.settled(1, reply);
+      await settled();
+      clock.advance(600);
+      expect(await second).toBe('outcomeUnknown');
+    });
+
+    it('the commands that wait count towards the pending bytes, and a stop refuses them without effect', async () => {
+      const [, waiting, excess] = [...'abc'].map((name) => propose(name, 3 * LARGE));
+      expect(await excess).toBe('overloaded');
+      gateway.stop();
+      expect(await waiting).toBe('shuttingDown');
+    });
   });
 
   describe('a command that may wait', () => {

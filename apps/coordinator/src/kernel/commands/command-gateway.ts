@@ -7,6 +7,7 @@ import type { CommandRoute } from './command-route.js';
 import type { GatewayOptions, ProposeOptions } from './gateway-options.js';
 import { joinableBytes, joinCommands } from './join-commands.js';
 import type { LogItem } from './join-commands.js';
+import { LARGE_COMMAND_BYTES, LargeCommands } from './large-commands.js';
 import type { OutgoingCommand } from './outgoing-command.js';
 import { LazyTimeouts } from '../time/lazy-timeouts.js';
 import { TurnFlusher } from '../turn-flusher.js';
@@ -100,12 +101,14 @@ export class CommandGateway {
   private stopped = false;
   private readonly cancelResend: CancelTimer;
   private readonly timeouts: LazyTimeouts;
+  private readonly large: LargeCommands;
 
   constructor(
     private readonly options: GatewayOptions,
     private readonly modules: GatewayModules,
   ) {
     this.timeouts = new LazyTimeouts(modules.clock, modules.timers);
+    this.large = new LargeCommands(options.maxLargeBytes, { ...modules, refusal: () => this.notSentError() });
     this.cancelResend = modules.timers.every(options.resendAfterMs / 2, () => {
       this.resendLost();
     });
@@ -121,9 +124,17 @@ export class CommandGateway {
   propose(body: Command, options: ProposeOptions): Promise<CommandReply> {
     if (this.stopped) return Promise.reject(refused('shuttingDown'));
     if (options.sheddable && this.isFull()) return Promise.reject(overloaded());
+    return this.enqueue(body, options, options.sheddable);
+  }
+
+  private enqueue(body: Command, options: ProposeOptions, needsTurn: boolean): Promise<CommandReply> {
     return new Promise((resolve, reject) => {
       const sequence = this.nextSequence;
       const { command, sizeBytes } = this.prepare(this.envelopeOf(body, options, sequence));
+      if (needsTurn && this.large.mustWait(sizeBytes, options)) {
+        // The command is encoded again at its turn, because it gets its sequence number only then.
+        return resolve(this.large.wait(sizeBytes, options, (later) => this.enqueue(body, later, false)));
+      }
       this.nextSequence += 1;
       const cancelTimeout = (): void => undefined;
       const jobs = 'specs' in body ? body.specs.length : 0;
@@ -201,6 +212,7 @@ export class CommandGateway {
   stop(): void {
     if (this.stopped) return;
     this.stopped = true;
+    this.large.refuseWaiters(refused('shuttingDown'));
     this.cancelResend();
     this.endWait();
     this.endBackoff();
@@ -210,7 +222,8 @@ export class CommandGateway {
   }
 
   private isFull(): boolean {
-    return this.pending.size >= this.options.maxPending || this.pendingBytes >= this.options.maxPendingBytes;
+    const { maxPending, maxPendingBytes } = this.options;
+    return this.pending.size >= maxPending || this.pendingBytes + this.large.waitingBytes >= maxPendingBytes;
   }
 
   private lowestPending(): number {
@@ -254,6 +267,7 @@ export class CommandGateway {
     }
     this.pending.set(pending.sequence, pending);
     this.pendingBytes += pending.sizeBytes;
+    if (pending.sizeBytes >= LARGE_COMMAND_BYTES && pending.options.sheddable) this.large.admitted(pending.sizeBytes);
     const { maxWaiting, maxWaitMs } = this.options;
     if (pending.options.mayWait !== true || this.nextSequence - this.firstWaiting > maxWaiting) this.sendWaiting();
     else this.cancelWait ??= this.modules.timers.after(maxWaitMs, () => this.sendWaiting());
@@ -272,7 +286,11 @@ export class CommandGateway {
    */
   private timedOut(pending: Pending): void {
     if (pending.sends > 0) return pending.reject(refused('outcomeUnknown'));
-    this.drop(pending, this.route === undefined ? noLeader() : overloaded());
+    this.drop(pending, this.notSentError());
+  }
+
+  private notSentError(): RequestRefusedError {
+    return this.route === undefined ? noLeader() : overloaded();
   }
 
   private drop(pending: Pending, error: RequestRefusedError): void {
@@ -290,6 +308,7 @@ export class CommandGateway {
       this.decodedBytesInFlight -= pending.decodedBytes;
     }
     pending.cancelTimeout();
+    if (pending.sizeBytes >= LARGE_COMMAND_BYTES && pending.options.sheddable) this.large.settled(pending.sizeBytes);
   }
 
   private scheduleFlush(): void {
@@ -415,7 +434,8 @@ export class CommandGateway {
     for (const pending of this.pending.values()) {
       if (pending.sequence >= end) break;
       const { once } = pending.options;
-      if (once === true || pending.sends === 0 || pending.sentAtMs > before || this.toResend.has(pending)) continue;
+      const isLate = pending.sentAtMs + Math.floor(pending.sizeBytes / SLOWEST_BYTES_PER_SECOND) * 1_000 <= before;
+      if (once === true || pending.sends === 0 || !isLate || this.toResend.has(pending)) continue;
       if (!isStalled && pending.batch >= this.newestSettledBatch) continue;
       this.toResend.add(pending);
       found += 1;
@@ -437,6 +457,8 @@ const MAX_RESENT_WHILE_STALLED = 64;
  * otherwise make the copies pile up in memory, until this coordinator has none left.
  */
 const MAX_DUPLICATE_BYTES = 1024 * 1024;
+/** A command gets one more second for each such amount of its size, before it counts as lost. */
+const SLOWEST_BYTES_PER_SECOND = 100_000;
 /**
  * How long to pause sending after the leader refuses a batch of commands for the first time. The pause is too short for
  * clients to notice, but prevents a busy loop.

@@ -25,6 +25,11 @@ export interface GatewayLimits {
    */
   readonly maxDecodedBytesInFlight: number;
   /**
+   * While the large sheddable commands that are not applied yet have this total size, further ones wait for their turn.
+   * A lower value keeps log entries quick to apply, but limits a coordinator to this many bytes for each round trip.
+   */
+  readonly maxLargeBytes: number;
+  /**
    * When this many commands are waiting to be sent or applied, new job submissions are refused. Only commands marked as
    * `sheddable` are refused.
    */
@@ -65,6 +70,7 @@ export const DEFAULT_GATEWAY_LIMITS: GatewayLimits = {
   maxJobsInFlight: 20_000,
   maxReportsInFlight: 2_000,
   maxDecodedBytesInFlight: 4 * MIB,
+  maxLargeBytes: MIB / 2,
   maxPending: 20_000,
   maxPendingBytes: 64 * MIB,
   maxBatchBytes: MIB,
@@ -84,6 +90,11 @@ export interface ProposeOptions {
    * workers' reports, cancellations or administrative commands.
    */
   readonly sheddable: boolean;
+  /**
+   * Sheddable commands with the same sender, such as a stream, keep their order. Other commands may overtake a large
+   * sheddable command.
+   */
+  readonly sender?: object;
   /**
    * How long to wait for the reply. On timeout, the error is `outcomeUnknown` if the command was sent, and `noLeader`
    * or `overloaded` if it wasn't.

@@ -14,16 +14,17 @@ from typing_extensions import Self
 
 from synod._clock import monotonic_seconds
 from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
+from synod.client._no_answer import busy_error
+from synod.client._request import MAX_LARGE_CALLS
 from synod.client._sockets import READ_BYTES, describe, is_reusable
 from synod.client._tls import check_role
-from synod.errors import UnavailableError
 
 __all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "run_in_parallel", "sleep"]
 
 Item = TypeVar("Item")
 
-# Further calls wait for their turn, so that thousands of tasks don't open thousands of sockets. Long polls have their
-# own limit, so that waiting for jobs never delays other calls.
+# Further calls wait for their turn, so that thousands of tasks don't open thousands of sockets. Long polls and large
+# calls have their own limits, so that they never delay other calls.
 _MAX_CALLS = 32
 _MAX_LONG_POLLS = 128
 
@@ -104,6 +105,7 @@ class _LoopState:
     def __init__(self, endpoints: Iterable[Endpoint]) -> None:
         self.idle_by_url: dict[str, list[AsyncConnection]] = {endpoint.url: [] for endpoint in endpoints}
         self.calls = anyio.Semaphore(_MAX_CALLS)
+        self.large_calls = anyio.Semaphore(MAX_LARGE_CALLS)
         self.long_polls = anyio.Semaphore(_MAX_LONG_POLLS)
         self.lifetime = self._close_at_end()
 
@@ -129,17 +131,14 @@ class AsyncPool:
         self._states: dict[tuple[int, asyncio.AbstractEventLoop], _LoopState] = {}
 
     @asynccontextmanager
-    async def turn(self, timeout_seconds: float, *, is_long_poll: bool) -> AsyncIterator[None]:
+    async def turn(self, timeout_seconds: float, *, is_long_poll: bool, is_large: bool = False) -> AsyncIterator[None]:
         """Wait until another call may run."""
         state = await self._state()
-        semaphore = state.long_polls if is_long_poll else state.calls
+        semaphore = state.long_polls if is_long_poll else state.large_calls if is_large else state.calls
         with anyio.move_on_after(timeout_seconds) as scope:
             await semaphore.acquire()
         if scope.cancelled_caught:
-            raise UnavailableError(
-                "the deadline passed while the call waited for this client's earlier calls",
-                reason="CLIENT_BUSY",
-            )
+            raise busy_error()
         try:
             yield
         finally:

@@ -51,3 +51,9 @@ def _is_out_of_descriptors(failure: Exception) -> bool:
 
 def _is_shortage(error: BaseException | None) -> bool:
     return isinstance(error, OSError) and error.errno in (errno.EMFILE, errno.ENFILE)
+
+
+def busy_error() -> UnavailableError:
+    """Return the error of a call that was never sent, because its turn has not come in time."""
+    message = "the deadline passed while the call waited for this client's earlier calls"
+    return UnavailableError(message, reason="CLIENT_BUSY")

@@ -4,7 +4,7 @@ import json
 import math
 import uuid
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any
 from urllib.parse import quote, urlencode
@@ -39,6 +39,14 @@ _SLOWEST_BYTES_PER_SECOND = 250_000
 
 _SLOWEST_STORE_BYTES_PER_SECOND = 2_000_000
 """A coordinator reads and checks a whole payload or result before it sends the first byte."""
+
+LARGE_BODY_BYTES = 64 * 1024
+"""Calls with a JSON body of this size take turns. In a burst, their tries would time out behind each other."""
+
+MAX_LARGE_CALLS = 4
+
+_SLOWEST_LOG_BYTES_PER_SECOND = 100_000
+"""How fast even a very busy cluster takes in large requests."""
 
 _OWN_KEY_PREFIX = "synod-auto-"
 """Marks the keys that this library generates, so that they can't displace the keys of users."""
@@ -93,6 +101,11 @@ class Request:
             content = refs.dump(_without_none(self.body))
             if len(content) <= MAX_REQUEST_BYTES or not detach_surplus(self.specs):
                 return content
+
+    def allow_for_size(self, size_bytes: int, deadline_seconds: float) -> "Request":
+        """Give each try time for a large body and those beside it. The rest of the deadline is for failover."""
+        try_seconds = min(1 + MAX_LARGE_CALLS * size_bytes / _SLOWEST_LOG_BYTES_PER_SECOND, deadline_seconds / 3)
+        return replace(self, min_try_seconds=max(self.min_try_seconds, try_seconds))
 
     def build(
         self,

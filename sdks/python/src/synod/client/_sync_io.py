@@ -6,14 +6,16 @@ import threading
 import time
 import weakref
 from collections import deque
-from collections.abc import Callable, Iterable, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from typing import TypeVar
 
 from typing_extensions import Self
 
 from synod._clock import monotonic_seconds
 from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
+from synod.client._no_answer import busy_error
+from synod.client._request import MAX_LARGE_CALLS
 from synod.client._sockets import READ_BYTES, describe, is_reusable
 from synod.client._tls import check_role
 from synod.client._tls_socket import TlsSocket
@@ -129,18 +131,31 @@ class Pool:
     """Keeps idle connections for reuse by the process that opened them.
 
     The pool relies on the atomic operations of a deque, because a fork could leave a lock held by a thread that
-    doesn't exist in the child.
+    doesn't exist in the child. For the same reason, each process has its own semaphore for large calls.
     """
 
     def __init__(self, endpoints: Iterable[Endpoint]) -> None:
         self.is_closed = False
         self._idle_by_url: dict[str, deque[Connection]] = {endpoint.url: deque() for endpoint in endpoints}
+        self._large_calls_by_pid: dict[int, threading.Semaphore] = {}
         # A client that is never closed would otherwise cause a ResourceWarning.
         weakref.finalize(self, _close_all, self._idle_by_url.values())
 
-    def turn(self, timeout_seconds: float, *, is_long_poll: bool) -> AbstractContextManager[None]:
-        """Admit a call at once. The number of threads already limits the concurrent calls."""
-        return _NO_WAIT
+    def turn(
+        self, timeout_seconds: float, *, is_long_poll: bool, is_large: bool = False
+    ) -> AbstractContextManager[None]:
+        """Wait until a large call may run. Other calls run at once, because the number of threads limits them."""
+        return self._large_turn(timeout_seconds) if is_large else _NO_WAIT
+
+    @contextmanager
+    def _large_turn(self, timeout_seconds: float) -> Iterator[None]:
+        semaphore = self._large_calls_by_pid.setdefault(os.getpid(), threading.Semaphore(MAX_LARGE_CALLS))
+        if not semaphore.acquire(timeout=timeout_seconds if timeout_seconds < threading.TIMEOUT_MAX else None):
+            raise busy_error()
+        try:
+            yield
+        finally:
+            semaphore.release()
 
     def acquire(self, endpoint: Endpoint, timeout_seconds: float | None) -> Connection:
         while connection := _pop(self._idle_by_url[endpoint.url]):

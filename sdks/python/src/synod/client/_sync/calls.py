@@ -20,7 +20,7 @@ from synod.client._failover import Coordinators, Failover
 from synod.client._http import ConnectError, Response, TransportError
 from synod.client._large_payloads import PayloadRefs
 from synod.client._problems import explain_failed_upload, json_of
-from synod.client._request import PATIENT_TRY_SECONDS, Request, value_upload
+from synod.client._request import LARGE_BODY_BYTES, PATIENT_TRY_SECONDS, Request, value_upload
 from synod.client._settings import Settings
 from synod.client._stamps import NO_STAMP, Stamps
 from synod.client._surplus_payloads import detach_surplus, is_size_refusal
@@ -124,7 +124,10 @@ class Calls:
                 self._upload_payloads(list(refs.hashes)[uploaded:], refs, refusal)
             started_at = monotonic_seconds()
             turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
-            with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
+            is_large = request.body is not None and len(content) >= LARGE_BODY_BYTES
+            if is_large:
+                request = request.allow_for_size(len(content), deadline_seconds or self.deadline_seconds)
+            with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0, is_large=is_large):
                 if deadline_seconds is None:
                     ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
                 else:
