@@ -39,6 +39,7 @@ import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
 import { STREAM_MUTANTS } from './catalogue/streams.mjs';
 import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
 import { VALUE_MUTANTS } from './catalogue/values.mjs';
+import { WRITE_MUTANTS } from './catalogue/writes.mjs';
 
 const number = ({ pitfall }) => Number(pitfall.slice(1));
 
@@ -83,5 +84,6 @@ export const MUTANTS = Object.freeze([
     ...VALUE_MUTANTS,
     ...OUTDATED_RUN_MUTANTS,
     ...STOPPED_HANDLER_MUTANTS,
+    ...WRITE_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

@@ -39,4 +39,6 @@ export const PITFALLS = Object.freeze({
   P34: 'a clean-up outlasts its deadline, or a retry resumes work that was undone',
   P35: 'a stored value is removed while it is needed, or stays for ever',
   P36: 'a run uses a day that is incomplete or has changed, or is wrongly shown as current or outdated',
+  P37: 'a job overtakes a stopped handler that it undoes or replaces, or does so without a warning',
+  P38: 'a write takes effect twice, or after its caller has had a definite answer',
 });

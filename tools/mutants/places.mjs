@@ -14,6 +14,7 @@ export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', 
 export const DURABLE_STEPS = Object.freeze({ kind: 'simulator', world: 'durable-steps', share: 0.05 });
 export const STOPPED_HANDLERS = Object.freeze({ kind: 'simulator', world: 'stopped-handlers', share: 0.02 });
 export const PREFETCH = Object.freeze({ kind: 'simulator', world: 'prefetch', share: 0.02 });
+export const WRITES = Object.freeze({ kind: 'simulator', world: 'writes', share: 0.05 });
 export const ALL_FEATURES = Object.freeze({ kind: 'simulator', world: 'all-features', share: 0.02 });
 export const FUZZER = Object.freeze({ kind: 'simulator', world: 'fuzzer', share: 0.2 });
 export const PIPELINE_FUZZER = Object.freeze({ kind: 'simulator', world: 'pipeline-fuzzer', share: 0.2 });
@@ -21,6 +22,7 @@ export const PIPELINE_FUZZER = Object.freeze({ kind: 'simulator', world: 'pipeli
 /** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */
 export const FAULT_FREE_SIMULATOR = Object.freeze({ kind: 'faultFreeSimulator', world: 'consensus', share: 1 });
 export const FAULT_FREE_SCHEDULER = Object.freeze({ kind: 'faultFreeSimulator', world: 'scheduler', share: 0.3 });
+export const FAULT_FREE_WRITES = Object.freeze({ kind: 'faultFreeSimulator', world: 'writes', share: 0.3 });
 
 /**
  * Selects spec files of a project. Each of `files` is a pattern for paths under the project's src/. Without a pattern,

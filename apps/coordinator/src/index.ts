@@ -46,3 +46,4 @@ export { JournalWriter } from './features/workers/journal-writer.js';
 export { supportedReports } from './features/workers/supported-reports.js';
 export { findingChildren } from './features/workflows/child-reader.js';
 export { WRITE_KINDS, writesFeature } from './features/writes/index.js';
+export { Keyring, parseKeys } from './features/secrets/index.js';

@@ -15,6 +15,7 @@ import { stoppedHandlersWorld } from './scheduler/stopped-handlers/stopped-handl
 import { turnsWorld } from './scheduler/turns/turns-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
+import { writesWorld } from './scheduler/writes/writes-world.js';
 
 const consensus = consensusWorld() as World;
 const scheduler = schedulerWorld() as World;
@@ -38,6 +39,7 @@ export const WORLDS: readonly World[] = [
   turnsWorld(),
   durableStepsWorld(),
   stoppedHandlersWorld(),
+  writesWorld(),
   allFeaturesWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },

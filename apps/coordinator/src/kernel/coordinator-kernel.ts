@@ -1,7 +1,7 @@
 import { TypedError } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Random, Timers } from '@synod/base';
 import type { ReplicaStatus } from '@synod/consensus';
-import type { JobsView } from '@synod/jobs';
+import type { JobsOptions, JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import type { DiskLevel, LogIdentity, RecoveredLog } from '@synod/storage';
 import type { BatchAmender } from './commands/leader-proposals.js';
@@ -49,6 +49,8 @@ export interface KernelOptions {
   readonly transport: Pick<Transport, 'send' | 'openForward' | 'fetchSnapshot' | 'fetchHistory'>;
   /** The highest feature level (version of the replicated commands) that this coordinator supports. */
   readonly featureLevel: number;
+  /** Lower limits for the state machine, which must be the same on all members. Only the simulator sets them. */
+  readonly stateLimits?: Partial<JobsOptions> | undefined;
   /** How much of the log to keep after a checkpoint, so that lagging members can still catch up from it. */
   readonly trim?: TrimOptions | undefined;
   readonly diskLevel: () => DiskLevel;
@@ -118,7 +120,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   private lastStampMs = 0;
 
   constructor(private readonly options: KernelOptions) {
-    const { storage, transport, featureLevel, diskLevel, die, timers, logger } = options;
+    const { storage, transport, featureLevel, stateLimits, diskLevel, die, timers, logger } = options;
     const { log, checkpoint, history, roster } = storage;
     const clock = new SteadyClock({
       clock: options.clock,
@@ -135,6 +137,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       checkpoint,
       roster,
       featureLevel,
+      stateLimits,
       trim: options.trim,
       diskLevel,
       roomToTrim: options.roomToTrim,
@@ -160,6 +163,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       replication,
       transport,
       featureLevel,
+      stateLimits,
       diskHasRoom,
       die,
       clock,
@@ -352,7 +356,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       checkpointed,
       state,
       logger: this.logger,
-      restoring: restoreModules(this.clock, this.options.featureLevel),
+      restoring: restoreModules(this.clock, this.options.featureLevel, this.options.stateLimits),
       written: async () => {
         await Promise.all([history.written(), checkpointWriter.written()]);
       },

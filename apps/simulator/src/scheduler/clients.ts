@@ -146,6 +146,8 @@ export class SchedulerClients {
     const hasFinished = (jobId: string): boolean => FINAL_JOB_STATES.has(checker.jobs.get(jobId)?.state as JobState);
     await workload.run({
       random: random.fork(),
+      caller,
+      coordinators,
       call: (method, request) => this.call(method, METHODS[method] as Callable, request, true),
       callOnce: (method, codec, request) =>
         unaryCall(caller, random.pick(coordinators), method, codec, request, DEADLINE_MS),

@@ -7,7 +7,9 @@ import {
   forwardingOf,
   History,
   jobsFeature,
+  Keyring,
   membersOf,
+  parseKeys,
   placementFeature,
   proposeForCallers,
   Roster,
@@ -120,7 +122,10 @@ export class SimulatedCoordinator {
     readonly members: readonly NodeId[],
     readonly clock: MachineClock,
     readonly disk: CoordinatorDisk,
-    private readonly plan: Pick<SchedulerPlan, 'keptSlots' | 'keptEvents' | 'manyWorkers' | 'hasAllFeatures'>,
+    private readonly plan: Pick<
+      SchedulerPlan,
+      'keptSlots' | 'keptEvents' | 'manyWorkers' | 'hasAllFeatures' | 'hasSecretsKeys' | 'stateLimits'
+    >,
     private readonly modules: CoordinatorModules,
   ) {}
 
@@ -233,6 +238,7 @@ export class SimulatedCoordinator {
     const kernel = new CoordinatorKernel({
       storage: { log, checkpoint, history, snapshots, roster },
       featureLevel: FEATURE_LEVEL,
+      stateLimits: this.plan.stateLimits,
       diskLevel: () => disk.level,
       memory: modules.memory,
       die,
@@ -256,7 +262,8 @@ export class SimulatedCoordinator {
     modules.observer.created(kernel, process);
 
     if (this.plan.hasAllFeatures) {
-      const api = new ApiServer(kernel, process, modules.holdTime);
+      const keyring = this.plan.hasSecretsKeys && keyringOf(this.members.indexOf(nodeId));
+      const api = new ApiServer(kernel, process, modules.holdTime, keyring);
       return { nodeId, kernel, replication, workers: api.workers, catchUp, history, events: api.events, api };
     }
 
@@ -458,6 +465,12 @@ export class SimulatedCoordinator {
       closed: () => undefined,
     };
   }
+}
+
+/** Every member has both keys, as in the middle of a rotation, and every other member encrypts with the second. */
+function keyringOf(memberIndex: number): Keyring {
+  const keys = parseKeys(`${'a'.repeat(64)}\n${'b'.repeat(64)}`);
+  return new Keyring(() => (memberIndex % 2 === 0 ? keys : keys.toReversed()));
 }
 
 function heartbeats({ workers }: CoordinatorComponents, end: CallEnd): void {

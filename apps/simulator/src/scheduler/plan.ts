@@ -1,6 +1,6 @@
 import type { BasePlan, Injection } from '../common/world.js';
 import type { ProcessMemory } from '@synod/coordinator';
-import type { WorkerFeature } from '@synod/jobs';
+import type { JobsOptions, WorkerFeature } from '@synod/jobs';
 import { SeededRandom } from '@synod/testkit';
 import type { LinkFaults } from '@synod/testkit';
 import { SCHEDULER_FAULTS } from './kinds.js';
@@ -70,6 +70,12 @@ export interface SchedulerPlan extends BasePlan {
   readonly hasParameters?: true;
   /** Whether the coordinators run all of their features. Set only in the all-features simulation. */
   readonly hasAllFeatures?: true;
+  /** Set if the coordinators, which must have all features, have keys for named secrets. */
+  readonly hasSecretsKeys?: true;
+  /** The limits of the state machine that are lower than in production. */
+  readonly stateLimits?: Partial<JobsOptions>;
+  /** The fraction of requests whose answer is lost, most of which are also held up. Set only in the writes simulation. */
+  readonly mishapRate?: number;
   /** Set if workers report some failures with advice on a retry, or as losses that their host caused. */
   readonly variesFailures?: true;
   /** The ids of the library workers that run handlers with durable steps. */

@@ -2,7 +2,7 @@ import type { CoordinatorKernel } from '@synod/coordinator';
 import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
-import type { MethodCodec } from './calls.js';
+import type { Caller, MethodCodec } from './calls.js';
 import type { HandlerMachineModules } from './durable/handler-machine.js';
 import type { METHODS } from './methods.js';
 import type { SimulatedProcess } from './process.js';
@@ -51,6 +51,9 @@ export interface LearnedEntry extends AppliedEntry {
 
 export interface WorkloadClients {
   readonly random: SeededRandom;
+  /** The process of the clients, and the coordinators' names, for a workload that makes its own calls. */
+  readonly caller: Caller;
+  readonly coordinators: readonly string[];
   /** Sends a request until it succeeds. */
   readonly call: (method: keyof typeof METHODS, request: unknown) => Promise<unknown>;
   /** Sends a request to a random coordinator, once. Rejects with an `RpcError`. */

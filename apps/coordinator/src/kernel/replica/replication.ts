@@ -3,7 +3,7 @@ import { createReplica, DEFAULT_REPLICA_OPTIONS, memberSet } from '@synod/consen
 import type { Message, NodeId, Slot } from '@synod/consensus';
 import { decodeCommands, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
 import { createJobsStateMachine, MAX_FEATURE_LEVEL, neededFeatureLevel } from '@synod/jobs';
-import type { Command, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
+import type { Command, CommandReply, JobsOptions, JobsStateMachine, JobsView } from '@synod/jobs';
 import type { DiskLevel, CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { CommandGateway } from '../commands/command-gateway.js';
 import { DEFAULT_GATEWAY_LIMITS } from '../commands/gateway-options.js';
@@ -42,6 +42,7 @@ export interface ReplicationModules {
   readonly roster: Roster;
   /** The highest feature level (version of the replicated commands) that this coordinator supports. */
   readonly featureLevel: number;
+  readonly stateLimits?: Partial<JobsOptions> | undefined;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -93,15 +94,16 @@ export interface Replication {
 const MAX_HASHED_AT_ONCE = 2_000;
 
 /** Creates the empty state machine that every member starts from. */
-export function newMachine(featureLevel: number, base = 0): JobsStateMachine {
-  return createJobsStateMachine({ groupId: GROUP_ID, base, maxFeatureLevel: featureLevel });
+export function newMachine(featureLevel: number, base = 0, limits?: Partial<JobsOptions>): JobsStateMachine {
+  return createJobsStateMachine({ ...limits, groupId: GROUP_ID, base, maxFeatureLevel: featureLevel });
 }
 
 /** Wires the replica to the components that propose to its log and consume it. Nothing runs until `start` is called. */
 export function buildReplication(modules: ReplicationModules): Replication {
   const { log, clock, timers, logger } = modules;
   const { nodeId } = log.identity;
-  const state = new ReplicatedState(newMachine(modules.featureLevel, log.identity.base), decodeCommands);
+  const machine = newMachine(modules.featureLevel, log.identity.base, modules.stateLimits);
+  const state = new ReplicatedState(machine, decodeCommands);
   const board = new LeadershipBoard();
   const health = new NodeHealth({
     clock,

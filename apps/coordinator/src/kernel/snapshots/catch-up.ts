@@ -2,7 +2,7 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import type { NodeId } from '@synod/consensus';
 import { decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore } from '@synod/jobs';
-import type { JobId, JobRecord, JobsStateMachine } from '@synod/jobs';
+import type { JobId, JobRecord, JobsOptions, JobsStateMachine } from '@synod/jobs';
 import type { CheckpointRecord, CheckpointState } from '@synod/storage';
 import type { WireFetchHistoryResponseInput } from '@synod/wire';
 import { mayHoldDeletedJobs } from '../deletions/missed-deletions.js';
@@ -29,6 +29,7 @@ export interface CatchUpModules {
   readonly replication: Pick<Replication, 'host' | 'state' | 'checkpointWriter'>;
   readonly transport: Pick<Transport, 'fetchSnapshot' | 'fetchHistory'>;
   readonly featureLevel: number;
+  readonly stateLimits?: Partial<JobsOptions> | undefined;
   readonly diskHasRoom: () => boolean;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -51,10 +52,10 @@ export interface CatchUp {
 }
 
 /** The dependencies for restoring a state from a checkpoint or a snapshot. */
-export function restoreModules(clock: Clock, featureLevel: number): RestoreModules {
+export function restoreModules(clock: Clock, featureLevel: number, limits?: Partial<JobsOptions>): RestoreModules {
   return {
     clock,
-    begin: (slot) => beginJobsRestore({ groupId: GROUP_ID, maxFeatureLevel: featureLevel }, slot),
+    begin: (slot) => beginJobsRestore({ ...limits, groupId: GROUP_ID, maxFeatureLevel: featureLevel }, slot),
     decode: decodeStateRecord,
   };
 }
@@ -65,7 +66,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
   const { log, roster, history } = durable;
   const { nodeId, clusterId, storageId } = log.identity;
   const asker = { clusterId, groupId: GROUP_ID, nodeId, storageId };
-  const restoring = restoreModules(clock, modules.featureLevel);
+  const restoring = restoreModules(clock, modules.featureLevel, modules.stateLimits);
   const server = new SnapshotServer({
     source: freshSnapshots(modules),
     status: () => host.status(),

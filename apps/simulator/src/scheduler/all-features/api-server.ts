@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { Duplex } from 'node:stream';
 import {
   admittedHandler,
   createAccessCheck,
@@ -12,19 +13,20 @@ import type {
   EventLog,
   FeatureHost,
   FeatureOptions,
+  Keyring,
   VerifiedDelivery,
   Workers,
 } from '@synod/coordinator';
 import { CallContext, knownFieldsMetadata, rpcError } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
-import { unary } from '../answers.js';
+import { statusOf, unary } from '../answers.js';
 import type { SimulatedProcess } from '../process.js';
 import { unreachable } from '../streams.js';
 import type { CallEnd } from '../streams.js';
 import { codecOf, WEBHOOK_CODEC } from './api.js';
 import type { CallHead, Method, WebhookPost } from './api.js';
 
-/** The time that a handler is told it has left. The client gives up at about the same time. */
+/** The time that a handler is usually told it has left. The client gives up at about the same time. */
 const REMAINING_MS = 3_000;
 const CLIENT_ADDRESS = '192.0.2.1';
 
@@ -71,6 +73,7 @@ export class ApiServer {
     private readonly kernel: CoordinatorKernel,
     private readonly process: SimulatedProcess,
     private readonly holdTime: HoldTime,
+    keyring?: Keyring,
   ) {
     this.accessCheck = createAccessCheck(kernel, OPTIONS);
     const host: FeatureHost = {
@@ -80,7 +83,7 @@ export class ApiServer {
       ownUrl: () => undefined,
       onThreadPool: (work) => this.runRealWork(work),
     };
-    this.installed = createFeatures(kernel, host, OPTIONS);
+    this.installed = createFeatures(kernel, host, { ...OPTIONS, keyring });
     kernel.install(this.installed.features);
   }
 
@@ -92,10 +95,36 @@ export class ApiServer {
     return this.installed.events;
   }
 
-  answer({ method, token }: CallHead, end: CallEnd): void {
+  answer(head: CallHead, end: CallEnd): void {
+    const { method } = head;
+    if (method === 'SubmitStream') return void this.serveSubmissions(head, end);
     if (method === 'webhook') return unary(end, WEBHOOK_CODEC, (post) => this.deliver(post as WebhookPost));
     const asBytes = { requestDeserialize: (bytes: Buffer) => bytes, responseSerialize: (bytes: Uint8Array) => bytes };
-    unary(end, asBytes, (request) => this.handle(method, request, new SimulatedCall(end, token)));
+    unary(end, asBytes, (request) => this.handle(method, request, new SimulatedCall(end, head)));
+  }
+
+  /** Serves a SubmitStream call. An empty message stands for the headers with which the handler accepts the stream. */
+  private async serveSubmissions(head: CallHead, end: CallEnd): Promise<void> {
+    const send = (response: unknown) => end.send(codecOf('SubmitStream').responseSerialize(response));
+    const stream = new Duplex({
+      objectMode: true,
+      read: () => undefined,
+      write(response, _encoding, written) {
+        send(response);
+        written();
+      },
+    });
+    const call = new SimulatedCall(end, head, (bytes) => stream.push(Buffer.from(bytes)));
+    call.onEnd(() => stream.push(null));
+    const { permission, handler } = this.installed.rpcs.submitStream;
+    try {
+      await this.accessCheck.gate.guard('submitStream', permission)(call);
+      if (handler.kind !== 'bidi') throw new TypeError('SubmitStream has no handler');
+      await handler.handle(Object.assign(stream, { getPath: () => '', sendMetadata: () => send({}) }) as never, call);
+      end.close();
+    } catch (error) {
+      call.fail(error);
+    }
   }
 
   private async handle(method: Method, bytes: Buffer, call: CallContext): Promise<Uint8Array> {
@@ -144,26 +173,31 @@ export class ApiServer {
 }
 
 class SimulatedCall extends CallContext {
-  constructor(end: CallEnd, token: string | undefined) {
+  private readonly timeoutMs: number;
+
+  constructor(end: CallEnd, head: CallHead, onData: (bytes: Uint8Array) => void = () => undefined) {
+    const { token, headers = {}, timeoutMs = REMAINING_MS, peer = CLIENT_ADDRESS } = head;
     const metadata = knownFieldsMetadata('ScheduleSpec', 'QueueSettings');
     if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
+    for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
     const events = new EventEmitter();
-    end.listener = { data: () => undefined, closed: () => events.emit('cancelled') };
+    end.listener = { data: onData, closed: () => events.emit('cancelled') };
     const call = {
       get cancelled() {
         return !end.open;
       },
       metadata,
       identity: undefined,
-      getPeer: () => CLIENT_ADDRESS,
+      getPeer: () => peer,
       getDeadline: () => Infinity,
       once: (event: string, listener: () => void) => events.once(event, listener),
     };
-    super(call, () => end.close());
+    super(call, (error) => end.close(statusOf(error)));
+    this.timeoutMs = timeoutMs;
   }
 
   /** The real getter reads the real clock. */
   override get remainingMs(): number {
-    return REMAINING_MS;
+    return this.timeoutMs;
   }
 }

@@ -22,6 +22,8 @@ const CODECS = new Map(
   Object.values(services).flatMap(({ service }) => Object.entries(service) as [string, AnyCodec][]),
 );
 
+export const METHOD_NAMES = [...CODECS.keys()] as Method[];
+
 export function codecOf(method: Method): AnyCodec {
   return CODECS.get(method) as AnyCodec;
 }
@@ -30,6 +32,11 @@ export function codecOf(method: Method): AnyCodec {
 export interface CallHead {
   readonly method: Method | 'webhook';
   readonly token?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The time that the handler is told it has left. */
+  readonly timeoutMs?: number;
+  /** The caller's address. */
+  readonly peer?: string;
 }
 
 const HEAD_PREFIX = 'api ';

@@ -26,7 +26,7 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   addPods: 'there is no Kubernetes',
   claimPod: 'there is no Kubernetes',
   notePods: 'there is no Kubernetes',
-  fenceWrite: 'the clients here give their writes no identity',
+  fenceWrite: 'only the clients of the world `writes` give their writes an identity',
 };
 
 /** The uses of a command that are features of their own. */
