@@ -93,7 +93,7 @@ def test_a_submission_in_doubt_reports_its_key(
 ) -> None:
     job: JobSpec = {**LATER, "queue": name}
     # Without a request for a stamp, the first try is sent however slow the machine is.
-    monkeypatch.setattr(Stamps, "fresh", lambda _: NO_STAMP)
+    monkeypatch.setattr(Stamps, "take", lambda _: NO_STAMP)
     with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:
         lossy.submit(job)
     assert caught.value.may_have_taken_effect

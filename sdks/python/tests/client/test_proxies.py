@@ -223,6 +223,16 @@ def test_writes_share_a_stamp_but_no_id_and_reads_have_neither(start_proxy: Star
     assert (proxy.stamp_requests, len(proxy.write_ids - {None})) == (1, 2)
 
 
+@pytest.mark.usefixtures("lasting_stamps")
+def test_a_burst_of_writes_renews_its_stamp(start_proxy: StartProxy, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("synod.client._stamps._FRESH_FOR_WRITES", 2)
+    proxy = start_proxy(SUCCESS, stamps=[stamp(7), stamp(8)])
+    with Client(proxy.url, deadline=LONG) as client:
+        for _ in range(3):
+            client.cancel("j1")
+    assert proxy.stamps_and_tries == [("7", "1"), ("7", "1"), ("8", "1")]
+
+
 @pytest.mark.parametrize("no_stamp", [stamp(0), problem(404, "NOT_FOUND"), refusal(404)])
 def test_an_older_cluster_gets_no_identity_and_its_refusal_of_a_repeat_is_not_definite(
     start_proxy: StartProxy, no_stamp: Answer

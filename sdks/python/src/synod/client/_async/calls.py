@@ -249,7 +249,7 @@ class AsyncCalls:
         if write is None:
             return self._json_of(await self._exchange(request, content, failover, token), token)
         if write.takes_new_stamp:
-            write.stamp = self._stamps.fresh() or await self._fetch_stamp(failover, token)
+            write.stamp = self._stamps.take() or await self._fetch_stamp(failover, token)
         try:
             answer = await self._exchange(request, content, failover, token, write.headers)
             return self._json_of(answer, token)

@@ -252,7 +252,7 @@ class Calls:
         if write is None:
             return self._json_of(self._exchange(request, content, failover, token), token)
         if write.takes_new_stamp:
-            write.stamp = self._stamps.fresh() or self._fetch_stamp(failover, token)
+            write.stamp = self._stamps.take() or self._fetch_stamp(failover, token)
         try:
             answer = self._exchange(request, content, failover, token, write.headers)
             return self._json_of(answer, token)
