@@ -8,7 +8,7 @@ import { SETTINGS } from './kubernetes/node-settings.js';
 import { assignUser, POLICY_FLAGS } from './kubernetes/platform-user.js';
 import { ServiceClient } from './kubernetes/service-client.js';
 
-const RELEASE = '6751f4b72648377ad17ae7598079bf222d56e42e';
+const RELEASE = 'd3a5709135f5eb3df7ed876cb468921adbbdfe4d';
 const CHART = 'deploy/helm/synod';
 const FOUNDERS = ['synod-coordinator-0', 'synod-coordinator-1', 'synod-coordinator-2'];
 const ARBITRARY_USER = 1_000_650_000;

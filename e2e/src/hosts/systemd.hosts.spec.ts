@@ -7,7 +7,7 @@ import { outputOf } from './guest.js';
 import { SHOP_WORKER, shopFiles, startShopWorker } from './shop-worker.js';
 import { AGENT, blocksOf, COORDINATOR, debIn, SynodHost } from './synod-host.js';
 
-const LAST_RELEASE = { commit: '6751f4b72648377ad17ae7598079bf222d56e42e', version: '0.6.0' };
+const LAST_RELEASE = { commit: 'd3a5709135f5eb3df7ed876cb468921adbbdfe4d', version: '0.7.0' };
 const { version: VERSION } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const DEB = debIn(join(ROOT, 'dist/packages'), VERSION);
 const REGISTRY = 'synod-registry';

@@ -59,6 +59,8 @@ describe.each([
   ['a log of durable steps at feature level 15', 'recorded-log-level-15.json', 100],
   // Commit 6751f4b7 computed the hashes of this random log, which has reserved keys, keep policies and clean-ups.
   ['a log of reserved keys and keep policies at feature level 16', 'recorded-log-level-16.json', 100],
+  // Commit d3a57091 computed the hashes of this random log, in which jobs wait after repeated losses.
+  ['a log of repeated losses at feature level 17', 'recorded-log-level-17.json', 100],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
