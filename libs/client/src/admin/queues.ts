@@ -33,8 +33,8 @@ export class QueuesClient {
 
   /**
    * Replaces all of a queue's settings, and resolves with the queue's new revision. A paused queue stays paused. If
-   * `ifRevision` is set and the queue has a different revision, the call rejects with `aborted`. Note that `aborted` is
-   * possible even though the change succeeded: an automatic retry may see the revision that the first try created.
+   * `ifRevision` is set and the queue has a different revision, the call rejects with `aborted`. Below feature level 18,
+   * that can follow a change that succeeded, because a retry may see the revision that the first try created.
    */
   async set(
     queue: string,

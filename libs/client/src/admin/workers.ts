@@ -45,8 +45,7 @@ export async function getWorker(calls: Calls, workerId: string, options: CallOpt
 }
 
 /**
- * Sets whether a worker may receive new attempts. The call is safe to retry, although a retry restarts the
- * `evictAfterMs` deadline of a drain.
+ * Sets whether a worker may receive new attempts. Calling it again restarts the `evictAfterMs` deadline of a drain.
  */
 export async function setWorkerScheduling(
   calls: Calls,

@@ -70,7 +70,7 @@ export async function changeJob(calls: Calls, jobId: string, change: CallOptions
     ...(keptOutput && { keptOutput: [...keptOutput] }),
     ...(fencingToken && { fencingToken }),
   };
-  // A resent request could empty the journal again, after the job has recorded new steps.
+  // On an older cluster, a resent request could empty the journal again, after the job has recorded new steps.
   const send = fresh ? 'changeOnce' : 'change';
   await calls[send](({ jobs }, once) => callUnary(jobs, 'changeJob', request, once), options);
 }

@@ -150,8 +150,7 @@ export class Schedules {
   ): Promise<ChangeWarnings> {
     const request = { ...atRevision(scheduleId, ifRevision), reason };
     // Pausing may be urgent, so use `write`, which soon retries on another coordinator. With `ifRevision`, use
-    // the more patient `change` instead. A first try that timed out may still have changed the revision, and the retry
-    // would then fail.
+    // the more patient `change` instead. On an older cluster, a retry fails if the first try has changed the revision.
     const how = ifRevision === undefined ? 'write' : 'change';
     const { warnings } = await this.calls[how](
       ({ schedules }, once) => callUnary(schedules, 'pauseSchedule', request, once),
