@@ -7,6 +7,7 @@ import { Authority } from '../harness/authority.js';
 import { installBun } from '../harness/bun.js';
 import { LocalCluster, ROOT, until } from '../index.js';
 import { WorkerProcess } from '../worker-conformance/worker-process.js';
+import { testBlockedPredecessor } from './blocked-predecessor.spec-support.js';
 
 const IDS = ['c1', 'c2', 'c3'];
 const LOST_AFTER_MS = 10_000;
@@ -131,6 +132,8 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     blocking.signal('SIGTERM');
     expect(await blocking.untilExited()).toBe(0);
   });
+
+  describe('with a unique key', () => testBlockedPredecessor(() => ({ cluster, command, credentials }), 0));
 
   it("on Bun, a handler's uncaught error fails only its attempt, and the program's own ends the process", async () => {
     const onBun = commandWith(credentials, installBun());

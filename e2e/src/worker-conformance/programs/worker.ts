@@ -87,7 +87,8 @@ const program = defineHandler<{ command: string[]; action: string }>('program').
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
-  disableSafeguards: process.argv.includes('--without-safeguards') ? 'all' : [],
+  // Without its standby thread, the worker has to ask for prefetching.
+  ...(process.argv.includes('--without-safeguards') && { disableSafeguards: 'all', prefetch: true }),
   handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program, durable],
 });
 process.once('SIGTERM', () => {

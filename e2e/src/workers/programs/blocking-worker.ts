@@ -4,10 +4,18 @@ import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { defineHandler, SynodWorker, type SynodWorkerOptions } from '@synod/client';
 
-/** Blocks the event loop until the file in its payload exists. */
-const block = defineHandler<string>('block').handler(({ payload }) => {
+function blockUntilExists(file: string): void {
   const neverChanged = new Int32Array(new SharedArrayBuffer(4));
-  while (!existsSync(payload)) Atomics.wait(neverChanged, 0, 0, 20);
+  while (!existsSync(file)) Atomics.wait(neverChanged, 0, 0, 20);
+}
+
+/** Blocks the event loop until the file in its payload exists. */
+const block = defineHandler<string>('block').handler(({ payload }) => blockUntilExists(payload));
+
+/** Blocks until the first file in its payload exists. Then it ignores its signal, and waits for the second. */
+const blockAndWait = defineHandler<[string, string]>('blockAndWait').handler(async ({ payload: [first, second] }) => {
+  blockUntilExists(first);
+  while (!existsSync(second)) await pause(20);
 });
 
 const echo = defineHandler('echo').handler(({ payload }) => payload);
@@ -41,7 +49,7 @@ const options = JSON.parse(process.argv[2] ?? '{}') as Partial<SynodWorkerOption
 const worker = new SynodWorker({
   ...options,
   workerId: process.env['WORKER_ID'] ?? '',
-  handlers: [block, echo, abandon, uncaught],
+  handlers: [block, blockAndWait, echo, abandon, uncaught],
 });
 process.once('SIGTERM', () => void worker.stop());
 process.once('SIGHUP', () => {

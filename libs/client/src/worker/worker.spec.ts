@@ -1,4 +1,5 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { Worker } from 'node:worker_threads';
 import { rpcError } from '@synod/rpc';
 import { STEPPED_TIME } from '@synod/testkit';
 import type {
@@ -575,15 +576,27 @@ describe('prefetching', () => {
     return { bench, worker, session, release, started, endOf };
   }
 
-  it.each([
-    [undefined, ['recalls']],
-    [true, ['recalls', 'prefetch']],
-    [false, []],
-  ])('a worker whose option prefetch is %s announces %j', async (prefetch, expected) => {
+  it.each<[Partial<SynodWorkerOptions>, string[]]>([
+    [{ maxBlockedMs: 60_000 }, ['recalls']],
+    [{ maxBlockedMs: 60_000, prefetch: false }, []],
+    [{ maxBlockedMs: 60_000, disableSafeguards: ['standby-thread'] }, []],
+    [{ maxBlockedMs: 0 }, []],
+    [{ maxBlockedMs: 0, prefetch: true }, ['recalls', 'prefetch']],
+  ])('a worker with the options %j announces %j', async (options, expected) => {
     const bench = new Bench();
-    await start(bench, () => 1, 1, {}, 1, { prefetch });
+    await start(bench, () => 1, 1, {}, 1, options);
     const { features } = (await bench.session(1)).hello;
     expect(features.filter((feature) => ['recalls', 'prefetch'].includes(feature))).toEqual(expected);
+  });
+
+  it('a worker whose standby thread crashes stops prefetching', async () => {
+    const postMessage = jest.spyOn(Worker.prototype, 'postMessage');
+    const bench = new Bench();
+    await start(bench, () => 1, 1, {}, 1, { maxBlockedMs: 60_000 });
+    const thread = postMessage.mock.contexts.at(-1) as Worker;
+    postMessage.mockRestore();
+    thread.postMessage(null);
+    expect((await bench.session(2)).hello.features).not.toContain('recalls');
   });
 
   it('a recalled attempt emits no event, and its job then runs with the same attempt number', async () => {

@@ -379,6 +379,14 @@ export class AttemptRunner {
     else if (force) attempt.forceStop();
   }
 
+  /** Lists a handler whose attempt another thread has reported as cancelled or timed out, until the handler returns. */
+  listAsStopped(ref: WireAttemptRefInput, cause: 'cancelled' | 'timedOut'): void {
+    const attempt = this.held.get(String(ref.fencingToken));
+    if (attempt === undefined) return;
+    this.askToStop(attempt, cause);
+    this.modules.stoppedHandlers?.add(attempt, this.modules.clock.monotonicMs());
+  }
+
   /**
    * Asks an attempt to stop because this worker is being drained (emptied of jobs). Once the handler has stopped, the
    * attempt is reported as lost.

@@ -105,6 +105,7 @@ export class Session {
   private phase: 'idle' | 'running' | 'draining' | 'stopped' = 'idle';
   private extraSlots: ExtraSlots | undefined;
   private prefetch: boolean | undefined;
+  private hasStandIn = false;
   private helloSentAtMs = 0;
   private lastHello: WireHelloInput = {};
   private hasSaidGoodbye = false;
@@ -245,6 +246,15 @@ export class Session {
     this.stream.renew();
   }
 
+  /**
+   * Says whether another thread answers recalls while a handler blocks the event loop. Without one, the worker prefetches
+   * only if its option `prefetch` is true, because a block would make its prefetched jobs unchangeable.
+   */
+  setStandIn(hasStandIn: boolean): void {
+    this.hasStandIn = hasStandIn;
+    if (this.prefetch === undefined) this.stream.renew();
+  }
+
   /** Offers the cluster these slots beyond the worker's capacity, or none. */
   offerExtraSlots(extraSlots: ExtraSlots | undefined): void {
     this.extraSlots = extraSlots;
@@ -341,7 +351,7 @@ export class Session {
         'values',
         'resultCopies',
         'storedMessages',
-        ...(this.prefetch === false ? [] : ['recalls']),
+        ...((this.prefetch ?? this.hasStandIn) ? ['recalls'] : []),
         ...(this.prefetch ? ['prefetch'] : []),
         ...(extraSlots ? ['moreHandlers'] : []),
       ],

@@ -1,6 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { PlainSettings } from '@synod/rpc';
-import type { WireAttemptRef, WireBallot } from '@synod/wire';
+import type { WireAttemptRef, WireBallot, WireStoppedHandlerInput } from '@synod/wire';
 
 /** What the standby thread gets for each worker. It watches the worker until `port` closes. */
 export interface ThreadData {
@@ -19,8 +19,13 @@ export interface Briefing {
   readonly heartbeatIntervalMs: number;
   /** The coordinator that holds the main thread's session. */
   readonly address: string;
-  /** An encoded SessionRequest with the worker's Hello. It lists no attempts, so the coordinator resends them all. */
+  /**
+   * An encoded SessionRequest with the worker's Hello, but without its stopped handlers. It lists no attempts, so the
+   * coordinator resends them all.
+   */
   readonly hello: Uint8Array;
+  /** The stopped handlers that the main thread has listed. */
+  readonly stoppedHandlers: readonly WireStoppedHandlerInput[];
   readonly leader: WireBallot | undefined;
   readonly settings: PlainSettings;
 }
@@ -40,6 +45,8 @@ export type ThreadEvent =
   | { readonly type: 'tookOver' }
   /** The thread no longer watches this worker, because of an unexpected error. */
   | { readonly type: 'failed'; readonly error: string }
+  /** A handler's grace period has ended, so the thread lists the handler and reports its attempt. */
+  | { readonly type: 'overdue'; readonly ref: WireAttemptRef; readonly cause: 'cancelled' | 'timedOut' }
   | { readonly type: 'cancelled' | 'gaveBack'; readonly ref: WireAttemptRef };
 
 /** The reason that `synod workers` shows while a blocked worker takes no jobs. */

@@ -52,7 +52,7 @@ export class SharedState {
     Atomics.add(this.integers, PULSES, 1n);
   }
 
-  /** Whether the worker has an attempt whose end the cluster has not acknowledged. */
+  /** Whether the worker has an attempt whose end the cluster has not acknowledged, or a stopped handler that still runs. */
   get holdsAttempts(): boolean {
     return Atomics.load(this.integers, HOLDS_ATTEMPTS) === 1n;
   }

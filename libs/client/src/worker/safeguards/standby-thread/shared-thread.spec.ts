@@ -20,20 +20,22 @@ function join() {
   const { port1: port, port2 } = new MessageChannel();
   const shared = SharedState.forCapacity(1);
   shared.holdsAttempts = true;
-  const leaveThread = joinSharedThread({
+  const onCrash = jest.fn();
+  const data = {
     workerId: 'w1',
     incarnation: 1,
     maxBlockedMs: Infinity,
     clockOffsetMs: sharedClockMs() - performance.now(),
     sharedBuffer: shared.buffer,
     port: port2,
-  });
+  };
+  const leaveThread = joinSharedThread(data, onCrash);
   const leave = () => {
     port.close();
     leaveThread();
   };
   cleanUps.push(leave);
-  return { port, leave, thread: postMessage.mock.contexts.at(-1) as Worker };
+  return { port, leave, onCrash, thread: postMessage.mock.contexts.at(-1) as Worker };
 }
 
 /** Briefs the thread on a new server as the worker's cluster, and resolves with the headers of the first call there. */
@@ -47,6 +49,7 @@ async function firstCall({ port }: ReturnType<typeof join>, headers: Record<stri
     heartbeatIntervalMs: 1_000,
     address,
     hello: new Uint8Array(),
+    stoppedHandlers: [],
     leader: undefined,
     settings: { addresses: [address], headers, tls: undefined },
   };
@@ -105,7 +108,7 @@ it("an error in one worker's connection is reported to that worker, and the thre
   expect(await firstCall(healthy)).toMatchObject(HEARTBEAT);
 });
 
-it('a crash of the thread causes a warning, and later workers share a new thread', async () => {
+it('a crash of the thread causes a warning and is reported to its workers, and later workers share a new thread', async () => {
   const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
   const first = join();
   first.thread.ref();
@@ -115,6 +118,7 @@ it('a crash of the thread causes a warning, and later workers share a new thread
     type: 'SynodWarning',
     code: 'SYNOD_NO_STANDBY_THREAD',
   });
+  expect(first.onCrash).toHaveBeenCalledTimes(1);
   const second = join();
   first.leave();
   expect(join().thread).toBe(second.thread);

@@ -5,8 +5,8 @@ import type { ThreadData } from './messages.js';
 
 interface SharedThread {
   readonly thread: Worker;
-  /** One port for each worker that the thread watches. */
-  readonly users: Set<MessagePort>;
+  /** What to call if the thread crashes, by the port of each worker that the thread watches. */
+  readonly users: Map<MessagePort, () => void>;
 }
 
 /** The thread that the next worker joins. */
@@ -17,11 +17,11 @@ let current: SharedThread | undefined;
  * which the worker leaves. The thread ends when its last worker has left, and never keeps the process alive.
  * Throws if the thread can't start.
  */
-export function joinSharedThread(data: ThreadData): () => void {
+export function joinSharedThread(data: ThreadData, onCrash: () => void): () => void {
   current ??= startThread();
   const { thread, users } = current;
   thread.postMessage(data, [data.port]);
-  users.add(data.port);
+  users.set(data.port, onCrash);
   return () => {
     users.delete(data.port);
     if (users.size > 0) return;
@@ -33,12 +33,14 @@ export function joinSharedThread(data: ThreadData): () => void {
 function startThread(): SharedThread {
   // Without the program's flags and NODE_OPTIONS, the thread loads none of the program's preloaded modules.
   const thread = new Worker(STANDBY_SOURCE, { eval: true, execArgv: [], env: {} });
+  const users: SharedThread['users'] = new Map();
   thread.on('error', (error) => {
     forget(thread);
     warnOfFailure(error);
+    for (const onCrash of users.values()) onCrash();
   });
   thread.unref();
-  return { thread, users: new Set() };
+  return { thread, users };
 }
 
 function forget(thread: Worker): void {

@@ -53,14 +53,16 @@ export class StandbyThread implements Safeguard {
         this.handleEventsFrom(event);
       });
       port1.unref();
-      this.leaveThread = joinSharedThread({
+      const data = {
         workerId,
         incarnation,
         maxBlockedMs,
         clockOffsetMs: clockOffsetMs(),
         sharedBuffer: this.shared.buffer,
         port: port2,
-      });
+      };
+      this.leaveThread = joinSharedThread(data, () => this.session.setStandIn(false));
+      this.session.setStandIn(true);
     } catch (error) {
       warnOfFailure(error);
       this.workerStopped();
@@ -77,9 +79,11 @@ export class StandbyThread implements Safeguard {
 
   /** Shows the thread that the event loop runs, and sends it the latest TLS files once for each heartbeat. */
   sweep(attempts: ReadonlyMap<string, GuardedAttempt>): void {
-    this.shared.holdsAttempts = attempts.size > 0;
-    this.shared.pulse();
     const { briefed } = this;
+    // If the worker were lost during a block, the successors of its stopped handlers would no longer wait for them.
+    const hasStoppedHandlers = Boolean(briefed?.opened.hello.stoppedHandlers?.length);
+    this.shared.holdsAttempts = attempts.size > 0 || hasStoppedHandlers;
+    this.shared.pulse();
     if (briefed && systemTime.monotonicMs() - briefed.atMs >= briefed.opened.welcome.heartbeatIntervalMs) this.brief();
     this.catchUp();
   }
@@ -98,12 +102,13 @@ export class StandbyThread implements Safeguard {
     const { leader } = heartbeats;
     this.briefed = { opened, leader, atMs: systemTime.monotonicMs() };
     this.settings ??= plainSettingsOf(this.options.addresses, this.options.security);
-    const request = { hello: { ...opened.hello, held: [], assistsCopies: true } };
+    const request = { hello: { ...opened.hello, held: [], stoppedHandlers: [], assistsCopies: true } };
     const briefing: Briefing = {
       clusterId: opened.welcome.clusterId,
       heartbeatIntervalMs: opened.welcome.heartbeatIntervalMs,
       address: opened.address,
       hello: services.AgentService.service.Session.requestSerialize(request),
+      stoppedHandlers: opened.hello.stoppedHandlers ?? [],
       leader,
       settings: this.settings(),
     };
@@ -157,9 +162,15 @@ export class StandbyThread implements Safeguard {
     for (const event of events) {
       if (event.type === 'tookOver') this.session.resumeAfterBlock(BLOCKED_REASON);
       else if (event.type === 'cancelled') this.session.runner.cancel(event.ref);
+      else if (event.type === 'overdue') this.session.runner.listAsStopped(event.ref, event.cause);
       else if (event.type === 'gaveBack') this.session.warnings.lost(event.ref, BLOCKED_BEFORE_START);
-      else if (event.type === 'failed') warnOfFailure(event.error);
+      else if (event.type === 'failed') this.threadFailed(event.error);
     }
+  }
+
+  private threadFailed(error: string): void {
+    warnOfFailure(error);
+    this.session.setStandIn(false);
   }
 }
 

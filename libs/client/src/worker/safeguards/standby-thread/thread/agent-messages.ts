@@ -1,5 +1,10 @@
 // The messages of agent_service.proto that the standby thread sends and reads. The numbers are their field numbers.
-import type { WireAttemptRef, WireHeartbeatRequestInput, WireHeartbeatResponse } from '@synod/wire';
+import type {
+  WireAttemptRef,
+  WireHeartbeatRequestInput,
+  WireHeartbeatResponse,
+  WireStoppedHandlerInput,
+} from '@synod/wire';
 import { DecodedMessage, encodeMessage } from './protobuf.js';
 
 /** The values of the enum AttemptState. */
@@ -35,6 +40,17 @@ export function decodeHeartbeatResponse(bytes: Buffer): WireHeartbeatResponse {
       : null,
     wantedIntervalMs: Number(response.integer(3)),
   };
+}
+
+/** Adds stopped handlers to the Hello in an encoded SessionRequest. */
+export function encodeHello(request: Uint8Array, stoppedHandlers: readonly WireStoppedHandlerInput[]): Buffer {
+  const hello = new DecodedMessage(Buffer.from(request)).messages(1).map(({ bytes }) => bytes);
+  const repeated = stoppedHandlers.map((handler) => encodeMessage({ 240: encodeStoppedHandler(handler) }));
+  return encodeMessage({ 1: Buffer.concat([...hello, ...repeated]) });
+}
+
+function encodeStoppedHandler({ jobId, attempt, steps = [] }: WireStoppedHandlerInput): Buffer {
+  return Buffer.concat([encodeMessage({ 1: jobId, 2: attempt }), ...steps.map((step) => encodeMessage({ 3: step }))]);
 }
 
 /** Encodes a SessionRequest with Draining. */

@@ -34,7 +34,7 @@ export class DecodedMessage {
   private readonly delimited = new Map<number, Buffer[]>();
   private position = 0;
 
-  constructor(private readonly bytes: Buffer) {
+  constructor(readonly bytes: Buffer) {
     while (this.position < bytes.length) this.readField();
   }
 

@@ -1,5 +1,5 @@
 import { VirtualClock } from '@synod/testkit';
-import { services, type WireSessionRequest, type WireSessionResponseInput } from '@synod/wire';
+import { services, STOPPED_HANDLERS_MAX, type WireSessionRequest, type WireSessionResponseInput } from '@synod/wire';
 import type { Briefing, ThreadEvent } from '../messages.js';
 import { SharedState, type RunningHandler } from '../shared-state.js';
 import { splitMessages, type GrpcCall } from './grpc-stream.js';
@@ -14,6 +14,7 @@ const BRIEFING: Briefing = {
   heartbeatIntervalMs: 1_000,
   address: 'c1:1',
   hello: Session.requestSerialize({ hello: { workerId: 'w1' } }),
+  stoppedHandlers: [],
   leader: { round: '2', priority: 0, nodeId: 'c1' },
   settings: { addresses: ['c1:1', 'c2:1'], headers: {}, tls: undefined },
 };
@@ -35,6 +36,8 @@ class Bench {
   session: GrpcCall | undefined;
   /** The fencing tokens of the attempts that the cluster has assigned. */
   assigned = [1];
+  /** The fencing tokens of the attempts that the cluster has asked to stop. */
+  cancelled: number[] = [];
   prefetched = false;
   silentAddress: string | undefined;
   leaderRound = 2;
@@ -67,6 +70,23 @@ class Bench {
 
   get reports() {
     return this.requests.flatMap(({ reports }) => reports?.reports ?? []);
+  }
+
+  /** The ids of the jobs whose handlers the latest Hello has listed as stopped. */
+  get listed() {
+    return this.requests.findLast(({ hello }) => hello)?.hello?.stoppedHandlers.map(({ jobId }) => jobId);
+  }
+
+  /** Starts a second handler, for the job `j2`. */
+  startNeighbour(): void {
+    this.assigned = [1, 2];
+    this.shared.claimToStart(2n);
+    this.shared.occupy(1, 2n, { startedAtMs: 78, timesOutAtMs: Infinity, killGraceMs: 500, leaseMs: 9_300 });
+  }
+
+  cancel(token: number): void {
+    this.cancelled.push(token);
+    this.send({ cancellations: { attempts: [refOf(token)] } });
   }
 
   block(ms: number): void {
@@ -112,11 +132,14 @@ class Bench {
     }
     const request = Session.requestDeserialize(message);
     this.requests.push(request);
+    const ended = request.reports?.reports.filter(({ end }) => end).map(({ fencingToken }) => Number(fencingToken));
+    this.assigned = this.assigned.filter((token) => !ended?.includes(token));
     if (!request.hello) return;
     this.send({ welcome: { clusterId: 'k', knowsReady: true } });
     const spec = { handler: { handler: 'work', payload: Buffer.alloc(300) } };
     const assignments = this.assigned.map((token) => ({ ...refOf(token), spec, prefetched: this.prefetched }));
     this.send({ assignments: { assignments } });
+    this.send({ cancellations: { attempts: this.cancelled.map(refOf) } });
   }
 }
 
@@ -198,23 +221,83 @@ describe('the standby thread', () => {
     expect(bench.keepsLeases()).toBe(true);
   });
 
-  it('reports a timeout after the grace period, and then keeps no lease', () => {
+  it('reports a timeout after the grace period, in a session that lists the handler as stopped', () => {
     const bench = new Bench({ timesOutAtMs: 3_000 });
     bench.block(3_400);
-    expect(bench.reports.at(-1)?.end).toBeNull();
-    bench.block(200);
-    expect(bench.reports.at(-1)?.end?.outcome).toBe('ATTEMPT_STATE_TIMED_OUT');
+    expect([bench.reports.at(-1)?.end, bench.listed]).toEqual([null, []]);
+    bench.requests.length = 0;
+    bench.block(300);
+    expect(bench.requests).toMatchObject([
+      { hello: { workerId: 'w1', stoppedHandlers: [{ jobId: 'j1', attempt: 1 }] } },
+      { message: 'draining' },
+      { reports: { reports: [{ end: { outcome: 'ATTEMPT_STATE_TIMED_OUT' } }] } },
+    ]);
+    expect(bench.events).toContainEqual({ type: 'overdue', ref: refOf(1), cause: 'timedOut' });
+  });
+
+  it('passes a cancellation on, reports it after the grace period, and keeps the worker online until maxBlockedMs', () => {
+    const bench = new Bench();
+    bench.block(3_000);
+    bench.cancel(1);
+    expect(bench.events.at(-1)).toEqual({ type: 'cancelled', ref: refOf(1) });
+    bench.block(700);
+    expect([bench.reports.at(-1)?.end?.outcome, bench.listed]).toEqual(['ATTEMPT_STATE_CANCELLED', ['j1']]);
+    expect(bench.warnings).toEqual([expect.stringContaining('job j1 was cancelled')]);
+    bench.block(30_000);
+    expect(bench.keepsLeases()).toBe(true);
+    bench.block(MAX_BLOCKED_MS);
     expect(bench.keepsLeases()).toBe(false);
   });
 
-  it('passes a cancellation on, reports it after the grace period, and then keeps no lease', () => {
-    const bench = new Bench();
-    bench.block(3_000);
-    bench.send({ cancellations: { attempts: [refOf(1)] } });
-    expect(bench.events.at(-1)).toEqual({ type: 'cancelled', ref: refOf(1) });
-    bench.block(600);
-    expect(bench.reports.at(-1)?.end?.outcome).toBe('ATTEMPT_STATE_CANCELLED');
+  it('keeps no lease if an overdue handler holds up another attempt, and then lists both handlers', () => {
+    const bench = new Bench({ timesOutAtMs: 3_000 });
+    bench.startNeighbour();
+    bench.block(4_000);
+    expect(bench.listed).toEqual(['j1', 'j2']);
+    expect(bench.reports.filter(({ end }) => end)).toMatchObject([refOf(1)]);
     expect(bench.keepsLeases()).toBe(false);
+  });
+
+  it('keeps its leases if the attempts beside an overdue handler can be given back', () => {
+    const bench = new Bench({ timesOutAtMs: 2_000 });
+    bench.assigned = [1, 2];
+    bench.block(3_000);
+    expect(bench.reports.at(-1)).toMatchObject({ ...refOf(2), end: { errorType: 'notStarted' } });
+    expect(bench.keepsLeases()).toBe(true);
+  });
+
+  it('lists a handler again in its next block, until the handler has returned', () => {
+    const bench = new Bench({ timesOutAtMs: 0 });
+    const listedInNextBlock = () => {
+      bench.shared.pulse();
+      bench.requests.length = 0;
+      bench.block(3_000);
+      return bench.listed;
+    };
+    expect([listedInNextBlock(), listedInNextBlock()]).toEqual([['j1'], ['j1']]);
+    bench.shared.vacate(0);
+    expect(listedInNextBlock()).toEqual([]);
+  });
+
+  it('keeps the handlers that the main thread has listed, and lists none twice', () => {
+    const bench = new Bench({ timesOutAtMs: 0 });
+    const stoppedHandlers = [
+      { jobId: 'j0', attempt: 2, steps: ['book', 'pay'] },
+      { jobId: 'j1', attempt: 1, steps: [] },
+    ];
+    bench.standby.brief({ ...BRIEFING, stoppedHandlers });
+    bench.block(3_000);
+    expect(bench.requests.flatMap(({ hello }) => hello?.stoppedHandlers ?? [])).toEqual(stoppedHandlers);
+    expect(bench.reports.at(-1)?.end?.outcome).toBe('ATTEMPT_STATE_TIMED_OUT');
+  });
+
+  it('reports no end while the list of stopped handlers is full', () => {
+    const bench = new Bench({ timesOutAtMs: 0 });
+    const stoppedHandlers = Array.from({ length: STOPPED_HANDLERS_MAX }, (_, attempt) => ({ jobId: 'j0', attempt }));
+    bench.standby.brief({ ...BRIEFING, stoppedHandlers });
+    bench.block(10_000);
+    expect(bench.requests.map(({ message }) => message)).toEqual(['hello', 'draining', 'reports']);
+    expect(bench.reports).toMatchObject([{ end: null }]);
   });
 
   it('keeps no lease once a newer process has taken the id', () => {

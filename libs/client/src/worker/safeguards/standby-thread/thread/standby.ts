@@ -4,6 +4,7 @@ import { CoordinatorAddresses, Heartbeats } from '@synod/rpc';
 import type { WireHeartbeatRequestInput } from '@synod/wire';
 import type { Briefing, ThreadData } from '../messages.js';
 import { decodeHeartbeatResponse, encodeHeartbeat } from './agent-messages.js';
+import { HandlerStops } from './handler-stops.js';
 import { StandbySession, type StandbySessionModules } from './standby-session.js';
 
 export interface StandbyModules extends StandbySessionModules {
@@ -33,6 +34,7 @@ const REOPEN_MS = 500;
 export class Standby {
   private readonly coordinators = new CoordinatorAddresses();
   private readonly heartbeats: Heartbeats;
+  private readonly stops = new HandlerStops();
   private briefing: Briefing | undefined;
   private session: StandbySession | undefined;
   private stopChecks: CancelTimer | undefined;
@@ -41,6 +43,8 @@ export class Standby {
   private blockedMs = 0;
   /** True from the moment at which this thread stops renewing the leases until the block ends. */
   private hasGivenUp = false;
+  /** Says which job's handler has outlasted its grace period in this block. Undefined if none has. */
+  private overdueReason: string | undefined;
   /** When heartbeats stop unless the main thread is blocked again. Undefined while this thread sends none. */
   private heartbeatsUntilMs: number | undefined;
 
@@ -94,6 +98,7 @@ export class Standby {
       this.pulses = pulses;
       this.blockedMs = 0;
       this.hasGivenUp = false;
+      this.overdueReason = undefined;
       this.session?.close();
       this.session = undefined;
     }
@@ -110,7 +115,11 @@ export class Standby {
       this.heartbeatsUntilMs = nowMs + HEARTBEATS_LINGER_MS;
       if (this.blockedMs >= TAKE_OVER_AFTER_MS) this.keepSessionOpen(this.briefing.address, nowMs);
     }
-    this.session?.check(this.hasGivenUp || this.blockedMs >= GIVE_BACK_AFTER_MS);
+    const { overdueReason, hasGivenUp } = this;
+    this.session?.check(hasGivenUp || overdueReason !== undefined || this.blockedMs >= GIVE_BACK_AFTER_MS, hasGivenUp);
+    // An overdue handler may never return, so the other attempts must be lost to run again. Without such attempts, the
+    // heartbeats go on, because the handler's successors wait only while its worker is online.
+    if (overdueReason !== undefined && this.session?.holdsUpAttempts) this.giveUp(overdueReason);
   }
 
   private keepSessionOpen(firstAddress: string, nowMs: number): void {
@@ -125,8 +134,14 @@ export class Standby {
     if (this.briefing === undefined) return;
     this.session?.close();
     this.session = new StandbySession(address, this.briefing, this.modules, {
+      stops: this.stops,
       welcomed: () => {
         if (!this.hasGivenUp) this.sendHeartbeatsTo(address);
+      },
+      reopen: () => this.openSession(address),
+      overdue: (reason) => {
+        this.overdueReason = reason;
+        this.warn(reason, 'Its handler is still running, and whatever undoes or replaces it waits.');
       },
       giveUp: (reason) => this.giveUp(reason),
     });
@@ -136,9 +151,13 @@ export class Standby {
     if (this.hasGivenUp) return;
     this.hasGivenUp = true;
     this.stopHeartbeats();
+    this.warn(reason, 'The worker sends no more heartbeats, so its unfinished attempts will be lost.');
+  }
+
+  private warn(reason: string, consequence: string): void {
     const seconds = (this.blockedMs / 1_000).toFixed(1);
     this.modules.warn(
-      `The event loop of worker ${this.options.workerId} has been blocked for ${seconds} s, and ${reason}. The worker sends no more heartbeats, so its unfinished attempts will be lost. Move the blocking work to a worker thread or a subprocess.`,
+      `The event loop of worker ${this.options.workerId} has been blocked for ${seconds} s, and ${reason}. ${consequence} Move the blocking work to a worker thread or a subprocess.`,
     );
   }
 
