@@ -1,5 +1,8 @@
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SynodClient } from '@synod/client';
+import { SynodWorker, type SynodClient } from '@synod/client';
+import { useSynod } from '@synod/client/bullmq';
+import { Queue } from 'bullmq';
 import { until, untilPasses } from '../harness/until.js';
 import { LocalCluster } from '../index.js';
 import { nodeCommand } from '../worker-conformance/commands.js';
@@ -163,8 +166,15 @@ describe.each(KINDS)('$name that has prefetched jobs', ({ workerId, job, start }
         // A report that is already on its way must not give the job back either.
         relay.drop(({ request }) => request);
         workers[0]?.freeze();
-        await expect(client.change(prefetchedId, { priority: 1 })).rejects.toMatchObject({
-          code: 'failedPrecondition',
+        const replacement = backlog.job('new', { uniqueKey: backlog.keyOf(prefetchedId), onDuplicate: 'replace' });
+        const brief = { deadlineMs: 1_500 };
+        const unanswered = { code: 'unavailable', facts: { reason: 'RECALL_UNANSWERED' } };
+        // On a stalled machine, such a short call may time out before its answer arrives.
+        await untilPasses('a change and a replacement to fail', async () => {
+          await Promise.all([
+            expect(client.change(prefetchedId, { priority: 1, ...brief })).rejects.toMatchObject(unanswered),
+            expect(client.submit(replacement, brief)).rejects.toMatchObject(unanswered),
+          ]);
         });
       });
       workers.push(await start(`${workerId}-spare`, cluster.addresses));
@@ -180,4 +190,75 @@ describe.each(KINDS)('$name that has prefetched jobs', ({ workerId, job, start }
         attempts: [{ state: 'lost', errorType: 'startUnknown' }, { state: 'succeeded' }],
       });
     }));
+});
+
+describe('a worker whose prefetched jobs are wanted back', () => {
+  let relay: Relay;
+
+  beforeEach(async () => {
+    relay = await Relay.open(new Map([['c1', cluster.addressOf('c1')]]));
+  });
+
+  afterEach(() => relay.close());
+
+  it('gives one back for its replacement while its event loop is blocked', async () => {
+    const blockFile = join(cluster.directory, 'blocked');
+    const worker = new WorkerProcess({
+      command: `${workerCommand} '${blockFile}'`,
+      workerId: 'blocked',
+      addresses: relay.addresses,
+      logFile: join(cluster.directory, 'logs', 'blocked.log'),
+    });
+    const backlog = new Backlog(client, relay, (port, text) => handlerJob('report', { port, text }));
+    try {
+      await worker.untilRegistered(client);
+      const jobId = await backlog.interrupt(async (prefetchedId) => {
+        worker.signal('SIGUSR2');
+        await until('the block', () => existsSync(blockFile) || undefined);
+        const uniqueKey = backlog.keyOf(prefetchedId);
+        await client.submit(backlog.job('new', { uniqueKey, onDuplicate: 'replace', priority: 1 }));
+        rmSync(blockFile);
+      });
+      expect(await backlog.untilLaterStarts(1)).toEqual([{ jobId, attempt: 1, text: 'new' }]);
+      await backlog.close();
+    } finally {
+      await worker.kill();
+    }
+  });
+
+  it.each<[string, (queue: Queue) => Promise<unknown>]>([
+    ['drain', (queue) => queue.drain()],
+    ['clean', (queue) => queue.clean(0, 0, 'wait')],
+    ['bulk-cancel', ({ name }) => client.bulk.cancel({ filter: { queue: name, states: ['ready'] } })],
+  ])('leaves none of them behind if it is lost during %s', async (name, remove) => {
+    useSynod({ addresses: cluster.addresses });
+    const queue = new Queue(name, { connection: {} });
+    const [first] = await queue.addBulk(Array.from({ length: 200 }, () => ({ name: 'job', data: {} })));
+    const handler = (await client.get(first?.id ?? '')).spec.handler?.handler ?? '';
+    let prefetchedId: string | undefined;
+    /** Silences the worker once a job is prefetched behind this one, so the cluster never learns of this one's end. */
+    async function work({ jobId }: { readonly jobId: string }): Promise<void> {
+      // This round trip leaves time for the next assignment to arrive.
+      await client.get(jobId);
+      const latest = relay.messages.flatMap(({ response }) => response?.assignments?.assignments ?? []).at(-1);
+      if (latest?.recallable && latest.jobId !== jobId) prefetchedId ??= latest.jobId;
+    }
+    const options = { workerId: name, capacity: 1 };
+    const silent = new SynodWorker({ ...options, addresses: relay.addresses, handlers: { [handler]: work } });
+    let successor: SynodWorker | undefined;
+    try {
+      relay.drop(({ request }) => prefetchedId !== undefined && request);
+      await silent.start();
+      const jobId = await until('a job to be prefetched', () => prefetchedId);
+      expect(await queue.getJobState(jobId)).toBe('waiting');
+      const removal = remove(queue);
+      await relay.first('the recall', ({ response }) => response?.recall);
+      // A worker that restarts without its attempts loses them at once.
+      successor = new SynodWorker({ ...options, addresses: cluster.addresses, handlers: { other: () => 1 } });
+      await Promise.all([successor.start(), removal]);
+      expect(await queue.getJobState(jobId)).toBe('unknown');
+    } finally {
+      await Promise.all([silent.stop({ graceMs: 0 }), successor?.stop(), queue.close()]);
+    }
+  });
 });

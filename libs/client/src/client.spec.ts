@@ -88,6 +88,7 @@ describe('submit', () => {
     ['NO_LEADER', false],
     ['DISK_FULL', false],
     ['CATCHING_UP', false],
+    ['RECALL_UNANSWERED', false],
   ])('given up after %s, its error has the key only where the job may have been taken: %s', async (reason, mayRun) => {
     const keys: string[] = [];
     const [fake] = await coordinators(1, {

@@ -97,6 +97,20 @@ export const RECALL_MUTANTS = [
     NO_SILENCE,
     edit(WAITER, 'return SUBMISSION_RECALL_WAIT_MS;', 'return RECALL_WAIT_MS;'),
   ),
+  mutant({
+    id: 'p27-silence-is-success',
+    title: 'a replacement takes the job of a silent worker for started, and its payload is dropped',
+    quietBecause: NO_SILENCE,
+    edits: [
+      edit(
+        WAITER,
+        '        const jobId = (this.findRecallable',
+        "        if (command.type === 'submitJobs') return propose({ ...command, skipsRecall: true }, options);\n        const jobId = (this.findRecallable",
+      ),
+    ],
+    dies: [tests('apps/coordinator', 'recall-waiter.spec')],
+    quiet: [testsNamed('apps/coordinator', 'is answered after the worker', 'recall-waiter.spec')],
+  }),
   recallMutant(
     'other-queue-waits',
     'the pause of another queue waits for a recalled worker',

@@ -49,6 +49,25 @@ describe('the tries of one call', () => {
     ]);
   });
 
+  it('an unanswered recall is waited for again at once, on the same coordinator, and fails without effect', async () => {
+    const time = new VirtualClock();
+    const tries: (string | number)[][] = [];
+    const call = callsOn(['c1', 'c2'], time).withFailover(
+      async ({ address }, { deadlineMs }) => {
+        tries.push([address, deadlineMs]);
+        time.advance(deadlineMs - 100);
+        throw rpcError('UNAVAILABLE', 'RECALL_UNANSWERED', 'the worker is silent');
+      },
+      { deadlineMs: 8_000 },
+    );
+    await expect(call).rejects.toMatchObject({ code: 'unavailable', facts: { reason: 'RECALL_UNANSWERED' } });
+    expect(tries).toEqual([
+      ['c1', 1_000],
+      ['c1', 5_000],
+      ['c1', 2_200],
+    ]);
+  });
+
   it('an unreachable coordinator does not lengthen the next timeout', async () => {
     expect(await triesUntil(3, ['gone', 'gone'])).toEqual([
       ['c1', 1_000],

@@ -117,6 +117,7 @@ export class Calls {
     while (true) {
       let coordinator: Coordinator | undefined;
       let fault: SynodClientError;
+      const endTry = releasePermit;
       let isSent = false;
       let triedAtMs = this.time.monotonicMs();
       try {
@@ -147,10 +148,18 @@ export class Calls {
         fault = toClientError(error);
         if (fault.code === 'deadlineExceeded') this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
       } finally {
-        releasePermit?.();
+        endTry?.();
       }
       if (isSent && write?.tryFailed(fault) === false) throw fault;
       if (!isRepeatable && write?.isInDoubt && write.stamp === NO_STAMP) throw fault;
+      if (fault.facts.reason === 'RECALL_UNANSWERED' && this.time.monotonicMs() - triedAtMs >= FIRST_TRY_MS / 2) {
+        // The coordinator is healthy, and has spent the try waiting for a worker. Ask it again at once: during a pause,
+        // the job could come back from that worker and start unchanged.
+        if (outage.leftMs() < FIRST_TRY_MS) throw fault;
+        enoughMs = Math.max(enoughMs, LONGEST_TRY_MS);
+        releasePermit = undefined;
+        continue;
+      }
       await outage.handleFailure(fault, coordinator, signal);
       releasePermit = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
       if (releasePermit === undefined) await outage.handleFailure(fault, coordinator, signal);
@@ -210,7 +219,7 @@ export class Calls {
     } catch (error) {
       const fault = toClientError(error);
       const isInDoubt = isSent && ['unavailable', 'deadlineExceeded', 'cancelled'].includes(fault.code);
-      throw isInDoubt ? unknownOutcomeError(fault) : fault;
+      throw isInDoubt && fault.facts.reason !== 'RECALL_UNANSWERED' ? unknownOutcomeError(fault) : fault;
     }
   }
 

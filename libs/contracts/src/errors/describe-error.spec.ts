@@ -38,6 +38,7 @@ const requests: [RequestRefusal, string][] = [
   [{ code: 'outcomeUnknown' }, 'UNAVAILABLE OUTCOME_UNKNOWN'],
   [{ code: 'shuttingDown' }, 'UNAVAILABLE SHUTTING_DOWN'],
   [{ code: 'catchingUp' }, 'UNAVAILABLE CATCHING_UP'],
+  [{ code: 'recallUnanswered', jobId: 'j1' }, 'UNAVAILABLE RECALL_UNANSWERED'],
   [{ code: 'checkpointFailing', cause: 'EIO' }, 'UNAVAILABLE CHECKPOINT_FAILING'],
   [{ code: 'diskFull' }, 'UNAVAILABLE DISK_FULL'],
   [{ code: 'deadlineExceeded' }, 'DEADLINE_EXCEEDED DEADLINE_EXCEEDED'],

@@ -510,6 +510,13 @@ function describeUnready(refusal: Unready): StatusDescription {
         'OUTCOME_UNKNOWN',
         'No majority has confirmed it in time: it may have been done. Repeat it unchanged.',
       );
+    case 'recallUnanswered':
+      return status(
+        'UNAVAILABLE',
+        'RECALL_UNANSWERED',
+        `Nothing was changed, because the worker that has prefetched job ${refusal.jobId} has not said whether the job has started: try again, or see synod job explain ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId } },
+      );
     case 'shuttingDown':
       return status('UNAVAILABLE', 'SHUTTING_DOWN', 'This coordinator is stopping: ask another one.');
     case 'catchingUp':

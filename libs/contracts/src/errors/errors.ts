@@ -59,6 +59,8 @@ export type RequestRefusal =
   | { readonly code: 'notLeader'; readonly leaderId: string }
   /** The command may or may not have been committed to the log. The caller should retry it unchanged. */
   | { readonly code: 'outcomeUnknown' }
+  /** The request has had no effect, because the worker that has prefetched its job didn't say whether that has started. */
+  | { readonly code: 'recallUnanswered'; readonly jobId: string }
   | { readonly code: 'shuttingDown' }
   /** This coordinator's disk is full, so it refuses requests. Other coordinators may still serve them. */
   | { readonly code: 'diskFull' }

@@ -18,6 +18,8 @@ import pytest
 
 from synod import errors
 from synod.client import Client
+from synod.client._http import Endpoint
+from synod.client._request import Request
 from synod.client._stamps import NO_STAMP, Stamps
 from synod.models import JobSpec, NotKept
 from synod.testing.cluster import LocalCluster
@@ -86,6 +88,36 @@ def test_a_sign_in_whose_code_a_failed_try_has_spent_reports_that_try() -> None:
             client.sso.finish_sign_in("handle")
         with pytest.raises(errors.UnauthenticatedError, match="used up"):
             client.sso.finish_sign_in("handle")
+
+
+def test_an_unanswered_recall_is_waited_for_on_the_same_coordinator_and_has_no_effect(
+    lossy_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    waits: list[str] = []
+    monkeypatch.setattr(Stamps, "fresh", lambda _: NO_STAMP)
+
+    class Coordinator(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            waits.append(self.headers["Prefer"])
+            status, code = (503, "RECALL_UNANSWERED") if len(waits) < 3 else (403, "WRONG_QUEUE")
+            self.send_response(status)
+            self.end_headers()
+            problem = {"type": "urn:synod:problem:x", "status": status, "code": code, "detail": code}
+            self.wfile.write(json.dumps(problem).encode())
+
+    with serve(Coordinator) as url, Client([url, lossy_url]) as client:
+        with pytest.raises(errors.PermissionDeniedError) as caught:
+            client.submit(LATER)
+        assert not caught.value.may_have_taken_effect
+    assert waits == ["wait=1", "wait=5", "wait=5"]
+
+
+@pytest.mark.parametrize(("try_seconds", "wait"), [(1.0, 1), (1.4, 1), (29.99, 30)])
+def test_a_coordinator_is_asked_to_give_up_before_the_try_does(try_seconds: float, wait: int) -> None:
+    request = Request("POST", "/v1/jobs").build(Endpoint("http://c1", "c1", 80, "c1", "", None), "", try_seconds)
+    assert f"Prefer: wait={wait}\r\n".encode() in request.data
+    assert (request.receive_seconds or 0) > wait
 
 
 def test_a_submission_in_doubt_reports_its_key(

@@ -1,3 +1,5 @@
+import { RequestRefusedError } from '@synod/contracts';
+import type { CancelJob } from '@synod/jobs';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { TaskStoreError } from '@synod/task-store';
 import { VirtualClock } from '@synod/testkit';
@@ -54,6 +56,46 @@ describe('the search of a bulk action', () => {
 
   it('says that nothing was changed when its time runs out', async () => {
     await expect(previewWithin(5_100)).rejects.toMatchObject({ reason: 'SEARCH_TIMED_OUT' });
+  });
+});
+
+describe('a bulk cancellation of jobs whose worker answers no recall', () => {
+  const WAIT_MS = 5_000;
+
+  /** Cancels two jobs, of which `silentJobs` are on a worker that answers after `silentMs`. */
+  function cancel(silentJobs: number, silentMs: number) {
+    const state = new TestState();
+    const jobIds = state.submit(2);
+    const call = { remainingMs: 30_000, signal: new AbortController().signal };
+    const answersAtMs = call.remainingMs - silentMs;
+    async function propose(command: CancelJob) {
+      const { jobId } = command;
+      const isSilent = jobIds.indexOf(jobId) < silentJobs && call.remainingMs > answersAtMs;
+      if (!isSilent) return state.apply(command).replies[0];
+      call.remainingMs -= WAIT_MS;
+      throw new RequestRefusedError({ code: 'recallUnanswered', jobId });
+    }
+    const modules = {
+      view: state.machine,
+      findJob: (jobId: string) => Promise.resolve(state.machine.job(jobId)),
+      propose,
+      reads: { pass: () => Promise.resolve() },
+      workingMemory: { waitForCheckpoint: () => undefined },
+    } as unknown as BulkModules;
+    const { handle } = bulkRpcs(modules).cancelJobs.handler as UnaryHandler<unknown, unknown>;
+    return handle({ jobIds, filter: null, reason: '' }, call as CallContext);
+  }
+
+  it('waits for the worker again while the call has time', async () => {
+    expect(await cancel(1, 3 * WAIT_MS)).toMatchObject({ result: { jobIds: { length: 2 }, skipped: [] } });
+  });
+
+  it('fails as incomplete if it has cancelled other jobs', async () => {
+    await expect(cancel(1, Infinity)).rejects.toMatchObject({ status: 'UNAVAILABLE', reason: 'BULK_INCOMPLETE' });
+  });
+
+  it('fails as without effect if it has cancelled none', async () => {
+    await expect(cancel(2, Infinity)).rejects.toMatchObject({ facts: { code: 'recallUnanswered' } });
   });
 });
 

@@ -9,7 +9,7 @@ import {
 import type { Selection } from '@synod/contracts';
 import { estimateBytes, FINAL_JOB_STATES, lacksSecrets, matchesFilter, refusalToEndWait } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
-import { failedPrecondition, RpcError, unary } from '@synod/rpc';
+import { failedPrecondition, RpcError, unary, unavailable } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput } from '@synod/wire';
@@ -50,6 +50,8 @@ interface Action {
   readonly defaultStates?: readonly JobState[];
   /** Whether the jobs that a filter finds are acted on oldest first. The result still lists them newest first. */
   readonly startsWithOldest?: boolean;
+  /** Whether a job that has changed since it was read is read and judged again, rather than skipped. */
+  readonly repeatsAfterConflict?: boolean;
   /** Whether a filter also finds the jobs that only the task store has. */
   readonly searchesStore?: boolean;
   /**
@@ -73,6 +75,10 @@ interface Action {
  * is faster.
  */
 const BATCH_SIZE = 200;
+/** How often the action is tried on a job that keeps changing, or whose worker doesn't answer a recall. */
+const MAX_TRIES = 10;
+/** A recall is waited for again only if the call has this much time left. */
+const SHORTEST_RECALL_WAIT_MS = 1_000;
 /** The fraction of a call's time that is kept for sending SEARCH_TIMED_OUT, so that it arrives before the deadline. */
 const RESERVED_SHARE = 0.05;
 /**
@@ -107,6 +113,7 @@ export function bulkRpcs(modules: BulkModules) {
         const { reason, force, ...selection } = cancelJobsFromWire(request);
         return act(modules, selection, call, {
           states: ['waiting', 'ready', 'assigned', 'running'],
+          repeatsAfterConflict: true,
           denial: ({ cancelRequested }) => (cancelRequested && !force ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
             // The job may have started running since the filter selected it. A filter that excludes running jobs must
@@ -163,6 +170,7 @@ export function bulkRpcs(modules: BulkModules) {
         if (queue !== undefined) checkQueue(call, queue);
         return act(modules, selection, call, {
           states: ['waiting', 'ready', 'running'],
+          repeatsAfterConflict: true,
           denial({ state, parts, spec: { priority: currentPriority = 0, queue: currentQueue } }) {
             if (state === 'running' && parts === undefined) return 'its state is running';
             const isSame =
@@ -227,14 +235,20 @@ async function act(
     const jobs = await loadBatch(jobModules.findJob, chosen.slice(at, at + BATCH_SIZE));
     const batch = chosen.slice(at, at + jobs.length);
     at += jobs.length;
-    const reasons = await Promise.all(
-      jobs.map((job) => actOn(job, wanted, action, jobModules).catch((error: unknown) => reasonOf(modules, error))),
+    const outcomes = await Promise.all(
+      jobs.map((job) =>
+        actWithRepeats({ modules, call, wanted, action }, job, jobModules).catch((error: unknown) =>
+          isRecallUnanswered(error) ? error : reasonOf(modules, error),
+        ),
+      ),
     );
     for (const [index, jobId] of batch.entries()) {
-      const reason = reasons[index];
-      if (reason === undefined) jobIds.push(jobId);
-      else skipped.push({ jobId, reason });
+      const outcome = outcomes[index];
+      if (outcome === undefined) jobIds.push(jobId);
+      else if (typeof outcome === 'string') skipped.push({ jobId, reason: outcome });
     }
+    const unanswered = outcomes.find(isRecallUnanswered);
+    if (unanswered) throw jobIds.length === 0 ? unanswered : incomplete(jobIds.length, unanswered.facts.jobId);
     await new Promise((resolve) => setImmediate(resolve));
     await modules.workingMemory.waitForCheckpoint();
   }
@@ -350,6 +364,50 @@ function searchTimedOut(): Error {
   return failedPrecondition(
     'SEARCH_TIMED_OUT',
     'There are too many jobs to search before the deadline, so none was changed. Narrow the filter by queue or time, or allow more time (--timeout on the command line).',
+  );
+}
+
+/** What all jobs of one call have in common. */
+interface BulkCall {
+  readonly modules: BulkModules;
+  readonly call: CallContext;
+  readonly wanted: Selection;
+  readonly action: Action;
+}
+
+/**
+ * Like `actOn`, but reads the job again and repeats after a conflict or an unanswered recall. The caller can't repeat
+ * the action for one job, and a prefetched job that comes back from a lost worker has a new revision.
+ */
+async function actWithRepeats(
+  { modules, call, wanted, action }: BulkCall,
+  job: JobRecord | undefined,
+  jobModules: EndedJobModules,
+): Promise<string | undefined> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await actOn(job, wanted, action, jobModules);
+    } catch (error) {
+      const isConflict = error instanceof CommandRefusedError && error.facts.code === 'revisionMismatch';
+      const mayRepeat = isConflict
+        ? action.repeatsAfterConflict
+        : isRecallUnanswered(error) && call.remainingMs >= SHORTEST_RECALL_WAIT_MS;
+      if (!mayRepeat || tries === MAX_TRIES || call.signal.aborted) throw error;
+    }
+    jobModules = changingFor(modules, call);
+    job = job && (await jobModules.findJob(job.jobId));
+  }
+}
+
+function isRecallUnanswered(error: unknown): error is RequestRefusedError & { facts: { code: 'recallUnanswered' } } {
+  return error instanceof RequestRefusedError && error.facts.code === 'recallUnanswered';
+}
+
+/** Clients take RECALL_UNANSWERED to mean that nothing has changed, so a call that has changed jobs has another reason. */
+function incomplete(changedJobs: number, jobId: string): Error {
+  return unavailable(
+    'BULK_INCOMPLETE',
+    `The action was applied to only ${changedJobs} of its jobs, because the worker that has prefetched job ${jobId} has not said whether the job has started: repeat it for the rest.`,
   );
 }
 

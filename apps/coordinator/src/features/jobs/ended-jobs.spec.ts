@@ -1,7 +1,6 @@
 import { describeError } from '@synod/contracts';
 import { jobWithoutSecrets } from '@synod/jobs';
 import type { CommandReply, JobRecord } from '@synod/jobs';
-import { RpcError } from '@synod/rpc';
 import { changeJob, retryJob } from './ended-jobs.js';
 
 it('a job stored without its secret values is not retried with the masked values', async () => {
@@ -27,21 +26,5 @@ it.each([
     status: 'FAILED_PRECONDITION',
     metadata: { state },
     message: expect.stringMatching(new RegExp(`is ${state}.* has ended can't be changed`)) as unknown,
-  });
-});
-
-it.each([
-  ['ready', /the worker that has prefetched it didn't give it back/],
-  ['assigned', /is assigned/],
-] as const)('the refused change of an assigned job that is shown as %s names the cause', async (state, message) => {
-  const findJob = () => Promise.resolve({ jobId: 'j', state } as JobRecord);
-  const refusal = { code: 'jobStateUnfit', jobId: 'j', state: 'assigned' } as const;
-  const propose = () => Promise.resolve<CommandReply>({ type: 'refused', refusal });
-  const command = { type: 'changeJob', jobId: 'j', ifRevision: undefined, priority: 1, queue: undefined } as const;
-  const error: unknown = await changeJob({ propose, findJob }, command).catch((cause: unknown) => cause);
-  expect(error instanceof RpcError ? error.facts : describeError(error)).toMatchObject({
-    reason: 'JOB_STATE_UNFIT',
-    metadata: { state: 'assigned' },
-    message: expect.stringMatching(message) as unknown,
   });
 });

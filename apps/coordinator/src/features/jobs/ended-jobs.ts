@@ -90,27 +90,12 @@ async function withShownState(findJob: EndedJobModules['findJob'], reply: Comman
 export async function changeJob({ propose, findJob }: EndedJobModules, command: ChangeJob): Promise<number> {
   const reply = await propose(command);
   const { jobId } = command;
-  await checkRecallAnswered(findJob, reply);
   const ended = isUnknown(reply) ? await findJob(jobId) : undefined;
   if (ended === undefined) return expectReply(reply, 'jobChanged').revision;
   if (command.correction === undefined)
     throw new RequestRefusedError({ code: 'jobRetired', jobId, state: ended.state });
   checkSecretsKept(ended);
   return expectReply(await propose({ ...command, ended }), 'jobChanged').revision;
-}
-
-/** Explains why a job that users see as `ready` could not be changed: its worker has not given it back. */
-async function checkRecallAnswered(findJob: EndedJobModules['findJob'], reply: CommandReply): Promise<void> {
-  if (reply.type !== 'refused') return;
-  const { refusal } = reply;
-  if (refusal.code !== 'jobStateUnfit' || refusal.state !== 'assigned') return;
-  const { jobId, state } = refusal;
-  if ((await findJob(jobId))?.state !== 'ready') return;
-  throw failedPrecondition(
-    'JOB_STATE_UNFIT',
-    `Job ${jobId} may have started, because the worker that has prefetched it didn't give it back in time: try again, or cancel the job.`,
-    { metadata: { jobId, state } },
-  );
 }
 
 /**

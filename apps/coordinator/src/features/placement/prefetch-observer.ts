@@ -12,7 +12,7 @@ import type {
 } from '@synod/jobs';
 import { SHORT_ATTEMPT_MS, SHORT_WITHOUT_RECALLS_MS, ShortJobs } from '@synod/scheduling';
 import type { PrefetchView } from '@synod/scheduling';
-import { RECALL_WAIT_MS } from '../../kernel/commands/recall-waiter.js';
+import { CHANGE_RECALL_WAIT_MS } from '../../kernel/commands/recall-waiter.js';
 import { taskKeyOf } from './task-key.js';
 
 export interface PrefetchObserverModules {
@@ -108,7 +108,7 @@ export class PrefetchObserver implements PrefetchView {
     }
     for (const jobId of jobIds) {
       this.changing.delete(jobId);
-      this.changing.set(jobId, nowMs + RECALL_WAIT_MS);
+      this.changing.set(jobId, nowMs + CHANGE_RECALL_WAIT_MS);
     }
   }
 

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { RequestRefusedError } from '@synod/contracts';
 import { mayBeRetry } from '@synod/jobs';
 import type { JobsView, WriteTry } from '@synod/jobs';
-import { rpcError, unary } from '@synod/rpc';
+import { RpcError, rpcError, unary } from '@synod/rpc';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
 import { encodeMessage } from '../../api/large-messages/encode-message.js';
@@ -75,7 +75,7 @@ async function answerTry(modules: WriteModules, current: Try): Promise<object> {
   const outcome = current.handle();
   const isFinal = await outcome.then(() => true, isDefinite);
   // An error such as NO_LEADER would tell the caller that the try has had no effect.
-  if (writeCall.hasEffect) return isFinal ? outcome : outcomeUnknown();
+  if (writeCall.hasEffect) return isFinal ? outcome : outcome.catch(hideUnlessIncomplete);
   const needsFence = hasEffectSoFar() || (isFinal && mayBeRetry(write));
   return needsFence ? answerAfterFence(modules, current, () => outcome) : outcome;
 }
@@ -101,6 +101,12 @@ function effectOf({ view }: WriteModules, { call, write }: Try) {
 
 function outcomeUnknown(): Promise<never> {
   return Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' }));
+}
+
+/** BULK_INCOMPLETE says by itself that the write has had an effect, and why it has not finished. */
+function hideUnlessIncomplete(error: unknown): Promise<never> {
+  if (error instanceof RpcError && error.reason === 'BULK_INCOMPLETE') throw error;
+  return outcomeUnknown();
 }
 
 function idReused(): Error {

@@ -107,7 +107,7 @@ export class Cluster {
     return this.machine.job(jobId) ?? this.history.find(jobId);
   }
 
-  /** A submission that has recalled a job is repeated, as a coordinator does if the job's worker doesn't answer. */
+  /** A submission that has recalled a job is repeated, as a coordinator of 0.7 does if the job's worker doesn't answer. */
   async propose(command: Command, write?: WriteTry): Promise<CommandReply> {
     const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command), write));
     this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];

@@ -33,9 +33,11 @@ export class ApiClient {
   }
 
   /** Like `call`, for a request that is valid only for some jobs or schedules, which may have been replaced. */
-  attempt<Name extends Method>(method: Name, request: RequestOf<Name>) {
+  attempt<Name extends Method>(method: Name, request: RequestOf<Name>, timeoutMs?: number) {
     const refusals = [...REFUSED, 'INVALID_ARGUMENT'];
-    return this.send({ method }, codecOf(method), request, refusals) as Promise<ResponseOf<Name> | undefined>;
+    return this.send({ method, timeoutMs }, codecOf(method), request, refusals) as Promise<
+      ResponseOf<Name> | undefined
+    >;
   }
 
   post(post: WebhookPost) {

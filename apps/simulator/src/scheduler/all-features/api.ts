@@ -34,7 +34,7 @@ export interface CallHead {
   readonly token?: string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   /** The time that the handler is told it has left. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** The caller's address. */
   readonly peer?: string;
 }

@@ -1,3 +1,4 @@
+import { RequestRefusedError } from '@synod/contracts';
 import type { AppliedEntry, Command, CommandEnvelope, CommandReply, JobsView } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
 import type { CountEvent, WatchedCoordinator } from '../workload.js';
@@ -16,8 +17,8 @@ const BOUNDS_MS: Partial<Record<Command['type'], number>> = {
   cancelJob: 1_000,
   changeJob: 1_000,
 };
-/** The bound of a submission that has met a prefetched job that it would replace. */
-const REPLACEMENT_BOUND_MS = 1_000;
+/** The bound of a command that has met a prefetched job that it would change or replace, unless its try ends sooner. */
+const CHANGE_BOUND_MS = 5_000;
 /** Covers the rounding of the coordinator's clock. */
 const SLACK_MS = 0.01;
 
@@ -33,11 +34,12 @@ interface Effect {
 /** A caller's command, which the coordinator may propose several times before it answers. */
 interface Call {
   readonly command: Command;
-  boundMs: number;
+  readonly boundMs: number;
   readonly calledAtMs: number;
+  /** When a change gives up waiting for its prefetched job. */
+  readonly changeDueMs: number;
   readonly effects: Effect[];
-  /** When the answer is due, unless the command is in the log again by then. */
-  dueMs?: number;
+  lastReply?: CommandReply;
   state: 'inLog' | 'held' | 'answered';
 }
 
@@ -62,15 +64,26 @@ export class AnswerChecker {
     const watched: typeof propose = async (command, options) => {
       const ownOptions = { sheddable: false, ...options };
       const boundMs = BOUNDS_MS[command.type] ?? 0;
-      const call: Call = { command, boundMs, calledAtMs: this.nowMs, effects: [], state: 'inLog' };
+      const changeDueMs = this.nowMs + Math.min(CHANGE_BOUND_MS, ownOptions.timeoutMs ?? Infinity);
+      const call: Call = { command, boundMs, calledAtMs: this.nowMs, changeDueMs, effects: [], state: 'inLog' };
       calls.set(ownOptions, call);
-      const reply = await propose(command, ownOptions);
+      const reply = await propose(command, ownOptions).catch((error: unknown) => {
+        if (error instanceof RequestRefusedError && error.facts.code === 'recallUnanswered') {
+          checked(() => this.failedUnanswered(call));
+        }
+        throw error;
+      });
       checked(() => this.answered(call, reply));
       return reply;
     };
     Object.assign(kernel, { propose: watched });
     memoryCheck.propose = async (command, options) => {
       const call = options && calls.get(options);
+      if (call?.state === 'answered') {
+        checked(() => {
+          throw new Violation('a command is not proposed after its answer', JSON.stringify(command));
+        });
+      }
       if (call !== undefined) call.state = 'inLog';
       const reply = await proposeToLog(command, options);
       if (call !== undefined) this.replied(call, reply);
@@ -108,14 +121,14 @@ export class AnswerChecker {
     const { command } = call;
     const effect = this.effects.get(reply);
     if (effect !== undefined) call.effects.push(effect);
+    call.lastReply = reply;
     const isUnrelated = 'queue' in command && command.queue === IDLE_QUEUE;
     const mayWait = effect?.hasRecalled === true && !isUnrelated;
-    if (command.type === 'submitJobs' && mayWait && reply.type === 'refused') call.boundMs = REPLACEMENT_BOUND_MS;
-    call.dueMs ??= this.nowMs + call.boundMs;
+    const waitMs = reply.type === 'refused' ? Math.max(0, call.changeDueMs - this.nowMs) : call.boundMs;
     call.state = 'held';
     const proposals = call.effects.length;
     // Unlike a comparison of times, a timer of the process allows for the process being paused.
-    this.coordinator.process.after((mayWait ? Math.max(0, call.dueMs - this.nowMs) : 0) + SLACK_MS, () => {
+    this.coordinator.process.after((mayWait ? waitMs : 0) + SLACK_MS, () => {
       if (call.state !== 'held' || call.effects.length > proposals) return;
       const rule = mayWait
         ? 'an answer waits for a worker only within its bound'
@@ -134,18 +147,27 @@ export class AnswerChecker {
       if (isSilent) this.event('answeredAtBound');
       else this.starts.forbid(attempt, `stoppedBy ${command.type}`);
     }
-    for (const attempt of effect.changed) {
-      const detail = `${command.type} of ${attempt.job.jobId} got ${JSON.stringify(reply)}`;
-      // A submission that has waited in vain is repeated, and the worker may answer meanwhile.
-      const hasWaited = this.hasWaitedFor(call, attempt) || (effects.length > 1 && command.type === 'submitJobs');
-      if (!hasWaited) throw new Violation('a change of a prefetched job waits for its worker’s answer', detail);
-      if (command.type !== 'changeJob') continue;
-      if (reply.type !== 'refused') throw new Violation('without its worker’s answer, a job counts as started', detail);
-      this.event('changeRefusedAtBound');
+    for (const { job } of effect.changed) {
+      // A resent submission gets the answer of its first copy, and changes nothing.
+      if (reply.type === 'jobsSubmitted' && reply.replayed) continue;
+      const detail = `${command.type} of ${job.jobId} got ${JSON.stringify(reply)}`;
+      throw new Violation('a change of a prefetched job is decided only after its worker’s answer', detail);
     }
-    if (effects.length > 1 && effect.changed.length === 0 && reply.type !== 'refused') {
+    if (effects.length > 1 && reply.type !== 'refused') {
       this.event(`repeated ${command.type}`);
     }
+  }
+
+  private failedUnanswered(call: Call): void {
+    const { command, changeDueMs, lastReply } = call;
+    call.state = 'answered';
+    if (this.nowMs + SLACK_MS < changeDueMs) {
+      throw new Violation('a change waits for a silent worker as long as it may', JSON.stringify(command));
+    }
+    if (lastReply?.type !== 'refused') {
+      throw new Violation('a change that fails for a silent worker has no effect', JSON.stringify(command));
+    }
+    this.event('changeFailedAtBound');
   }
 
   /** Whether the call's bound has passed, counted from the worker's recall if that came before the call. */

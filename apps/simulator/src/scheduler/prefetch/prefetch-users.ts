@@ -18,6 +18,8 @@ const BATCH_SIZE = 20;
 const POLL_MS = 25;
 /** How long before a fault the users leave the workers alone, so that it strikes one with prefetched jobs. */
 const CALM_MS = 600;
+/** The first try of a library's call is this short, and so ends before a silent worker is lost. */
+const FIRST_TRY_MS = 1_000;
 /** How long a request whose answer was lost may still take effect. */
 const FORGOTTEN_MS = 3_000;
 
@@ -49,7 +51,7 @@ const closeWorker: Action = async (scene, { workerId }) => {
 const cancel: Action = (scene, { job }) =>
   twice(scene, () => scene.api.call('CancelJob', { jobId: job.part?.parent ?? job.jobId }));
 
-const change: Action = ({ api }, { job }) => api.attempt('ChangeJob', { jobId: job.jobId, delayMs: 100 });
+const change: Action = ({ api }, { job }) => api.attempt('ChangeJob', { jobId: job.jobId, delayMs: 100 }, FIRST_TRY_MS);
 
 const replace: Action = ({ submitJobs, random }, { job }) => {
   const { uniqueKey = 'unused', queue } = job.spec;

@@ -32,7 +32,7 @@ const MUST_REACH = {
   'repeated changeJob': 'a change of a prefetched job was applied after its worker had answered',
   'repeated submitJobs': 'a job that replaces a prefetched one was submitted after its worker had answered',
   answeredAtBound: 'a command was answered without the answer of a silent worker',
-  changeRefusedAtBound: 'a change was refused because a worker was silent',
+  changeFailedAtBound: 'a change failed because a worker was silent',
   prefetchedAttemptGivenBack: 'an agent gave back a prefetched attempt',
   lostWithoutStart: 'a prefetched attempt was lost without a recorded start',
   prefetchedFourForEachSlot: 'a worker had four prefetched attempts for each slot',

@@ -12,13 +12,13 @@ import { schedulesOf } from '../schedulers/methods.js';
 import { belongsToScheduler } from '../schedulers/pending-runs.js';
 import { readQueue, type Scope } from '../scope.js';
 import { hasKeptJob } from './deduplication.js';
-import { findJob, readId } from './find.js';
+import { findJob, getRecord, readId } from './find.js';
 import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
 import { hasRunningTtl, isThrottling, warnOfLastingTtl } from './throttle.js';
 
 /** Removes a job that is not active. Rejects with `aborted` if the job has changed since it was read. */
-async function removeJob(scope: Scope, job: Job): Promise<true> {
+async function removeJob(scope: Scope, job: Job): Promise<void> {
   const { client } = scope;
   const { jobId, state, revision: ifRevision } = job;
   if (isThrottling(job)) warnOfLastingTtl();
@@ -29,11 +29,32 @@ async function removeJob(scope: Scope, job: Job): Promise<true> {
     ? client.delete(jobId, { ifRevision, immediate: true })
     : client.cancel(jobId, { ifRevision });
   await removal.catch(ignoring('notFound'));
-  return true;
 }
 
-/** Removes the jobs that have not changed since they were read. Returns for each job whether it was removed. */
-async function removeJobs(scope: Scope, jobs: readonly Job[]): Promise<(boolean | undefined)[]> {
+/**
+ * Removes an unfinished job for as long as it is in one of `states`, and returns whether it was removed. A prefetched job
+ * that comes back from a lost worker is still waiting, but has a new revision.
+ */
+function removeWhileIn(scope: Scope, listed: Job, states: readonly string[]): Promise<boolean> {
+  let tries = 0;
+  return retryOnConflict(async () => {
+    tries += 1;
+    const job = tries === 1 ? listed : await getRecord(scope, listed.jobId);
+    if (!job || !states.includes(stateOf(job))) return false;
+    await removeJob(scope, job);
+    return true;
+  });
+}
+
+/**
+ * Returns for each job whether it was removed. A finished job stays if it has changed since it was read. An unfinished
+ * job stays if it has left its state for one that is not among `states`.
+ */
+async function removeJobs(
+  scope: Scope,
+  jobs: readonly Job[],
+  states: readonly string[] = [],
+): Promise<(boolean | undefined)[]> {
   const isPendingStep = ({ parent, state }: Job) => parent !== undefined && !isFinal(state);
   const removedFlows = new Set<string | undefined>();
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
@@ -42,7 +63,8 @@ async function removeJobs(scope: Scope, jobs: readonly Job[]): Promise<(boolean 
   return mapInParallel(jobs, async (job) => {
     if (isPendingStep(job)) return removedFlows.has(job.parent);
     if (await belongsToScheduler(scope, job)) return false;
-    return removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition'));
+    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]);
+    return removeJob(scope, job).then(() => true, ignoring('aborted', 'failedPrecondition'));
   });
 }
 
@@ -66,15 +88,15 @@ export function removeMethods(scope: Scope) {
         if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
         if (await isNeededInFlow(scope, job))
           refuse('Removing a part of a flow', "remove the flow's root with its children");
-        // A prefetched job whose worker doesn't answer counts as active.
-        return (await removeJob(scope, job).catch(ignoring('failedPrecondition'))) ? 1 : 0;
+        // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer. BullMQ takes 0 for a locked job.
+        return (await removeJob(scope, job).then(() => 1, ignoring('failedPrecondition'))) ?? 0;
       });
     },
 
     async drain(delayed) {
       const types = ['waiting', 'prioritized', ...(delayed ? ['delayed'] : [])];
       const jobs = await Promise.all(types.map((type) => collect(jobsIn(scope, type))));
-      await removeJobs(scope, jobs.flat());
+      await removeJobs(scope, jobs.flat(), types);
     },
 
     async cleanJobsByState(type, untilMs, limit) {

@@ -18,8 +18,7 @@ export async function pendingRuns({ client, queue }: Scope, schedule: string): P
 
 /** Returns whether this call has removed the run. Rejects with `aborted` if the run has changed since it was read. */
 export async function removeRun({ client }: Scope, { jobId, revision }: Job): Promise<boolean> {
-  // A prefetched job whose worker doesn't answer counts as active.
-  const reply = await client.cancel(jobId, { ifRevision: revision }).catch(ignoring('notFound', 'failedPrecondition'));
+  const reply = await client.cancel(jobId, { ifRevision: revision }).catch(ignoring('notFound'));
   return reply?.alreadyFinal === false;
 }
 

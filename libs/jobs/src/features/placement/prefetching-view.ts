@@ -2,7 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { RECALLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
-import { suitsPrefetching } from './prefetch.js';
+import { isRecallable, suitsPrefetching } from './prefetch.js';
 import { isBeingRecalled, mayPrefetch } from './prefetch-order.js';
 import { jobsWaitingForSlot, NO_SLOT_WAITS, slotWaits } from './slot-waits.js';
 import type { SlotWaits } from './slot-waits.js';
@@ -22,6 +22,8 @@ export interface PrefetchingView {
   allows(jobId: JobId, workerId: string): boolean;
   /** Whether the worker has yet to answer a recall. */
   isBeingRecalled(workerId: string): boolean;
+  /** Whether the job is prefetched, and only its worker knows whether it has started. */
+  isRecallable(jobId: JobId): boolean;
   /** Undefined unless the job is prefetched and waits for a slot. */
   slotWait(jobId: JobId): SlotWait | undefined;
   /** Counts all prefetched jobs that wait for a slot. The result is computed at most once for each log entry. */
@@ -43,6 +45,10 @@ export function prefetchingView(state: () => JobsState): PrefetchingView {
     isBeingRecalled(workerId) {
       const worker = state().workers.get(workerId);
       return worker !== undefined && isBeingRecalled(state(), worker);
+    },
+    isRecallable(jobId) {
+      const job = state().jobs.peek(jobId);
+      return job !== undefined && isRecallable(state(), job);
     },
     slotWait(jobId) {
       const job = state().workers.prefetched.isEmpty ? undefined : state().jobs.peek(jobId);

@@ -95,6 +95,8 @@ class Failover:
         """
         self._check_spent(failure)
         self._record(failure)
+        if isinstance(failure, UnavailableError) and failure.reason == "RECALL_UNANSWERED":
+            return self._wait_for_recall(failure)
         self._allow_for_transfer(failure)
         self._move_on()
         if self._write is not None and not self._write.may_be_resent:
@@ -110,6 +112,14 @@ class Failover:
         pause_seconds = max(retry_after_seconds, min(self._next_pause(failure), self._seconds_left()))
         self._try_started_at = now + pause_seconds
         return pause_seconds
+
+    def _wait_for_recall(self, failure: SynodError) -> float:
+        """Ask the same coordinator again at once. During a pause, the prefetched job could come back and start."""
+        if self._seconds_left() < _FIRST_TRY_SECONDS:
+            raise failure from None
+        self._try_seconds = max(self._try_seconds, PATIENT_TRY_SECONDS)
+        self._try_started_at = monotonic_seconds()
+        return 0
 
     def _check_spent(self, failure: Exception) -> None:
         """Raise the first failure in place of a refusal that only the repetition has caused."""

@@ -116,9 +116,11 @@ class Request:
         identity: Mapping[str, str] | None = None,
     ) -> HttpRequest:
         """Create one try of this request. `identity` has the headers that identify a try of a write."""
+        # The header takes whole seconds. They are rounded down, so that the coordinator gives up before this try does.
+        wait_seconds = max(1, math.floor(try_seconds + self.transfer_seconds + _ANSWER_MARGIN_SECONDS))
         headers = {
             "Accept-Encoding": "identity",
-            "Prefer": f"wait={math.ceil(try_seconds + self.transfer_seconds)}",
+            "Prefer": f"wait={wait_seconds}",
             "User-Agent": _USER_AGENT,
             **self.headers,
             **(identity or {}),

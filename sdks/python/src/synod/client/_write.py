@@ -24,6 +24,7 @@ _REFUSED_REASONS = frozenset(
         "DISK_FULL",
         "CHECKPOINT_FAILING",
         "CATCHING_UP",
+        "RECALL_UNANSWERED",
         "VALUE_STORE_UNAVAILABLE",
         "PROVIDER_UNREACHABLE",
         "SESSION_ENDED",
