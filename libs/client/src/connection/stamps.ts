@@ -47,7 +47,7 @@ export class Stamps {
 
   /** Takes the stamp that a stream has sent with its answers. Older coordinators send none. */
   received(stamp: string): void {
-    if (stamp !== NO_STAMP) this.keep(stamp);
+    if (stamp !== '' && stamp !== NO_STAMP) this.keep(stamp);
   }
 
   /** Stops using a stamp that the cluster has refused. */

@@ -45,14 +45,14 @@ async function connect(faults: readonly RpcError[], { givesStamps = true } = {})
       for (const { requestId } of message.submissions) {
         const fault = faults[tries.push(`${message.stamp} ${message.tryNumber}`) - 1];
         const answer = fault === undefined ? { jobIds: ['j1'] } : { error: encodeStatus(fault.facts) };
-        stream.write({ answers: [{ requestId, ...answer }], stamp: stamp++ });
+        stream.write({ answers: [{ requestId, ...answer }], stamp: String(stamp++) });
       }
     });
     stream.on('end', () => stream.end());
   });
   server = createRpcServer({ security: { insecure: false }, reflection: false });
   addService(services.JobService, { cancelJob: write, retryJob: write, submitJob: write, submitStream });
-  if (givesStamps) addService(services.ClusterService, { getStamp: unary(() => ({ stamp: stamp++ })) });
+  if (givesStamps) addService(services.ClusterService, { getStamp: unary(() => ({ stamp: String(stamp++) })) });
   client = new SynodClient({ addresses: [await server.listen('127.0.0.1:0')], deadlineMs: HANG_LIMIT_MS });
   return { tries, ids };
 }

@@ -7335,7 +7335,7 @@ const schema: unknown = {
                   "id": 2
                 },
                 "stamp": {
-                  "type": "uint64",
+                  "type": "string",
                   "id": 3
                 },
                 "tryNumber": {
@@ -7399,7 +7399,7 @@ const schema: unknown = {
                   "id": 3
                 },
                 "stamp": {
-                  "type": "uint64",
+                  "type": "string",
                   "id": 4
                 }
               }
@@ -10684,7 +10684,7 @@ const schema: unknown = {
             "GetStampResponse": {
               "fields": {
                 "stamp": {
-                  "type": "uint64",
+                  "type": "string",
                   "id": 1
                 }
               }

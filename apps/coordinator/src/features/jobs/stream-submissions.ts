@@ -20,8 +20,8 @@ export interface StreamedSubmission extends WireSubmission {
 
 /** The number of the field `SubmitStreamRequest.submissions`. */
 const SUBMISSIONS_FIELD = 1;
-/** The first bytes of the fields `timeout_ms`, `stamp` and `try_number`, which are varints with the numbers 2 to 4. */
-const SETTING_TAGS: ReadonlySet<number | undefined> = new Set([16, 24, 32]);
+/** The first bytes of the fields `timeout_ms`, `stamp` and `try_number`, which have the numbers 2 to 4. */
+const SETTING_TAGS: ReadonlySet<number | undefined> = new Set([16, 26, 32]);
 /** The first byte of the field `Submission.request_id`, which is a varint with the number 1. */
 const REQUEST_ID_TAG = 8;
 /** The tag and the longest varint. */
@@ -58,7 +58,8 @@ function* decodeSubmissions(message: Uint8Array): SlicedWork<readonly StreamedSu
   const { submissions, timeoutMs, stamp, tryNumber } = request as unknown as WireSubmitStreamRequest;
   const settings = {
     deadlineMs: timeoutMs === 0 ? undefined : Date.now() + timeoutMs,
-    write: stamp === '0' ? undefined : { stamp: Number(stamp), tryNumber: tryNumber === 0 ? undefined : tryNumber },
+    write:
+      Number(stamp) === 0 ? undefined : { stamp: Number(stamp), tryNumber: tryNumber === 0 ? undefined : tryNumber },
   };
   return submissions.map((submission) => Object.assign(submission, settings));
 }

@@ -73,7 +73,8 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
       try {
         if (refusal !== undefined) throw refusal;
         refuseUnknownFields(usedFields);
-        if (write && (submission.idempotencyKey === '' || !Number.isSafeInteger(write.stamp))) throw invalidStamp();
+        if (write && (submission.idempotencyKey === '' || !Number.isSafeInteger(write.stamp) || write.stamp < 0))
+          throw invalidStamp();
         const current = { submission: await read(submission), write };
         const submitted = await submit(current, call, () => Math.min(call.remainingMs, deadlineMs - Date.now()));
         if (waitMs > 0) ends.add(requestId, submitted.jobIds[0] ?? '', waitMs);
@@ -93,7 +94,7 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
         length < LARGE_REQUEST_BYTES ? undefined : workingMemory.enter(length, { signal: call.signal }),
       open: (message) => scanMessage(message, call.signal),
       answer,
-      repliesOf: (answers) => bundles(answers, advise, stampOf(view)),
+      repliesOf: (answers) => bundles(answers, advise, String(stampOf(view))),
     });
     await ends.allSent();
   });
@@ -124,7 +125,7 @@ function invalidStamp(): Error {
 function bundles(
   answers: readonly WireSubmissionAnswerInput[],
   advise: Adviser | undefined,
-  stamp: number,
+  stamp: string,
 ): WireSubmitStreamResponseInput[] {
   const messages: (WireSubmitStreamResponseInput & { answers: WireSubmissionAnswerInput[] })[] = [];
   let room = 0;

@@ -27,7 +27,7 @@ export function writesFeature(kernel: Kernel, { propose }: { readonly propose: P
         // A stamp is no secret. A caller without access is thus refused for its write, and not for this call.
         permission: SIGN_IN,
         http: { method: 'GET', path: '/v1/cluster/stamp', tag: 'cluster', summary: 'Get a stamp for writes' },
-        handler: unary(async (_request, call) => ({ stamp: await confirmedStamp(modules, call.remainingMs) })),
+        handler: unary(async (_request, call) => ({ stamp: String(await confirmedStamp(modules, call.remainingMs)) })),
       },
     }),
     exports: {

@@ -1,12 +1,11 @@
 // Original file: synod/v1/job_service.proto
 
 import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v1_Submission__Output } from '../../synod/v1/Submission.js';
-import type { Long } from '@grpc/proto-loader';
 
 export interface SubmitStreamRequest {
   'submissions'?: readonly (_synod_v1_Submission)[] | undefined;
   'timeoutMs'?: (number) | undefined;
-  'stamp'?: (number | string | Long) | undefined;
+  'stamp'?: (string) | undefined;
   'tryNumber'?: (number) | undefined;
 }
 
