@@ -58,7 +58,7 @@ async function connect(faults: readonly RpcError[], { givesStamps = true } = {})
 }
 
 function addService(service: ServiceConstructor, handlers: Record<string, unknown>): void {
-  server.addService(service, new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented }) as never);
+  server.addService(service, new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented }));
 }
 
 function failureOf(call: Promise<unknown>) {

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
-import { RequestRefusedError } from '@synod/contracts';
+import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
 import { mayBeRetry } from '@synod/jobs';
 import type { JobsView, WriteTry } from '@synod/jobs';
-import { RpcError, rpcError, unary } from '@synod/rpc';
+import { rpcError, unary } from '@synod/rpc';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
 import { encodeMessage } from '../../api/large-messages/encode-message.js';
@@ -74,8 +74,7 @@ async function answerTry(modules: WriteModules, current: Try): Promise<object> {
   setWriteCall(call, writeCall);
   const outcome = current.handle();
   const isFinal = await outcome.then(() => true, isDefinite);
-  // An error such as NO_LEADER would tell the caller that the try has had no effect.
-  if (writeCall.hasEffect) return isFinal ? outcome : outcome.catch(hideUnlessIncomplete);
+  if (writeCall.hasEffect) return isFinal ? outcome : outcome.catch(hideRefusal);
   const needsFence = hasEffectSoFar() || (isFinal && mayBeRetry(write));
   return needsFence ? answerAfterFence(modules, current, () => outcome) : outcome;
 }
@@ -103,10 +102,10 @@ function outcomeUnknown(): Promise<never> {
   return Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' }));
 }
 
-/** BULK_INCOMPLETE says by itself that the write has had an effect, and why it has not finished. */
-function hideUnlessIncomplete(error: unknown): Promise<never> {
-  if (error instanceof RpcError && error.reason === 'BULK_INCOMPLETE') throw error;
-  return outcomeUnknown();
+/** A refusal such as NO_LEADER would tell the caller that the try has had no effect. */
+function hideRefusal(error: unknown): Promise<never> {
+  if (error instanceof RequestRefusedError || error instanceof CommandRefusedError) return outcomeUnknown();
+  throw error;
 }
 
 function idReused(): Error {
