@@ -5,7 +5,17 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
-import { createRpcServer, type RpcSecurity, type RpcServer } from '@synod/rpc';
+import {
+  createRpcServer,
+  rpcError,
+  unary,
+  unavailable,
+  unimplemented,
+  type ServiceConstructor,
+  type RpcSecurity,
+  type RpcServer,
+} from '@synod/rpc';
+import { services } from '@synod/wire';
 import { runCli } from '../bootstrap.js';
 import { useCli } from '../testing/cli-bench.spec-support.js';
 import { COMMAND_WORDS, commandLine, LEAVES, WITHOUT_CLUSTER } from '../testing/command-lines.spec-support.js';
@@ -42,6 +52,21 @@ const webServer = () => listening(createWebServer((_request, response) => respon
 /** Starts a gRPC server without any coordinator services, like a registry. */
 async function nonCoordinator(security: RpcSecurity): Promise<string> {
   const server: RpcServer = createRpcServer({ security, reflection: false });
+  closing.push(() => server.stop(0));
+  return server.listen('127.0.0.1:0');
+}
+
+/** Starts a coordinator that gives no definite answer to a submission, and has forgotten it by its retry. */
+async function forgetfulCoordinator(): Promise<string> {
+  const faults = [rpcError('OUT_OF_RANGE', 'WRITE_EXPIRED', 'too old'), unavailable('OUTCOME_UNKNOWN', 'no answer')];
+  const handlers: Record<string, unknown> = {
+    getStamp: unary(() => ({ stamp: '1' })),
+    submitJob: unary(() => Promise.reject(faults.pop() as Error)),
+  };
+  const allHandlers = new Proxy(handlers, { get: (_, rpc: string) => handlers[rpc] ?? unimplemented });
+  const server = createRpcServer({ security: { insecure: false }, reflection: false });
+  for (const service of [services.ClusterService, services.JobService])
+    server.addService<ServiceConstructor>(service, allHandlers);
   closing.push(() => server.stop(0));
   return server.listen('127.0.0.1:0');
 }
@@ -205,9 +230,14 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
 });
 
 it('a submission whose answer is lost says that the job may still run, and how to repeat it without a second one', async () => {
+  const text = await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: await forgetfulCoordinator() });
+  expect(text).toMatch(/; the job may still run: .* --idempotency-key synod-auto-[\w-]{36}\n$/);
+});
+
+it('a submission that was never sent does not say that the job may still run', async () => {
   const text = await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: await breaksOff(cli.cluster.address) });
-  expect(text).toMatch(/calls to .* break off.*; the job may still run: .* --idempotency-key synod-auto-[\w-]{36}\n$/);
-  expect(await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
+  expect(text).toMatch(/calls to .* break off/);
+  expect(text).not.toContain('may still run');
 });
 
 describe('errors that are detected without a connection', () => {

@@ -13,3 +13,14 @@ describe('the advice after a call whose answer was lost', () => {
     expect(advice).toContain('--idempotency-key k1');
   });
 });
+
+it('a write that no coordinator has answered is said to have possibly taken effect', () => {
+  const facts = { code: 'unavailable', reason: 'UNREACHABLE', addresses: ['c1:7401'] } as const;
+  const cause = new SynodClientError(facts as unknown as SynodClientError['facts'], 'no answer');
+  const error = new SynodClientError({ ...cause.facts, mayHaveTakenEffect: true }, 'unknown', { cause });
+  expect(splitRetryAdvice(error)).toEqual({
+    fault: cause,
+    advice: expect.stringContaining('may have taken effect') as unknown,
+  });
+  expect(splitRetryAdvice(cause).advice).toBe('');
+});

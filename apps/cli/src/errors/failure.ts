@@ -73,19 +73,26 @@ const RISKS_OF_COMMANDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * If a submission or a message failed but may have been accepted, returns the underlying error and advice on how to
+ * If a write failed but may have taken effect, returns the underlying error and advice on how to
  * retry safely. Any other error is returned unchanged, without advice.
  */
 export function splitRetryAdvice(
   error: unknown,
   command?: Command,
 ): { readonly fault: unknown; readonly advice: string } {
-  const key = error instanceof SynodClientError ? error.facts.idempotencyKey : undefined;
-  if (key === undefined) return { fault: error, advice: '' };
-  const risk = RISKS_OF_COMMANDS[command?.name() ?? ''] ?? 'the job may still run: to repeat this without a second job';
-  const advice = `; ${risk}, add --idempotency-key ${shellWord(key)}`;
-  const { cause } = error as SynodClientError;
-  return { fault: cause instanceof SynodClientError ? cause : error, advice };
+  if (!(error instanceof SynodClientError)) return { fault: error, advice: '' };
+  const { idempotencyKey: key, mayHaveTakenEffect, addresses } = error.facts;
+  const fault = error.cause instanceof SynodClientError ? error.cause : error;
+  if (key !== undefined) {
+    const risk =
+      RISKS_OF_COMMANDS[command?.name() ?? ''] ?? 'the job may still run: to repeat this without a second job';
+    return { fault, advice: `; ${risk}, add --idempotency-key ${shellWord(key)}` };
+  }
+  // The error's own message has this advice too, but an error with addresses is shown as a diagnosis of those.
+  if (mayHaveTakenEffect && addresses.length > 0) {
+    return { fault, advice: '; the command may have taken effect: check before you repeat it' };
+  }
+  return { fault: error, advice: '' };
 }
 
 /**
@@ -107,7 +114,7 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
 
 function clientLine(error: SynodClientError, command: Command | undefined): string {
   const { addresses, violations } = error.facts;
-  if (error.facts.mayHaveTakenEffect || error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
+  if (error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
   // The cluster itself is healthy.
   if (error.facts.reason === 'PROVIDER_UNREACHABLE') return causeLine(error);
   if (error.code === 'unavailable' && addresses.length > 0) {

@@ -300,7 +300,7 @@ function adviseOnLedger(scheduleId: string): (error: unknown) => never {
     const fault = toClientError(error);
     if (!fault.facts.mayHaveTakenEffect) throw fault;
     const message = `the answer was lost: the ledger of schedule ${scheduleId} says whether it fired`;
-    throw clientError(fault.code, message, { ...fault.facts, cause: fault });
+    throw clientError(fault.code, message, { reason: fault.facts.reason, mayHaveTakenEffect: true, cause: fault });
   };
 }
 
