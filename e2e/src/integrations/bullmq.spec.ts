@@ -604,6 +604,15 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobs()).toEqual([]);
   });
 
+  test('an upsert adds the due job that an interrupted upsert has removed, and adds it once', async () => {
+    const upsert = () => queue.upsertJobScheduler('report', { every: HOUR_MS });
+    await upsert();
+    const [removedId = ''] = (await cluster.client.schedules.get(`${queue.name}/report`)).activeJobIds;
+    await cluster.client.cancel(removedId, { reason: 'replaced by an upsert of its scheduler' });
+    await Promise.all([upsert(), upsert()]);
+    expect(await queue.getWaitingCount()).toBe(1);
+  });
+
   test("only its scheduler removes a scheduler's due job", async () => {
     await queue.upsertJobScheduler('tick', { pattern: '* * * * * *' });
     await untilSkipped('tick');

@@ -114,6 +114,7 @@ export class Calls {
       if (!signal?.aborted) releasePermit = await firstTries.enter({ timers: this.time, atMostMs, signal });
       if (releasePermit === undefined) throw signal?.aborted ? abortedError(signal) : this.busyError();
     }
+    const releaseFirstPermit = releasePermit;
     while (true) {
       let coordinator: Coordinator | undefined;
       let fault: SynodClientError;
@@ -147,10 +148,12 @@ export class Calls {
         if (coordinator === undefined) throw error;
         fault = toClientError(error);
         if (fault.code === 'deadlineExceeded') this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
+        if (isSent && write?.tryFailed(fault) === false) throw fault;
       } finally {
-        endTry?.();
+        // A write in doubt keeps its turn. New writes could otherwise push it out of the cluster's memory.
+        if (write?.isInDoubt && endTry === releaseFirstPermit) write.releaseTurn ??= endTry;
+        else endTry?.();
       }
-      if (isSent && write?.tryFailed(fault) === false) throw fault;
       if (!isRepeatable && write?.isInDoubt && write.stamp === NO_STAMP) throw fault;
       if (fault.facts.reason === 'RECALL_UNANSWERED' && this.time.monotonicMs() - triedAtMs >= FIRST_TRY_MS / 2) {
         // The coordinator is healthy, and has spent the try waiting for a worker. Ask it again at once: during a pause,
@@ -179,12 +182,16 @@ export class Calls {
    * then takes effect at most once, and never after this call has ended, unless its error says that it may.
    * @throws SynodClientError
    */
-  write<Answer>(once: Once<Answer>, options: TryOptions, idempotencyKey?: string): Promise<Answer> {
+  async write<Answer>(once: Once<Answer>, options: TryOptions, idempotencyKey?: string): Promise<Answer> {
     const write = new Write(this.stamps, idempotencyKey);
     const inTurn = options.firstTries === undefined ? { ...options, firstTries: this.firstWrites } : options;
-    return this.withFailover(once, inTurn, write).catch((error: unknown) => {
+    try {
+      return await this.withFailover(once, inTurn, write);
+    } catch (error) {
       throw write.isInDoubt ? write.errorOf(toClientError(error)) : error;
-    });
+    } finally {
+      write.releaseTurn?.();
+    }
   }
 
   /**

@@ -126,6 +126,12 @@ it('a burst of writes renews its stamp long before the cluster could forget a wr
   expect(new Set(tries)).toContain('101 1');
 });
 
+it('the retries of a burst go before its further writes', async () => {
+  const { tries } = await connect(Array.from({ length: 512 }, () => UNKNOWN));
+  await Promise.all(Array.from({ length: 1_000 }, () => client.cancel('j1')));
+  expect(tries[512]).toBe('100 2');
+});
+
 it('the retry of a job is resent if the cluster gives stamps', async () => {
   const { tries } = await connect([UNKNOWN]);
   await client.retry('j1');

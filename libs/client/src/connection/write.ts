@@ -17,6 +17,8 @@ const DEFINITE_CODES: ReadonlySet<SynodClientErrorCode> = new Set([
 export class Write {
   /** It must not change while the write is in doubt. */
   stamp = NO_STAMP;
+  /** Set while the write keeps the permit of its first try. */
+  releaseTurn: (() => void) | undefined;
   private readonly id = randomUUID();
   private doubtfulTries = 0;
   /** Whether a coordinator has refused the write since the last doubtful try, which can then have no effect. */
@@ -62,7 +64,7 @@ export function unknownOutcomeError(fault: SynodClientError, idempotencyKey?: st
   const message =
     idempotencyKey === undefined
       ? `the call failed, but may have taken effect: check before you repeat it (${fault.message})`
-      : `${fault.message}; it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
+      : `${fault.message.replace(/\.$/, '')}; it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
   // The cause of an aborted call is its signal's reason.
   const cause = fault.code === 'cancelled' ? fault.cause : fault;
   return clientError(fault.code, message, { ...fault.facts, mayHaveTakenEffect: true, idempotencyKey, cause });

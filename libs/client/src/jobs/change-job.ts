@@ -79,7 +79,8 @@ function payloadBytes(payload: Uint8Array | undefined, json: unknown): Uint8Arra
   if (payload === undefined) return json === undefined ? undefined : Buffer.from(jsonText(json, NEW_PAYLOAD, 'json'));
   if (json !== undefined) throw invalid('json', 'excludes `payload`: give one of them');
   if (!ArrayBuffer.isView(payload)) throw invalid('payload', 'takes bytes: give any other value as `json`');
-  return payload;
+  // The request is sent later, and the caller may reuse its buffer.
+  return Buffer.from(new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength));
 }
 
 /** Reads the job before an upload, because a secret payload must never reach the value store. */

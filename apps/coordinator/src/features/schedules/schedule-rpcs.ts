@@ -118,7 +118,8 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
           if (ofRoom !== undefined) warnings.push(ofRoom);
         }
         const storedKey = view.schedule(command.scheduleId)?.spec.webhook?.key;
-        return { revision, change: what, webhookKey: webhookKey ?? keyOfFirstAnswer(call, storedKey), warnings };
+        const shownKey = storedKey === webhookKey ? webhookKey : keyOfFirstAnswer(call, storedKey);
+        return { revision, change: what, webhookKey: shownKey, warnings };
       }),
     },
 

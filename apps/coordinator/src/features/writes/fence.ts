@@ -1,7 +1,7 @@
 import { CommandRefusedError, describeError } from '@synod/contracts';
 import { WRITE_IDENTITIES_LEVEL } from '@synod/jobs';
 import type { JobsView, SubmissionKey, WriteTry } from '@synod/jobs';
-import { RpcError } from '@synod/rpc';
+import { RpcError, rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -43,4 +43,17 @@ export function isDefinite(error: unknown): boolean {
   const described = error instanceof RpcError ? error.facts : describeError(error);
   if (described === undefined || ['OVERLOADED', 'WRITE_EXPIRED'].includes(described.reason)) return false;
   return described.status !== 'UNAVAILABLE' && described.status !== 'DEADLINE_EXCEEDED';
+}
+
+export function answerUnknown(): Error {
+  return rpcError(
+    'OUT_OF_RANGE',
+    'WRITE_ANSWER_UNKNOWN',
+    'An earlier try of this write has taken effect, wholly or in part, and its answer is not kept: check the state before you repeat it.',
+  );
+}
+
+/** Handles the error of a retry whose write has taken effect in an earlier try. A definite error would deny that. */
+export function failAfterEffect(error: unknown): never {
+  throw isDefinite(error) ? answerUnknown() : error;
 }

@@ -1,8 +1,8 @@
 import { firingOutcomes } from '@synod/contracts';
 import type { CommandReply, WriteEffect } from '@synod/jobs';
-import { rpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { ENUM_NAMES } from '@synod/wire';
+import { answerUnknown } from './fence.js';
 import { setWriteCall } from './write-call.js';
 
 /**
@@ -36,12 +36,4 @@ function answerOf(reply: CommandReply): object {
   if (reply.type === 'scheduleChanged') return { ...reply, changed: reply.change !== 'unchanged' };
   if (reply.type === 'sessionsEnded') return { endedSessions: reply.count };
   return reply;
-}
-
-function answerUnknown(): Error {
-  return rpcError(
-    'OUT_OF_RANGE',
-    'WRITE_ANSWER_UNKNOWN',
-    'An earlier try of this write has taken effect, wholly or in part, and its answer is not kept: check the state before you repeat it.',
-  );
 }

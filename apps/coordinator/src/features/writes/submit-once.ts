@@ -4,7 +4,7 @@ import { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, mayBeRetry, submission
 import type { SubmitJobs, WriteTry } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
-import { fenceEarlierTries, isDefinite, requireStamps, stampOf } from './fence.js';
+import { failAfterEffect, fenceEarlierTries, isDefinite, requireStamps, stampOf } from './fence.js';
 import type { FenceModules } from './fence.js';
 import { setWriteCall } from './write-call.js';
 import { identityIn, invalidWriteId } from './write-identity.js';
@@ -49,7 +49,9 @@ export function submitOnce<Answer>(
   return outcome.catch(async (error: unknown) => {
     if (!isDefinite(error)) throw error;
     const key = submissionKeyOf(submission);
-    if (await fenceEarlierTries(modules, call, write, { key, remainingMs: remainingMs() })) return submit(true);
+    if (await fenceEarlierTries(modules, call, write, { key, remainingMs: remainingMs() })) {
+      return submit(true).catch(failAfterEffect);
+    }
     throw error;
   });
 }

@@ -1,18 +1,16 @@
-import { createHmac } from 'node:crypto';
 import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
 import { mayBeRetry } from '@synod/jobs';
 import type { JobsView, WriteTry } from '@synod/jobs';
 import { rpcError, unary } from '@synod/rpc';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { callerOf } from '../../api/access/caller.js';
-import { encodeMessage } from '../../api/large-messages/encode-message.js';
 import type { Values } from '../../api/large-messages/message-parts.js';
-import { shapeOfRpc } from '../../api/rpc-shape.js';
 import type { RpcName, Rpcs } from '../../api/rpc.js';
 import { runInSlices } from '../../kernel/slices.js';
-import { fenceEarlierTries, isDefinite, requireStamps } from './fence.js';
+import { failAfterEffect, fenceEarlierTries, isDefinite, requireStamps } from './fence.js';
 import type { FenceModules } from './fence.js';
 import { firstAnswer } from './first-answer.js';
+import { keyedHash } from './keyed-hash.js';
 import { setWriteCall } from './write-call.js';
 import type { WriteCall } from './write-call.js';
 import { identityIn, invalidWriteId } from './write-identity.js';
@@ -40,7 +38,6 @@ export function withWriteIdentities(modules: WriteModules, rpcs: Rpcs): Rpcs {
 }
 
 function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<Values, object>['handle']) {
-  const requestType = shapeOfRpc(rpc).request;
   return unary<Values, object>(async (request, call) => {
     const identity = identityIn(call);
     if (identity === undefined) {
@@ -50,19 +47,16 @@ function writeHandler(modules: WriteModules, rpc: RpcName, handle: UnaryHandler<
     const { id, stamp, tryNumber } = identity;
     if (id === undefined) throw invalidWriteId();
     await requireStamps(modules, call.remainingMs);
+    const idHash = await runInSlices(keyedHash(id, rpc));
     const kind = kindOfRequest(rpc, request);
     const execution = {
       executionId: modules.nextExecutionId(),
-      requestHash: keyedHash(id, await runInSlices(encodeMessage(requestType, request))),
+      requestHash: await runInSlices(keyedHash(id, request)),
       ...(kind === 'several' && { lacksAnswer: true as const }),
     };
-    const write = { stamp, tryNumber, idHash: keyedHash(id, rpc), ...(kind !== 'resumable' && { execution }) };
+    const write = { stamp, tryNumber, idHash, ...(kind !== 'resumable' && { execution }) };
     return answerTry(modules, { call, write, handle: async () => handle(request, call) });
   });
-}
-
-function keyedHash(id: string, data: string | Uint8Array): string {
-  return createHmac('sha256', id).update(data).digest().toString('base64url', 0, 16);
 }
 
 async function answerTry(modules: WriteModules, current: Try): Promise<object> {
@@ -88,9 +82,10 @@ async function answerAfterFence(
   const { call, write, handle } = current;
   // The fence also has the state machine check the caller's token.
   if (!(await fenceEarlierTries(modules, call, write))) return ownOutcome();
+  if (write.execution === undefined) return ownOutcome().catch(failAfterEffect);
   const effect = effectOf(modules, current);
   if (effect === undefined) return outcomeUnknown();
-  if (effect.execution.requestHash !== write.execution?.requestHash) throw idReused();
+  if (effect.execution.requestHash !== write.execution.requestHash) throw idReused();
   return firstAnswer(effect, call, handle);
 }
 

@@ -133,6 +133,41 @@ describe('the repeat of a write', () => {
     expect((await send(2)).json).toEqual({ jobId: json?.['jobId'], replayed: true });
   });
 
+  it('may list the entries of a map in another order', async () => {
+    const request = (labels: object): Request => ['PUT', '/v1/schedules/maps', { spec: { job: { ...JOB, labels } } }];
+    const send = await begin(request({ a: '1', b: '2' }));
+    const { json } = await send(1);
+    expect((await send(2, request({ b: '2', a: '1' }))).json).toEqual(json);
+    expect((await send(2, request({ b: '1', a: '2' }))).json).toMatchObject({ code: 'WRITE_ID_REUSED' });
+  });
+
+  it('shows no new key for a schedule that has been deleted since', async () => {
+    const send = await begin(['PUT', '/v1/schedules/gone', { spec: WEBHOOK_SCHEDULE }]);
+    await send(1);
+    await succeed('DELETE', '/v1/schedules/gone');
+    expect((await send(2)).text).not.toMatch(/Key":"[^"]/);
+  });
+
+  it('of an accepted submission is not refused after its queue has changed', async () => {
+    const send = await begin(['POST', '/v1/jobs', { ...JOB, queue: 'changing' }]);
+    await send(1);
+    await succeed('PUT', '/v1/queues/changing', { settings: { lostAfterMs: 77_000 } });
+    expect((await send(2)).json).toMatchObject({ code: 'WRITE_ANSWER_UNKNOWN' });
+  });
+
+  it('of a backfill that has fired is not refused after its schedule was deleted', async () => {
+    const path = await schedule('filled');
+    const send = await begin([
+      'POST',
+      `${path}:backfill`,
+      { from: '2020-01-01', through: '2020-01-02', idempotencyKey: 'k' },
+    ]);
+    expect((await send(1)).status).toBe(200);
+    expect((await send(2)).status).toBe(200);
+    await succeed('DELETE', path);
+    expect((await send(3)).json).toMatchObject({ code: 'WRITE_ANSWER_UNKNOWN' });
+  });
+
   it('is refused if it has another request', async () => {
     const send = await begin(['POST', '/v1/queues/one:pause']);
     await send(1);

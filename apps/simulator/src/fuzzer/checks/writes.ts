@@ -4,6 +4,7 @@ import type { CommandReply, WriteTry } from '@synod/jobs';
 import type { LogEntry } from './job-changes.js';
 
 interface KnownWrite {
+  hasEffect?: boolean;
   /** The handling of a try that has had an effect. */
   executionId?: string | undefined;
   /** The highest try that has fenced the earlier ones. */
@@ -28,10 +29,11 @@ export class WritesModel {
     const known = this.writes.get(key) ?? { fencingTry: 0 };
     this.writes.set(key, known);
     if (reply.type === 'writeFenced') {
-      assert(reply.tookEffect === (known.executionId !== undefined), 'a fence reports an earlier effect', () => key);
+      assert(reply.tookEffect === (known.hasEffect === true), 'a fence reports an earlier effect', () => key);
       if (!reply.tookEffect) known.fencingTry = Math.max(known.fencingTry, tryNumber);
     } else if (isEffect(reply)) {
       assert(tryNumber >= known.fencingTry, 'a fenced try has no effect', () => key);
+      known.hasEffect = true;
       known.executionId ??= execution?.executionId;
       assert(known.executionId === execution?.executionId, 'only one handling of a write has an effect', () => key);
     }

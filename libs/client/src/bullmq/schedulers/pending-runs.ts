@@ -17,8 +17,8 @@ export async function pendingRuns({ client, queue }: Scope, schedule: string): P
 }
 
 /** Returns whether this call has removed the run. Rejects with `aborted` if the run has changed since it was read. */
-export async function removeRun({ client }: Scope, { jobId, revision }: Job): Promise<boolean> {
-  const reply = await client.cancel(jobId, { ifRevision: revision }).catch(ignoring('notFound'));
+export async function removeRun({ client }: Scope, { jobId, revision }: Job, reason = ''): Promise<boolean> {
+  const reply = await client.cancel(jobId, { ifRevision: revision, reason }).catch(ignoring('notFound'));
   return reply?.alreadyFinal === false;
 }
 

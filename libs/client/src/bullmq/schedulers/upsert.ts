@@ -3,13 +3,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Job, Schedule } from '../../index.js';
 import { hasCode, ignoring, retryOnConflict, warn } from '../errors.js';
 import { encode, loadEnvelope, type Envelope } from '../jobs/envelope.js';
-import { readEnvelope } from '../jobs/find.js';
+import { getRecord, readEnvelope } from '../jobs/find.js';
 import { specOf } from '../jobs/spec.js';
 import type { Scope } from '../scope.js';
 import { pendingRuns, removeRun } from './pending-runs.js';
 import { firstTimes, hasSameTiming, timeFields, timesOf, type Repeat } from './times.js';
 
 const MAX_RUNS = 2 ** 32 - 1;
+/** Marks a removed run that is owed a successor, so that an upsert can finish what an interrupted one has begun. */
+const REPLACED = 'replaced by an upsert of its scheduler';
 
 export interface Upsert {
   readonly scheduleId: string;
@@ -34,14 +36,24 @@ export async function upsertScheduler(scope: Scope, upsert: Upsert): Promise<str
   const { scheduleId } = upsert;
   const addsRun = await retryOnConflict(() => setSchedule(scope, upsert));
   const pendingId = await retryOnConflict(() => updatePendingRuns(scope, scheduleId));
-  return pendingId ?? (addsRun ? addRun(scope, scheduleId) : undefined);
+  if (pendingId !== undefined) return pendingId;
+  return (await addOwedRun(scope, scheduleId)) ?? (addsRun ? addRun(scope, scheduleId) : undefined);
 }
 
-/** Returns the id of the new job, or undefined if the schedule already has a pending run. */
-async function addRun({ client }: Scope, scheduleId: string): Promise<string | undefined> {
-  const idempotencyKey = `synod-auto-${randomUUID()}`;
-  // A conflict must not restart `updatePendingRuns`, which would no longer find the run that this one replaces.
-  return (await retryOnConflict(() => client.schedules.trigger(scheduleId, { idempotencyKey }))).jobId;
+/** Adds the successor of the schedule's latest run, if an upsert has removed that run and has not added one. */
+async function addOwedRun(scope: Scope, scheduleId: string): Promise<string | undefined> {
+  const latestId = (await findSchedule(scope, scheduleId))?.ledger.findLast(({ jobId }) => jobId)?.jobId;
+  const latest = latestId ? await getRecord(scope, latestId) : undefined;
+  return latest?.cancelReason === REPLACED ? addRun(scope, scheduleId, latest) : undefined;
+}
+
+/**
+ * Returns the id of the new job, or undefined if the schedule already has a pending run. Concurrent upserts add one job
+ * for a `replaced` run.
+ */
+async function addRun({ client }: Scope, scheduleId: string, replaced?: Job): Promise<string | undefined> {
+  const idempotencyKey = replaced ? `replaces ${replaced.jobId}` : `synod-auto-${randomUUID()}`;
+  return (await client.schedules.trigger(scheduleId, { idempotencyKey })).jobId;
 }
 
 /** Writes the schedule. Returns whether a run is to be added at once. */
@@ -98,8 +110,10 @@ async function updatePendingRuns(scope: Scope, scheduleId: string): Promise<stri
           .catch(ignoring('notFound', 'failedPrecondition'));
       }
       pendingId = run.jobId;
-    } else if ((await removeRun(scope, run)) && hasSameTiming(envelope.opts.repeat, template.opts.repeat)) {
-      pendingId = (await addRun(scope, scheduleId)) ?? pendingId;
+    } else if (!hasSameTiming(envelope.opts.repeat, template.opts.repeat)) {
+      await removeRun(scope, run);
+    } else if (await removeRun(scope, run, REPLACED)) {
+      pendingId = (await addRun(scope, scheduleId, run)) ?? pendingId;
     }
   }
   return pendingId;

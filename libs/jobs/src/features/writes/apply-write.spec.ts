@@ -92,6 +92,7 @@ describe('a write with an identity', () => {
     expect(driver.send(PAUSE, { ...write, tryNumber: 1 })).toMatchObject(CHANGED);
     expect(driver.send(RESUME, { ...write, tryNumber: 2 })).toMatchObject(CHANGED);
     expect(driver.send(PAUSE, { ...write, tryNumber: 1 })).toEqual(SUPERSEDED);
+    expect(driver.send(FENCE, { ...write, tryNumber: 3 })).toEqual({ type: 'writeFenced', tookEffect: true });
   });
 
   it("is neither answered nor fenced by another principal's write with the same id", () => {
@@ -170,8 +171,24 @@ describe('a submission with a stamp', () => {
     driver.send(shortLived, write(1));
     driver.nowMs += 1_000;
     expect(driver.send(shortLived, write(2))).toEqual(EXPIRED);
-    expect(driver.send(submission('long-lived'), write(2))).toMatchObject(ACCEPTED);
+    expect(driver.send(submission('longer-lived', 'mail', 60_000), write(2))).toMatchObject(ACCEPTED);
     expect(driver.send(shortLived, write(3))).toEqual(EXPIRED);
+  });
+
+  it('gets its first answer while its key is stored, however many other writes came in between', () => {
+    const driver = new WriteDriver({ maxWrites: 1 });
+    const write = driver.beginSubmission();
+    driver.send(submission('a'), write(1));
+    for (const id of ['first', 'second']) driver.send(PAUSE, driver.begin(id)(1));
+    expect(driver.send(submission('a'), write(2))).toMatchObject({ replayed: true });
+    expect(driver.send(submission('b'), write(2))).toEqual(EXPIRED);
+  });
+
+  it('does not take the effect of an earlier call with the same key for its own', () => {
+    const driver = new WriteDriver();
+    driver.command(submission('a'));
+    const fence = { ...FENCE, key: submissionKeyOf(submission('a')) };
+    expect(driver.send(fence, driver.beginSubmission()(2))).toEqual({ type: 'writeFenced', tookEffect: false });
   });
 
   it('is fenced for one call only, so that a later call can use the same key', () => {

@@ -1,6 +1,6 @@
 // A caller may send one write to several coordinators, and a frozen coordinator may propose its copy much later. These
 // functions let one try take effect, and refuse the others (ADR 0103).
-import type { Command, CommandEnvelope, FenceWrite, SubmitJobs } from '../../model/commands/commands.js';
+import type { Command, CommandEnvelope, SubmitJobs } from '../../model/commands/commands.js';
 import { refused } from '../../model/commands/replies.js';
 import type { CommandReply, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -28,19 +28,25 @@ export function applyWrite(
   const key =
     write.idHash === undefined ? keyOfSubmission(state, principal, stamp, body) : keyOf(principal, write.idHash);
   const known = state.writes.get(key);
-  if (known === undefined && (stamp < state.stampFloors.ofWrites || stamp >= slot)) return EXPIRED;
+  // A submission whose key is still stored can only get its first answer, however old its stamp is.
+  const isExpired = known === undefined && (stamp < state.stampFloors.ofWrites || stamp >= slot);
+  if (isExpired && storedSlotOfKey(state, write, body) === undefined) return EXPIRED;
   if (known !== undefined && isSuperseded(known, write, body)) return SUPERSEDED;
   if (mayBeRetry(write) && mayHaveLostKey(state, write, body)) return EXPIRED;
 
   const reply: StoredReply =
-    body.type === 'fenceWrite' ? { type: 'writeFenced', tookEffect: tookEffect(state, known, body) } : apply();
-  const effect = known?.effect ?? (execution && isEffect(reply) ? { execution, reply } : undefined);
+    body.type === 'fenceWrite' ? { type: 'writeFenced', tookEffect: tookEffect(state, known, write, body) } : apply();
   // The first try of a submission has no earlier try to fence, and its idempotency key remembers its effect.
-  const fences = mayBeRetry(write) && reply.type !== 'refused' && tryNumber > (known?.lowestTry ?? 0);
-  if (fences || effect !== known?.effect) {
-    const place = known ?? { order: state.writes.lastOrder + 1, key, slot };
-    remember(state, { ...place, lowestTry: Math.max(tryNumber, known?.lowestTry ?? 0), ...(effect && { effect }) });
-  }
+  const hasEffect = write.idHash !== undefined && isEffect(reply);
+  const fences = mayBeRetry(write) && reply.type !== 'refused';
+  if (isExpired || !(hasEffect || fences)) return reply;
+  const before = known ?? { order: state.writes.lastOrder + 1, key, slot, lowestTry: 0, tookEffect: false };
+  remember(state, {
+    ...before,
+    lowestTry: Math.max(before.lowestTry, tryNumber),
+    tookEffect: before.tookEffect || hasEffect,
+    ...(hasEffect && execution && known?.effect === undefined && { effect: { execution, reply } }),
+  });
   return reply;
 }
 
@@ -71,7 +77,8 @@ function isSuperseded({ effect, lowestTry }: RememberedWrite, write: WriteTry, b
 
 /** Whether an earlier try may have stored an idempotency key that this command relies on, and that is gone. */
 function mayHaveLostKey(state: JobsState, { stamp, idHash }: WriteTry, body: Command): boolean {
-  if (body.type === 'backfillSchedule') return body.key !== undefined && stamp < state.stampFloors.ofAllQueues;
+  if (body.type === 'backfillSchedule')
+    return body.key !== undefined && stamp < state.stampFloors.ofAnyQueue(state.options.idempotencyKeyLifetimeMs);
   const key = idHash === undefined ? submissionKeyIn(body) : undefined;
   if (key === undefined || state.keys.has(key.idempotencyKey, state.timeMs)) return false;
   // An expired key stays in its pool for a while, and raises a floor only when it is removed.
@@ -80,8 +87,15 @@ function mayHaveLostKey(state: JobsState, { stamp, idHash }: WriteTry, body: Com
   return stamp < Math.max(expiredKeySlot, state.stampFloors.ofKey(key.queue, lifetimeMs));
 }
 
-function tookEffect(state: JobsState, known: RememberedWrite | undefined, { key }: FenceWrite): boolean {
-  return key === undefined ? known?.effect !== undefined : state.keys.has(key.idempotencyKey, state.timeMs);
+/** Returns the slot of the submission that has stored this command's idempotency key, unless the key has expired. */
+function storedSlotOfKey(state: JobsState, { idHash }: WriteTry, body: Command): number | undefined {
+  const key = idHash === undefined ? submissionKeyIn(body) : undefined;
+  return key && state.keys.peek(key.idempotencyKey, state.timeMs)?.slot;
+}
+
+/** A key that was stored before the stamp belongs to an earlier call. */
+function tookEffect(state: JobsState, known: RememberedWrite | undefined, write: WriteTry, body: Command): boolean {
+  return known?.tookEffect === true || (storedSlotOfKey(state, write, body) ?? 0) > write.stamp;
 }
 
 /** Whether a reply stands for a write that has succeeded, even if the write found nothing to change. */

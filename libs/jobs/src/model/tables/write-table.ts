@@ -1,4 +1,4 @@
-import { count, optional, text } from '../../record-declarations/cells.js';
+import { count, flag, optional, text } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { storedReply } from '../commands/replies.js';
@@ -14,7 +14,8 @@ export const rememberedWrite = record({
   slot: count,
   /** Tries with a lower number are refused. */
   lowestTry: count,
-  /** The execution that has had an effect, and the reply to the first command that had one. */
+  tookEffect: flag,
+  /** Unless the write is resumable, the execution that has had an effect, and the reply to its first such command. */
   effect: optional(record({ execution, reply: storedReply })),
 });
 export type RememberedWrite = ValueOf<typeof rememberedWrite>;

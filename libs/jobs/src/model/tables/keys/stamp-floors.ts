@@ -3,7 +3,6 @@ import { count, text } from '../../../record-declarations/cells.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
 import { record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { GENERATED_KEY_LIFETIME_MS } from '../../records/jobs/idempotency-key.js';
 import type { StoredKey } from '../../records/jobs/idempotency-key.js';
 import { KeyedRows } from '../../rows/keyed-rows.js';
 import type { KeyedRow } from '../../rows/keyed-rows.js';
@@ -14,8 +13,7 @@ export const stampFloor = record({ order: count, name: text, slot: count });
 type StampFloor = ValueOf<typeof stampFloor>;
 
 const WRITES = 'writes';
-const SHORT_LIVED_KEYS = 'short-lived keys';
-const LONG_LIVED_KEYS = 'long-lived keys';
+const QUEUES = 'queues';
 /** Queues share this many floors by their hash, so that a busy queue raises the floor of few others. */
 const QUEUE_FLOORS = 256;
 
@@ -40,10 +38,10 @@ export class StampFloors extends KeyedRows<string, StampFloor> {
     return Math.max(...names.map((name) => this.slotOf(name)));
   }
 
-  /** The floor for long-lived idempotency keys whose queues are unknown. */
-  get ofAllQueues(): number {
-    const floors = this.all().filter(({ name }) => name !== SHORT_LIVED_KEYS && name !== WRITES);
-    return Math.max(0, ...floors.map(({ slot }) => slot));
+  /** Like {@link ofKey}, for keys whose queues are unknown. */
+  ofAnyQueue(lifetimeMs: number): number {
+    const floors = this.all().filter(({ name }) => name.startsWith(QUEUES));
+    return Math.max(this.slotOf(nameOfLifetime(lifetimeMs)), ...floors.map(({ slot }) => slot));
   }
 
   writeForgotten(slot: number): void {
@@ -64,11 +62,11 @@ export class StampFloors extends KeyedRows<string, StampFloor> {
   }
 }
 
-/** Keys that last only seconds have a floor of their own, because it is always recent. */
+/** Keys share a floor only if their lifetimes differ by less than a factor of two, because short ones keep it recent. */
 function nameOfLifetime(lifetimeMs: number): string {
-  return lifetimeMs < GENERATED_KEY_LIFETIME_MS ? SHORT_LIVED_KEYS : LONG_LIVED_KEYS;
+  return `lifetimes of ${lifetimeMs.toString(2).length} bits`;
 }
 
 function nameOfQueue(queue: string): string {
-  return `queues ${(lanes.begin(0).text(queue).finish().a >>> 0) % QUEUE_FLOORS}`;
+  return `${QUEUES} ${(lanes.begin(0).text(queue).finish().a >>> 0) % QUEUE_FLOORS}`;
 }
