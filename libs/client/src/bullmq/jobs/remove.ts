@@ -1,6 +1,6 @@
 import type { IQueueBackend } from 'bullmq';
 import { isFinal, type Job, type JobSetFilter } from '../../index.js';
-import { ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
+import { hasCode, ignoring, ownedByScheduler, refuse, retryOnConflict, warn } from '../errors.js';
 import { flowsEmptiedBy, isNeededInFlow, removeFlow } from '../flows/changes.js';
 import { ROOT_STEP } from '../flows/ids.js';
 import { FLOW_LABELS } from '../flows/parents.js';
@@ -17,18 +17,23 @@ import { stateOf } from './json.js';
 import { jobsIn } from './list.js';
 import { hasRunningTtl, isThrottling, warnOfLastingTtl } from './throttle.js';
 
-/** Removes a job that is not active. Rejects with `aborted` if the job has changed since it was read. */
-async function removeJob(scope: Scope, job: Job): Promise<void> {
+/**
+ * Removes a job that is not active. Returns false if the job has finished since it was read, and rejects with `aborted`
+ * if it has changed in another way.
+ */
+async function removeJob(scope: Scope, job: Job): Promise<boolean> {
   const { client } = scope;
   const { jobId, state, revision: ifRevision } = job;
   if (isThrottling(job)) warnOfLastingTtl();
   if (!isFinal(state) && (await hasKeptJob(scope, job)))
     warn("On Synod, removing a job doesn't discard the job that keepLastIfActive has kept to run after it.");
+  if (isFinal(state)) {
+    await client.delete(jobId, { ifRevision, immediate: true }).catch(ignoring('notFound'));
+    return true;
+  }
   // Cancelling is enough for an unfinished job, because its spec says that it isn't kept afterwards.
-  const removal = isFinal(state)
-    ? client.delete(jobId, { ifRevision, immediate: true })
-    : client.cancel(jobId, { ifRevision });
-  await removal.catch(ignoring('notFound'));
+  const reply = await client.cancel(jobId, { ifRevision }).catch(ignoring('notFound'));
+  return reply?.alreadyFinal === false;
 }
 
 /**
@@ -41,8 +46,7 @@ function removeWhileIn(scope: Scope, listed: Job, states: readonly string[]): Pr
     tries += 1;
     const job = tries === 1 ? listed : await getRecord(scope, listed.jobId);
     if (!job || !states.includes(stateOf(job))) return false;
-    await removeJob(scope, job);
-    return true;
+    return removeJob(scope, job);
   });
 }
 
@@ -50,7 +54,7 @@ function removeWhileIn(scope: Scope, listed: Job, states: readonly string[]): Pr
  * Returns for each job whether it was removed. A finished job stays if it has changed since it was read. An unfinished
  * job stays if it has left its state for one that is not among `states`.
  */
-async function removeJobs(
+export async function removeJobs(
   scope: Scope,
   jobs: readonly Job[],
   states: readonly string[] = [],
@@ -60,12 +64,23 @@ async function removeJobs(
   for (const flowId of await flowsEmptiedBy(scope, jobs.filter(isPendingStep))) {
     if (await removeFlow(scope, flowId)) removedFlows.add(flowId);
   }
-  return mapInParallel(jobs, async (job) => {
+  let refusedCount = 0;
+  // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer. The other jobs are removed all the same.
+  const countRefusal = (error: unknown): false => {
+    if (!hasCode(error, 'failedPrecondition')) throw error;
+    refusedCount += 1;
+    return false;
+  };
+  const removed = await mapInParallel(jobs, async (job) => {
     if (isPendingStep(job)) return removedFlows.has(job.parent);
     if (await belongsToScheduler(scope, job)) return false;
-    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]);
-    return removeJob(scope, job).then(() => true, ignoring('aborted', 'failedPrecondition'));
+    if (!isFinal(job.state)) return removeWhileIn(scope, job, [stateOf(job), ...states]).catch(countRefusal);
+    return removeJob(scope, job).catch(ignoring('aborted', 'failedPrecondition'));
   });
+  if (refusedCount === 0) return removed;
+  throw new Error(
+    `${refusedCount} jobs were not removed, because the worker that has prefetched them doesn't answer: try again.`,
+  );
 }
 
 async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void> {
@@ -75,23 +90,25 @@ async function cancelAll({ client }: Scope, filter: JobSetFilter): Promise<void>
   } while (cursor);
 }
 
+/** Returns 1 if the job is gone, and 0 if it is active, which BullMQ calls locked. */
+async function removeById(scope: Scope, id: string, removeChildren: boolean): Promise<number> {
+  const job = await findJob(scope, id);
+  if (!job && (await isNextRun(scope, id))) throw ownedByScheduler(id);
+  if (!job) return 1;
+  if (stateOf(job) === 'active') return 0;
+  if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
+  if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
+  if (await isNeededInFlow(scope, job)) refuse('Removing a part of a flow', "remove the flow's root with its children");
+  // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer.
+  const isRemoved = await removeJob(scope, job).catch(ignoring('failedPrecondition'));
+  if (isRemoved === undefined) return 0;
+  return isRemoved ? 1 : removeById(scope, id, removeChildren);
+}
+
 export function removeMethods(scope: Scope) {
   const { client, queue } = scope;
   return {
-    remove(id, removeChildren) {
-      return retryOnConflict(async () => {
-        const job = await findJob(scope, id);
-        if (!job && (await isNextRun(scope, id))) throw ownedByScheduler(id);
-        if (!job) return 1;
-        if (stateOf(job) === 'active') return 0;
-        if (await belongsToScheduler(scope, job)) throw ownedByScheduler(id);
-        if (job.parent && job.part === ROOT_STEP && removeChildren) return Number(await removeFlow(scope, job.parent));
-        if (await isNeededInFlow(scope, job))
-          refuse('Removing a part of a flow', "remove the flow's root with its children");
-        // A coordinator of 0.7 refuses a prefetched job whose worker doesn't answer. BullMQ takes 0 for a locked job.
-        return (await removeJob(scope, job).then(() => 1, ignoring('failedPrecondition'))) ?? 0;
-      });
-    },
+    remove: (id, removeChildren) => retryOnConflict(() => removeById(scope, id, removeChildren)),
 
     async drain(delayed) {
       const types = ['waiting', 'prioritized', ...(delayed ? ['delayed'] : [])];
