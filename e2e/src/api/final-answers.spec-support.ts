@@ -108,6 +108,7 @@ export async function expectFrozenCoordinatorToUndoNothing(
   } finally {
     wake();
   }
+  await cluster.allHealthy();
 }
 
 export function expectFirstAnswersAfterLostOnes(cluster: LocalCluster): Promise<void> {
