@@ -22,6 +22,9 @@ export const MAX_ANSWER_UNITS = 8 * 1024;
 /** A handler may propose these commands on the way to its write. They are not the write's effect. */
 const PREPARATIONS: ReadonlySet<CommandType> = new Set(['beginValueUpload', 'commitValue', 'createToken']);
 
+/** Node's HTTP/2 server has been seen to take three turns of the event loop to report a cancellation that has arrived. */
+const TURNS_TO_READ_CANCELLATION = 5;
+
 const writeCalls = new WeakMap<CallContext, WriteCall>();
 
 export function setWriteCall(call: CallContext, writeCall: WriteCall): void {
@@ -34,8 +37,7 @@ export function proposeForWrites(propose: ProposeFor): ProposeFor {
     if (writeCall.repeated !== undefined) return writeCall.repeated.reply;
     const { write } = writeCall;
     if (!writeCall.hasProposed) {
-      // After a freeze, a request and its cancellation arrive together, and the cancellation is noticed a turn later.
-      if (write === undefined) await nextTurn();
+      if (write === undefined) await readPendingCancellations();
       if (call.cancelled) throw new RequestRefusedError({ code: 'deadlineExceeded' });
       writeCall.hasProposed = true;
     }
@@ -50,6 +52,11 @@ export function proposeForWrites(propose: ProposeFor): ProposeFor {
     if (writeCall === undefined || PREPARATIONS.has(command.type)) return propose(command, options, call);
     return proposeForWrite(writeCall, command, options, call);
   };
+}
+
+/** After a freeze, a request and its cancellation arrive together, but the request is delivered first. */
+async function readPendingCancellations(): Promise<void> {
+  for (let turn = 0; turn < TURNS_TO_READ_CANCELLATION; turn++) await nextTurn();
 }
 
 /** These refusals concern the whole call, so no handler may take them for the outcome of one command. */
