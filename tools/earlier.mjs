@@ -1,6 +1,6 @@
-// node tools/earlier.mjs COMMIT [--deb]: builds the coordinator, the worker agent, the CLI and the client library of an
-// earlier commit for the upgrade tests, or its packages with `--deb`, and prints their folder. If the commit is missing,
-// as in a shallow clone, it prints the reason on stderr and exits with status 3.
+// node tools/earlier.mjs COMMIT [--deb]: builds the coordinator, the worker agent, the CLI, the client library and the
+// state machine of an earlier commit for the upgrade tests and the fuzzer, or its packages with `--deb`, and prints their
+// folder. If the commit is missing, as in a shallow clone, it prints the reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -37,6 +37,8 @@ function buildApps(sources) {
   if (existsSync(join(sources, 'libs/client/src/bullmq.ts'))) {
     bundleLibrary(sources, 'bullmq.cjs', "export * from './bullmq.ts'; export * from 'bullmq';");
   }
+  // The state machine comes with the codecs of its commands and checkpoints.
+  bundleLibrary(sources, 'jobs.cjs', "export * from '@synod/jobs'; export * as contracts from '@synod/contracts';");
   return join(sources, 'dist/apps');
 }
 

@@ -1,5 +1,6 @@
 export { collectGarbage } from './collect-garbage.js';
 export { HANG_LIMIT_MS } from './hang-limit.js';
+export { LAST_RELEASE } from './last-release.js';
 export { checkLinearizable } from './linearizability.js';
 export type { Operation, SequentialModel } from './linearizability.js';
 export { SeededRandom } from './seeded-random.js';

@@ -1,10 +1,12 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+import { LAST_RELEASE } from '@synod/testkit';
 
 export const USAGE = `Applies random logs to the state machine, and checks every entry. A seed determines one log.
 
-Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--jobs N] [--crowded] [--pipelines] [--out DIRECTORY]
+Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--jobs N] [--crowded] [--pipelines]
+                       [--against-release] [--out DIRECTORY]
        npm run fuzz -- --replay FILE
 
   --minutes N       how long to start new logs (default 1)
@@ -13,6 +15,7 @@ Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--jobs N] [--crowded
   --jobs N          how many logs run at once (default: the number of processors)
   --crowded         only logs with many more jobs than one entry may work on
   --pipelines       only logs that are mostly about schedules that wait for each other
+  --against-release only logs that the last release can apply too, and its state machine must give the same results
   --all-fields      go on until every declared command and field has been accepted, and every situation has been
                     reached, or fail after 150 logs
   --out DIRECTORY   where to write the shrunk script of each fault (default dist/fuzz)
@@ -34,6 +37,7 @@ export function parseArguments(argv: readonly string[]) {
       jobs: { type: 'string', default: String(availableParallelism()) },
       crowded: { type: 'boolean' },
       pipelines: { type: 'boolean' },
+      'against-release': { type: 'boolean', default: false },
       'all-fields': { type: 'boolean', default: false },
       out: { type: 'string', default: 'dist/fuzz' },
       replay: { type: 'string' },
@@ -48,7 +52,11 @@ export function parseArguments(argv: readonly string[]) {
     logs: values.logs === undefined ? Infinity : wholeNumber('logs', values.logs, 1),
     seed: values.seed === undefined ? randomInt(2 ** 40) : wholeNumber('seed', values.seed, 0),
     jobs: wholeNumber('jobs', values.jobs, 1),
-    kind: { isCrowded: values.crowded, hasPipelines: values.pipelines },
+    kind: {
+      isCrowded: values.crowded,
+      hasPipelines: values.pipelines,
+      releaseCommit: values['against-release'] ? LAST_RELEASE.commit : undefined,
+    },
     needsAllFields: values['all-fields'],
     directory: values.out,
     replayFile: values.replay,

@@ -20,8 +20,8 @@ export interface LogReport {
   readonly failure: Failure | undefined;
 }
 
-/** The kind of all logs of a campaign. What it leaves undefined, each seed decides. */
-export type LogKind = Pick<LogOptions, 'isCrowded' | 'hasPipelines'>;
+/** The kind of all logs of a campaign. Each seed decides the flags that are undefined. */
+export type LogKind = Pick<LogOptions, 'isCrowded' | 'hasPipelines' | 'releaseCommit'>;
 
 /** Runs one random log after another, and measures what they cover. */
 export class LogRunner {

@@ -9,6 +9,7 @@ import type { Finding } from './campaign.js';
 import { isRare } from './coverage/exempt-fields.js';
 import { PAIR_COUNT } from './coverage/feature-pairs.js';
 import type { LogReport } from './log-runner.js';
+import { loadRelease } from './release.js';
 import { runAndCheckLastStep, runScript } from './run-script.js';
 import type { Script } from './script.js';
 import { shrink } from './shrink.js';
@@ -33,6 +34,13 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 async function fuzz(options: FuzzerArguments): Promise<number> {
+  const { releaseCommit } = options.kind;
+  if (releaseCommit !== undefined) {
+    // Loading the release here builds it once, before the threads need it.
+    print(
+      `comparing with commit ${releaseCommit}, up to feature level ${loadRelease(releaseCommit).MAX_FEATURE_LEVEL}`,
+    );
+  }
   print(`fuzzing from seed ${options.seed}`);
   const campaign = new Campaign();
   const startMs = performance.now();

@@ -1,11 +1,11 @@
-import { FEATURE_LEVELS, MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { FEATURE_LEVELS } from '@synod/jobs';
 import type { JobId, JobsOptions } from '@synod/jobs';
 import { weightOf } from './actions/action-type.js';
 import { ACTION_TYPES } from './actions/index.js';
 import { PIPELINE_ACTIONS } from './actions/pipelines.js';
 import { drain } from './checks/drain.js';
 import { Cluster } from './cluster/cluster.js';
-import type { ClusterListeners, EntryListener } from './cluster/cluster.js';
+import type { ClusterSetup, EntryListener } from './cluster/cluster.js';
 import { Dice } from './drawing/dice.js';
 import { withoutRejectedFields } from './drawing/repair.js';
 import type { Situation } from './drawing/situation.js';
@@ -15,7 +15,7 @@ import { runStep } from './run-script.js';
 import type { Action, Script, Step } from './script.js';
 import { COORDINATORS, jobsInState, START_MS, TOKENS, WORKERS } from './world.js';
 
-export interface LogOptions extends ClusterListeners {
+export interface LogOptions extends ClusterSetup {
   /** Whether the log has many more jobs than one entry may work on. By default, the seed decides. */
   readonly isCrowded?: boolean | undefined;
   /** Whether the log is mostly about schedules that wait for each other. By default, the seed decides. */
@@ -55,7 +55,7 @@ export async function runRandomLog(
 ): Promise<{ readonly script: Script; readonly fault: Fault | undefined }> {
   const log = new RandomLog(new Dice(seed), options);
   const fault = await log.run().then(() => undefined, faultOf);
-  return { script: { options: log.cluster.options, steps: log.steps }, fault };
+  return { script: { releaseCommit: options.releaseCommit, options: log.cluster.options, steps: log.steps }, fault };
 }
 
 class RandomLog {
@@ -68,7 +68,7 @@ class RandomLog {
 
   constructor(
     private readonly dice: Dice,
-    { isCrowded, hasPipelines, onApplied, onReached }: LogOptions,
+    { isCrowded, hasPipelines, releaseCommit, onApplied, onReached }: LogOptions,
   ) {
     const isCrowdedBySeed = dice.chance(0.05);
     const hasPipelinesBySeed = dice.chance(0.2);
@@ -79,12 +79,15 @@ class RandomLog {
       this.recentJobIds = [...new Set([...jobIds, ...this.recentJobIds])].slice(0, RECENT_JOBS);
       onApplied?.(commands, applied, cluster);
     };
-    this.cluster = new Cluster(drawLimits(dice, this.isCrowded), { onApplied: afterEntry, onReached });
+    this.cluster = new Cluster(drawLimits(dice, this.isCrowded), { releaseCommit, onApplied: afterEntry, onReached });
   }
 
   async run(): Promise<void> {
     const { dice, cluster } = this;
-    const command = { type: 'setFeatureLevel', level: drawFirstLevel(dice, this.hasPipelines) };
+    const command = {
+      type: 'setFeatureLevel',
+      level: drawFirstLevel(dice, this.hasPipelines, cluster.maxFeatureLevel),
+    };
     await this.runStep({ atMs: this.nowMs }, [{ type: 'setFeatureLevel', input: { command } }]);
     let repaired: readonly Action[] = [];
     for (let count = 0; count < (this.isCrowded ? CROWDED_STEPS : STEPS); count += 1) {
@@ -111,10 +114,10 @@ class RandomLog {
 
   private situation(): Situation {
     const { dice, nowMs, isCrowded, hasPipelines, recentJobIds } = this;
-    const { machine, history } = this.cluster;
+    const { machine, history, maxFeatureLevel } = this.cluster;
     const recent = history.latest(RECENT_JOBS).filter(({ jobId }) => machine.job(jobId) === undefined);
     const jobs = [...jobsInState(machine), ...recent];
-    return { dice, view: machine, nowMs, isCrowded, hasPipelines, recentJobIds, jobs };
+    return { dice, view: machine, nowMs, maxFeatureLevel, isCrowded, hasPipelines, recentJobIds, jobs };
   }
 
   /** The rare long pauses make schedules late, and let uploads, alerts and retention end. A negative pause corrects a clock that was ahead. */
@@ -126,10 +129,11 @@ class RandomLog {
   }
 }
 
-/** Most logs start at the newest level, and most others at the level of the last release. */
-function drawFirstLevel(dice: Dice, hasPipelines: boolean): number {
-  if (dice.chance(0.75)) return MAX_FEATURE_LEVEL;
-  return hasPipelines || dice.chance(0.6) ? MAX_FEATURE_LEVEL - 1 : dice.pick(FEATURE_LEVELS).level;
+/** Most logs start at the highest level that they may reach, and most others one level below. */
+function drawFirstLevel(dice: Dice, hasPipelines: boolean, maxLevel: number): number {
+  if (dice.chance(0.75)) return maxLevel;
+  if (hasPipelines || dice.chance(0.6)) return maxLevel - 1;
+  return dice.pick(FEATURE_LEVELS.filter(({ level }) => level <= maxLevel)).level;
 }
 
 /** Draws limits so small that slices end, and pools overflow, with a few jobs. */

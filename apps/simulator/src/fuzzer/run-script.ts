@@ -9,8 +9,8 @@ import type { Fault } from './fault.js';
 import type { Action, Script, Step } from './script.js';
 
 /** Runs a script, drains the cluster, and returns the first fault. */
-export async function runScript({ options, steps }: Script): Promise<Fault | undefined> {
-  const cluster = new Cluster(options);
+export async function runScript({ releaseCommit, options, steps }: Script): Promise<Fault | undefined> {
+  const cluster = new Cluster(options, { releaseCommit });
   try {
     for (const step of steps) await runStep(cluster, step);
     await drain(cluster);
@@ -21,8 +21,8 @@ export async function runScript({ options, steps }: Script): Promise<Fault | und
 }
 
 /** Like `runScript`, but several times faster: it checks only the entries of the last step, and doesn't drain. */
-export async function runAndCheckLastStep({ options, steps }: Script): Promise<Fault | undefined> {
-  const cluster = new Cluster(options);
+export async function runAndCheckLastStep({ releaseCommit, options, steps }: Script): Promise<Fault | undefined> {
+  const cluster = new Cluster(options, { releaseCommit });
   try {
     for (const step of steps) {
       cluster.check = step === steps.at(-1) ? checkEntry : undefined;

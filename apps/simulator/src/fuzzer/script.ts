@@ -26,6 +26,8 @@ export interface Step {
 
 /** Everything that is needed to run a log again. It is plain JSON. */
 export interface Script {
+  /** The commit of the release that the log is compared with, if there is one. */
+  readonly releaseCommit?: string | undefined;
   readonly options: Partial<JobsOptions>;
   readonly steps: readonly Step[];
 }

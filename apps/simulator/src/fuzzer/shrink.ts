@@ -50,9 +50,9 @@ function actionsOf({ steps }: Script): readonly Action[] {
   return steps.flatMap(({ actions }) => actions);
 }
 
-function keeping({ options, steps }: Script, isKept: (action: Action) => boolean): Script {
-  const filtered = steps.map((step) => ({ ...step, actions: step.actions.filter(isKept) }));
-  return { options, steps: filtered.filter(({ actions }) => actions.length > 0) };
+function keeping(script: Script, isKept: (action: Action) => boolean): Script {
+  const filtered = script.steps.map((step) => ({ ...step, actions: step.actions.filter(isKept) }));
+  return { ...script, steps: filtered.filter(({ actions }) => actions.length > 0) };
 }
 
 function detailsOf({ options, steps }: Script): readonly Path[] {

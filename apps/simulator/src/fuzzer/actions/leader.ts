@@ -1,4 +1,3 @@
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Situation } from '../drawing/situation.js';
 import { COORDINATORS } from '../world.js';
 import { commandAction } from './action-type.js';
@@ -16,10 +15,10 @@ export const LEADER_ACTIONS: ActionTypes = {
 
   // An upgrade may skip levels, and a delayed command may name a level that the cluster has passed.
   setFeatureLevel: commandAction(
-    ({ view }) => 0.05 + 0.6 * Math.sqrt(MAX_FEATURE_LEVEL - view.featureLevel),
-    ({ dice, view }) => ({
+    ({ view, maxFeatureLevel }) => 0.05 + 0.6 * Math.sqrt(maxFeatureLevel - view.featureLevel),
+    ({ dice, view, maxFeatureLevel }) => ({
       type: 'setFeatureLevel',
-      level: Math.max(1, Math.min(MAX_FEATURE_LEVEL, view.featureLevel + dice.pick([-1, 1, 1, 3, 10]))),
+      level: Math.max(1, Math.min(maxFeatureLevel, view.featureLevel + dice.pick([-1, 1, 1, 3, 10]))),
     }),
   ),
 

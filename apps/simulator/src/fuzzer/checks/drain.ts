@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert, TypedError } from '@synod/base';
 import { workerDescriptionFromHello } from '@synod/contracts';
-import { FINAL_JOB_STATES, MAX_FEATURE_LEVEL, workerFits } from '@synod/jobs';
+import { FINAL_JOB_STATES, workerFits } from '@synod/jobs';
 import type { AwaitedRun, Command, JobRecord } from '@synod/jobs';
 import { proposalFor, SUCCESS } from '../cluster/assignments.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -52,8 +52,8 @@ async function proposeUntilAccepted(cluster: Cluster, command: Command): Promise
   }
 }
 
-function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
-  yield { type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL };
+function* commandsThatClearTheWay({ machine, maxFeatureLevel }: Cluster): Generator<Command> {
+  yield { type: 'setFeatureLevel', level: maxFeatureLevel };
   yield { type: 'setBacklogBudget', budgetBytes: PLENTY_BYTES };
   yield { type: 'setMemoryLimits', limits: [{ memberId: 'c1', totalBytes: PLENTY_BYTES, heapBytes: PLENTY_BYTES }] };
   for (const { queue } of machine.queues()) yield { type: 'resetQueue', queue, ifRevision: undefined };

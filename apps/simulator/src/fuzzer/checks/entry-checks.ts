@@ -63,7 +63,7 @@ function checkTwin({ machine, applied, twin, appliedByTwin }: CheckedEntry): voi
 }
 
 /** The order of an entry's recalls may differ between replicas. */
-function withSortedRecalls(applied: AppliedEntry): object {
+export function withSortedRecalls(applied: AppliedEntry): object {
   return { ...applied, recalls: applied.recalls?.map(canonicalJson).sort() };
 }
 
@@ -93,7 +93,7 @@ function queriesOf(view: JobsView): Record<string, unknown> {
 }
 
 /** The order of fields is irrelevant, and an undefined field equals a missing one. */
-function assertSame(expected: unknown, actual: unknown, invariant: string): void {
+export function assertSame(expected: unknown, actual: unknown, invariant: string): void {
   if (isDeepStrictEqual(expected, actual)) return;
   const left = canonicalJson(expected);
   const right = canonicalJson(actual);

@@ -5,6 +5,7 @@ import {
   COMMAND_VERSION,
   createJobsStateMachine,
   FINAL_RETURNS_LEVEL,
+  MAX_FEATURE_LEVEL,
 } from '@synod/jobs';
 import type {
   AppliedEntry,
@@ -24,11 +25,13 @@ import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
 import { WritesModel } from '../checks/writes.js';
+import { loadRelease } from '../release.js';
 import type { Step } from '../script.js';
 import { COORDINATORS, START_MS } from '../world.js';
 import { proposalFor, withRefill } from './assignments.js';
 import { ClientSessions } from './client-sessions.js';
 import { History } from './history.js';
+import { ReleasedReplica } from './released-replica.js';
 import { createRpcs, createWriteRpcs } from './rpcs.js';
 import type { Identity, RpcHost, RpcName, Rpcs } from './rpcs.js';
 import { Twin } from './twin.js';
@@ -36,7 +39,9 @@ import { ValueObjects } from '../checks/values.js';
 
 export type EntryListener = (commands: readonly CommandEnvelope[], applied: AppliedEntry, cluster: Cluster) => void;
 
-export interface ClusterListeners {
+export interface ClusterSetup {
+  /** The commit of a release, whose state machine then applies each entry too, and must agree. */
+  readonly releaseCommit?: string | undefined;
   readonly onApplied?: EntryListener | undefined;
   /** Called whenever the log reaches one of the situations that the checks count. */
   readonly onReached?: CountSituation | undefined;
@@ -66,6 +71,8 @@ const KEPT_COMMANDS = 16;
 export class Cluster {
   readonly machine: CheckedJobsStateMachine;
   readonly twin: Twin;
+  /** The highest feature level that all replicas support. */
+  readonly maxFeatureLevel: number;
   readonly history = new History();
   readonly sessions = new ClientSessions();
   readonly valueObjects = new ValueObjects(this.history);
@@ -80,6 +87,7 @@ export class Cluster {
   check: typeof checkEntry | undefined = checkEntry;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
   private failure: { readonly error: unknown } | undefined;
+  private readonly released: ReleasedReplica | undefined;
   private readonly usedDays: UsedDaysChecker;
   private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
   private readonly writesModel = new WritesModel();
@@ -88,11 +96,14 @@ export class Cluster {
 
   constructor(
     readonly options: Partial<JobsOptions>,
-    private readonly listeners: ClusterListeners = {},
+    private readonly setup: ClusterSetup = {},
   ) {
-    this.usedDays = new UsedDaysChecker((situation) => listeners.onReached?.(situation));
+    this.usedDays = new UsedDaysChecker((situation) => setup.onReached?.(situation));
     this.machine = createJobsStateMachine(options);
     this.twin = new Twin(options);
+    const release = setup.releaseCommit === undefined ? undefined : loadRelease(setup.releaseCommit);
+    this.released = release && new ReleasedReplica(release, options, this.machine);
+    this.maxFeatureLevel = release?.MAX_FEATURE_LEVEL ?? MAX_FEATURE_LEVEL;
     const host: RpcHost = {
       view: this.machine,
       history: this.history,
@@ -128,6 +139,7 @@ export class Cluster {
     while (this.machine.appliedSlot + 1 < slot) {
       const applied = this.machine.apply(this.machine.appliedSlot + 1, []);
       this.twin.machine.apply(applied.slot, []);
+      this.released?.apply([], applied);
       this.history.applied(applied, this.machine);
       this.usedDays.learn({ ...applied, envelopes: [], view: this.machine });
     }
@@ -151,6 +163,7 @@ export class Cluster {
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
     this.machine.beginNewGroup(base, restoredAtMs, omission);
     this.twin.beginNewGroup(base, restoredAtMs, omission);
+    this.released?.beginNewGroup(base, restoredAtMs, omission);
   }
 
   /** Throws what an entry threw, even if an RPC handler has caught the error. */
@@ -215,6 +228,7 @@ export class Cluster {
     const levelBefore = machine.featureLevel;
     if (levelBefore < FINAL_RETURNS_LEVEL) this.lastSlotWithoutFinalReturns = slot;
     const { applied, jobIds: usedJobIds, commandEnds } = machine.measureWork(slot, commands);
+    this.released?.apply(entry, applied);
     const twin = this.twin.machine;
     // The twin and the history have not seen the entry yet.
     const findBefore = (jobId: JobId) => twin.job(jobId) ?? this.history.find(jobId);
@@ -240,7 +254,7 @@ export class Cluster {
     });
     if (this.check !== undefined) this.valueObjects.check(applied, machine);
     this.usedDays.learn({ ...applied, envelopes: commands, view: machine });
-    this.listeners.onApplied?.(commands, applied, this);
+    this.setup.onApplied?.(commands, applied, this);
     return applied;
   }
 }

@@ -7,6 +7,8 @@ export interface Situation {
   readonly dice: Dice;
   readonly view: JobsView;
   readonly nowMs: number;
+  /** The highest feature level that the log may rise to. */
+  readonly maxFeatureLevel: number;
   /** The jobs in the state, and those that have just moved to the history. */
   readonly jobs: readonly JobRecord[];
   /** The jobs that the latest entries have changed. */
