@@ -24,19 +24,17 @@ const ORDER = [
   'model/tables/jobs',
   'model',
 
-  // The features that the life cycle calls.
-  'features/placement',
-  'features/parameters',
-  'features/notifications',
-  'features/secrets',
-  'features/sweeps',
-  'features/run-days',
-  'features/used-days',
-  'features/values',
+  'services/placement',
+  'services/parameters',
+  'services/notifications',
+  'services/secrets',
+  'services/sweeps',
+  'services/run-days',
+  'services/used-days',
+  'services/values',
 
   'life-cycle',
 
-  // The features that may call the life cycle.
   'features/backlog',
   'features/idempotency-keys',
   'features/bundles',

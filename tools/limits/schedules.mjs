@@ -4,7 +4,7 @@ const RECORDS = 'libs/jobs/src/model/records';
 const SCHEDULE = `${RECORDS}/schedules/schedule.ts`;
 const RUN_USES = 'libs/jobs/src/model/tables/schedules/run-uses.ts';
 const DELIVERIES = 'libs/jobs/src/model/tables/delivery-table.ts';
-const NOTIFICATIONS = 'libs/jobs/src/features/notifications';
+const NOTIFICATIONS = 'libs/jobs/src/services/notifications';
 const COORDINATOR = 'apps/coordinator/src/features';
 
 export const SCHEDULES = [

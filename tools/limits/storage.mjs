@@ -83,11 +83,11 @@ export const STORAGE = [
       ],
       [
         'Unsent notification messages. `synod notify list` counts the dropped ones.',
-        count('libs/jobs/src/features/notifications/outbox.ts', 'MAX_OUTBOX_MESSAGES'),
+        count('libs/jobs/src/services/notifications/outbox.ts', 'MAX_OUTBOX_MESSAGES'),
       ],
       [
         'Incidents. Further problems share one collective incident.',
-        count('libs/jobs/src/features/notifications/incidents.ts', 'MAX_INCIDENTS'),
+        count('libs/jobs/src/services/notifications/incidents.ts', 'MAX_INCIDENTS'),
       ],
       [
         'Offline workers. Beyond that, a worker is forgotten, with its cordon.',

@@ -1,7 +1,7 @@
 import { bytes, count, WIRE } from './figures.mjs';
 
 const ROUTE = 'apps/coordinator/src/api/http/route.ts';
-const PREFETCH = 'libs/jobs/src/features/placement/prefetch.ts';
+const PREFETCH = 'libs/jobs/src/services/placement/prefetch.ts';
 
 export const WORKERS = [
   {

@@ -248,7 +248,7 @@ export {
   VALUE_UPLOAD_LIFETIME_MS,
 } from './model/records/values/value-store.js';
 export type { SetValueStore, StoreTraces } from './model/records/values/value-store.js';
-export type { StoredValue, ValueStoreSettings, ValuesView } from './features/values/values-view.js';
+export type { StoredValue, ValueStoreSettings, ValuesView } from './services/values/values-view.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/workers/worker-hold.js';
 export { USER_KEYS_SHARE } from './model/key-capacity.js';
@@ -297,7 +297,7 @@ export { isSchedulable } from './model/records/workers/worker.js';
 export { needsAttention } from './model/records/jobs/needs-attention.js';
 export { listOrder, matchesFilter, scheduleIdOf } from './model/records/jobs/job-filter.js';
 export type { ReviewIncidents } from './model/commands/notification-commands.js';
-export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
+export { incidentDueMs, isRecovering } from './services/notifications/incidents.js';
 export { ALERTS } from './model/records/cluster/notification.js';
 export type {
   EndedRun,
@@ -331,12 +331,12 @@ export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secr
 export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/secrets/named-secret.js';
 export { MAX_TASK_SECRETS_BYTES } from './model/records/secrets/named-secret.js';
 export { NAMED_SECRETS_LEVEL, WRITE_IDENTITIES_LEVEL } from './model/records/feature-levels.js';
-export { unavailableSecretText } from './features/secrets/grants.js';
+export { unavailableSecretText } from './services/secrets/grants.js';
 export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
-export type { SecretsView } from './features/secrets/secrets-view.js';
+export type { SecretsView } from './services/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
-export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
-export type { SlotWait } from './features/placement/prefetching-view.js';
+export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './services/placement/prefetch.js';
+export type { SlotWait } from './services/placement/prefetching-view.js';
 export { shownJob, shownView } from './state-machine/shown-view.js';
 export type { Recall } from './model/entry-context.js';
 export { START_UNKNOWN } from './life-cycle/transitions.js';
@@ -346,10 +346,10 @@ export {
   featureOfLabel,
   neededFeatures,
   supportsFeature,
-} from './features/placement/worker-features.js';
-export type { WorkerFeature } from './features/placement/worker-features.js';
-export { workerFits } from './features/placement/worker-fit.js';
-export type { WorkerNeeds } from './features/placement/worker-fit.js';
+} from './services/placement/worker-features.js';
+export type { WorkerFeature } from './services/placement/worker-features.js';
+export { workerFits } from './services/placement/worker-fit.js';
+export type { WorkerNeeds } from './services/placement/worker-fit.js';
 export type { AccessView } from './features/access/access-view.js';
 export type { AuditRecord, AuditSubject } from './model/records/cluster/audit.js';
 export { coversQueue, tokenState } from './model/records/cluster/tokens.js';
@@ -376,7 +376,7 @@ export { addDays, datesFrom, utcDateAt } from './model/records/schedules/dates.j
 export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/schedules/upstreams.js';
 export { MAX_TIMES_A_DAY, MAX_TIMES_OF_LONG_DAY } from './model/records/schedules/day-times.js';
 export type { Frequency } from './model/records/schedules/run-days.js';
-export type { DayStatus, OpenTime, ScheduleDay } from './features/run-days/schedule-day.js';
+export type { DayStatus, OpenTime, ScheduleDay } from './services/run-days/schedule-day.js';
 export type { OpenWait } from './features/run-waits/open-waits.js';
 export {
   addsUpstream,
@@ -402,7 +402,7 @@ export { isOrdering } from './model/records/workflows/comparison.js';
 export { MAX_CONDITION_CHARACTERS, parseCondition } from './features/workflows/parse-condition.js';
 export type { PartInput } from './features/workflows/child-input.js';
 export { arrayTaskSpec, stepSpec } from './model/records/workflows/child-specs.js';
-export { describeFailedJob } from './features/notifications/alerts.js';
+export { describeFailedJob } from './services/notifications/alerts.js';
 export { hasEnded, ChildStates } from './model/records/workflows/child-states.js';
 export type { PartState } from './model/records/workflows/child-states.js';
 export { changeOfShape, haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
@@ -456,13 +456,13 @@ export {
   parameterVariable,
   resolveParameters,
   withInputs,
-} from './features/parameters/run-inputs.js';
+} from './services/parameters/run-inputs.js';
 export { aliasedSpecsOf } from './model/records/workflows/step-graph.js';
 export { hasUniqueKey, replacesPending } from './model/tables/jobs/unique-keys.js';
 export { MAX_CLEAN_UP_DELAY_MS, MAX_STOPPED_HANDLER_WAIT_MS } from './life-cycle/clean-up-clock.js';
 export type { ListedHandler, StoppedHandler } from './model/records/workers/stopped-handler.js';
-export { entrypointAdvice, HOST_LABEL, launcherRefusal, podObstacle } from './features/placement/pod-fit.js';
-export { POD_TEMPLATE_FEATURE_PREFIX } from './features/placement/worker-features.js';
+export { entrypointAdvice, HOST_LABEL, launcherRefusal, podObstacle } from './services/placement/pod-fit.js';
+export { POD_TEMPLATE_FEATURE_PREFIX } from './services/placement/worker-features.js';
 export { afterQuota, awaitsPod, DEFAULT_POD_TEMPLATE } from './model/records/workers/pod.js';
 export type { AttemptPod, PodLauncher, PodWorker } from './model/records/workers/pod.js';
 export { mayBeRetry } from './model/records/cluster/write-try.js';

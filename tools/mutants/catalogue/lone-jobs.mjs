@@ -121,7 +121,7 @@ export const LONE_JOB_MUTANTS = [
     id: 'p29-refill-ignores-new-key',
     title: 'a refill takes the turn of a key that has just joined a fair queue',
     quietBecause: 'no key joins during the backlog',
-    edits: [edit('libs/jobs/src/features/placement/hash-rivals.ts', '.integer(turns?.hashFirstJobs(own))', '')],
+    edits: [edit('libs/jobs/src/services/placement/hash-rivals.ts', '.integer(turns?.hashFirstJobs(own))', '')],
     ...IN_REFILLS,
   }),
   mutant({

@@ -12,7 +12,7 @@ export const OUTDATED_RUN_MUTANTS = [
     quietBecause: 'no day is run again',
     edits: [
       edit(
-        jobs('features/run-days/remember-uses.ts'),
+        jobs('services/run-days/remember-uses.ts'),
         'if (revisions !== undefined) {',
         "if (revisions !== undefined && run.state !== 'succeeded') {",
       ),
@@ -34,7 +34,7 @@ export const OUTDATED_RUN_MUTANTS = [
     id: 'p36-later-step-renews-use',
     title: 'each new step renews the use of a day, although an earlier step has read it before its rerun',
     quietBecause: 'no day is run again between two steps',
-    edits: [edit(jobs('features/used-days/take-uses.ts'), 'use ? !use.isRead :', 'use ? true :')],
+    edits: [edit(jobs('services/used-days/take-uses.ts'), 'use ? !use.isRead :', 'use ? true :')],
     dies: [PIPELINE_FUZZER],
     quiet,
   }),
@@ -44,7 +44,7 @@ export const OUTDATED_RUN_MUTANTS = [
     quietBecause: 'no run is retried after its day was run again',
     edits: [
       edit(
-        jobs('features/used-days/take-uses.ts'),
+        jobs('services/used-days/take-uses.ts'),
         'if (!needed.has(index)) parts.note(index, { use: unread });',
         'parts.note(index, { use: unread });',
       ),
@@ -56,7 +56,7 @@ export const OUTDATED_RUN_MUTANTS = [
     id: 'p36-only-next-step-is-held-back',
     title: 'a step that depends on a wait only indirectly is created while its day runs again',
     quietBecause: 'no day is run again between two steps',
-    edits: [edit(jobs('features/used-days/step-gate.ts'), 'steps: reachable(behind, next)', 'steps: new Set(next)')],
+    edits: [edit(jobs('services/used-days/step-gate.ts'), 'steps: reachable(behind, next)', 'steps: new Set(next)')],
     dies: [PIPELINE_FUZZER],
     quiet,
   }),
@@ -78,7 +78,7 @@ export const OUTDATED_RUN_MUTANTS = [
     id: 'p36-retry-never-renews-use',
     title: 'a run stays outdated after a retry has repeated all steps behind its wait',
     quietBecause: 'no run is retried after its day was run again',
-    edits: [edit(jobs('features/used-days/take-uses.ts'), 'if (read.length === 0) return;', 'return;')],
+    edits: [edit(jobs('services/used-days/take-uses.ts'), 'if (read.length === 0) return;', 'return;')],
     dies: [PIPELINE_FUZZER],
     quiet,
   }),

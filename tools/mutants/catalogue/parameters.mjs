@@ -45,7 +45,7 @@ export const PARAMETER_MUTANTS = [
     id: 'p28-older-worker-gets-parameters',
     title: 'a job with parameters goes to a worker that drops them',
     quietBecause: 'all workers are up to date',
-    edits: [edit(jobs('features/parameters/run-inputs.ts'), "if (params !== undefined) features.push('params');", '')],
+    edits: [edit(jobs('services/parameters/run-inputs.ts'), "if (params !== undefined) features.push('params');", '')],
     ...PLACES,
   }),
 ];

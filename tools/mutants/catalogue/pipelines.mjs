@@ -10,7 +10,7 @@ export const PIPELINE_MUTANTS = [
     id: 'p25-failed-run-counts-for-its-day',
     title: 'a step goes on after the run of its day has failed',
     quietBecause: 'no step waits for a run',
-    edits: [edit(jobs('features/run-days/record-days.ts'), "if (state === 'succeeded')", "if (state !== 'cancelled')")],
+    edits: [edit(jobs('services/run-days/record-days.ts'), "if (state === 'succeeded')", "if (state !== 'cancelled')")],
     ...PLACES,
   }),
   mutant({

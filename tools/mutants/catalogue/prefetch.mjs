@@ -2,8 +2,8 @@
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
-const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
-const ORDER = 'libs/jobs/src/features/placement/prefetch-order.ts';
+const RULES = 'libs/jobs/src/services/placement/prefetch.ts';
+const ORDER = 'libs/jobs/src/services/placement/prefetch-order.ts';
 const AGENT = 'apps/worker-agent/src/agent/assignments/worker-agent.ts';
 
 const IN_STATE = {

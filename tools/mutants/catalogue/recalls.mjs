@@ -3,7 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { PREFETCH, tests, testsNamed } from '../places.mjs';
 
 const RECALLS = 'libs/jobs/src/features/recalls/recalls.ts';
-const RULES = 'libs/jobs/src/features/placement/prefetch.ts';
+const RULES = 'libs/jobs/src/services/placement/prefetch.ts';
 const TRANSITIONS = 'libs/jobs/src/life-cycle/transitions.ts';
 const WAITER = 'apps/coordinator/src/kernel/commands/recall-waiter.ts';
 

@@ -14,7 +14,7 @@ export const RUN_WAIT_MUTANTS = [
     id: 'p25-finished-run-wakes-nobody',
     title: 'the end of a run does not wake the steps that wait for its day',
     quietBecause: 'no step has to wait',
-    edits: [edit(jobs('features/run-days/record-days.ts'), 'wakeSteps(state, runWaitKey(scheduleId, date));', '')],
+    edits: [edit(jobs('services/run-days/record-days.ts'), 'wakeSteps(state, runWaitKey(scheduleId, date));', '')],
     ...IN_JOBS,
   }),
   mutant({
@@ -23,7 +23,7 @@ export const RUN_WAIT_MUTANTS = [
     quietBecause: 'no day is run again',
     edits: [
       edit(
-        jobs('features/run-days/schedule-day.ts'),
+        jobs('services/run-days/schedule-day.ts'),
         "if (schedules.hasUnfinishedRunOn(scheduleId, date)) return 'unfinished';",
         '',
       ),

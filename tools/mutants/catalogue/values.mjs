@@ -3,7 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { FUZZER, tests } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
-const VALUE_TESTS = tests('libs/jobs', 'features/values/');
+const VALUE_TESTS = tests('libs/jobs', 'services/values/');
 
 const quiet = [tests('libs/jobs', 'snooze.spec')];
 
@@ -12,7 +12,7 @@ export const VALUE_MUTANTS = [
     id: 'p35-sweep-misses-new-use',
     title: 'a value is dropped although an earlier command of the same log entry has named it',
     quietBecause: 'no value is named in the entry in which it expires',
-    edits: [edit(jobs('features/values/expire-values.ts'), '  state.countValueUses();\n', '')],
+    edits: [edit(jobs('services/values/expire-values.ts'), '  state.countValueUses();\n', '')],
     dies: [VALUE_TESTS],
     quiet,
   }),
@@ -30,7 +30,7 @@ export const VALUE_MUTANTS = [
     quietBecause: 'nobody reads a run after the retention of its values',
     edits: [
       edit(
-        jobs('features/values/finished-jobs.ts'),
+        jobs('services/values/finished-jobs.ts'),
         'if (job.firing === undefined) return;',
         "if (job.firing === undefined || job.state === 'succeeded') return;",
       ),

@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { noteHandlerWaitEnd } from '../features/notifications/alerts.js';
+import { noteHandlerWaitEnd } from '../services/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { awaitedEntry, SUSPENSION_REASONS, withEntry } from '../model/records/journals/journal.js';

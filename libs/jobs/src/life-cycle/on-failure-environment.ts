@@ -1,4 +1,4 @@
-import { featureLabels, neededFeatures } from '../features/placement/worker-features.js';
+import { featureLabels, neededFeatures } from '../services/placement/worker-features.js';
 import type { ExecTask, JobSpec, Task } from '../model/records/jobs/job.js';
 import { visibleLabels } from '../model/records/workers/resources.js';
 import { filterSecrets, secretNamesIn } from '../model/records/secrets/secret-references.js';

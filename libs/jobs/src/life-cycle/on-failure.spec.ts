@@ -1,5 +1,5 @@
-import { inputsOf } from '../features/parameters/run-inputs.js';
-import { featureLabels } from '../features/placement/worker-features.js';
+import { inputsOf } from '../services/parameters/run-inputs.js';
+import { featureLabels } from '../services/placement/worker-features.js';
 import type { ExecTask, JobRecord, JobSpec } from '../model/records/jobs/job.js';
 import { SECRETS_LABELS, withoutSecrets } from '../model/records/secrets/secrets.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';

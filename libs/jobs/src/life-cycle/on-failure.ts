@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
-import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js';
-import { isGranted } from '../features/secrets/grants.js';
+import { carriedInputs, withInputs } from '../services/parameters/run-inputs.js';
+import { isGranted } from '../services/secrets/grants.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { CARRIED_INPUTS_LEVEL, LOST_SECRETS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobId, JobSpec, Task } from '../model/records/jobs/job.js';

@@ -6,7 +6,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import { REPLACED_RUNS_LEVEL } from '../model/records/feature-levels.js';
 import type { Firing } from '../model/records/jobs/job.js';
 import { runWaitKey } from '../model/tables/jobs/run-waits.js';
-import { wakeSteps } from '../features/run-days/record-days.js';
+import { wakeSteps } from '../services/run-days/record-days.js';
 
 /** Lets the runs and steps go on that have waited for a run which a duplicate has replaced. */
 export function resumeAfterReplacedRun(state: JobsState, entry: EntryContext, { scheduleId, date }: Firing): void {

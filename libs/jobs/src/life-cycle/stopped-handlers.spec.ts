@@ -1,7 +1,7 @@
 import { aHandlerJob } from '../features/durable-steps/calls/calls.spec-support.js';
 import { aSleep } from '../features/durable-steps/journals.spec-support.js';
 import { causeOf, RetryDriver, step } from '../features/durable-steps/retry/journal-retry.spec-support.js';
-import { featureLabels } from '../features/placement/worker-features.js';
+import { featureLabels } from '../services/placement/worker-features.js';
 import type { AttemptRef } from '../model/commands/commands.js';
 import { anEnd, aWorker } from '../testing/machine.spec-support.js';
 import { MAX_CLEAN_UP_DELAY_MS } from './clean-up-clock.js';

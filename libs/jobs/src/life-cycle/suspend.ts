@@ -1,4 +1,4 @@
-import { noteHandlerSignalWanted } from '../features/notifications/alerts.js';
+import { noteHandlerSignalWanted } from '../services/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';

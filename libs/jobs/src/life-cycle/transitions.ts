@@ -1,5 +1,5 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
-import { supportsFeature } from '../features/placement/worker-features.js';
+import { supportsFeature } from '../services/placement/worker-features.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import { withInferredCatches } from '../model/records/journals/inferred-catches.js';
@@ -40,7 +40,7 @@ import { isExcusedByDisruption, withInterruption } from './pod-interruptions.js'
 import { forgetAttempt, returnToQueue } from './forget-attempt.js';
 import { releaseWorker } from './release-worker.js';
 import { createJob } from './create-job.js';
-import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
+import { noteJobEnd, noteWaitEnd } from '../services/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
 import { onFailureSpec } from './on-failure.js';
 import { resetTries } from './replace-journal.js';
@@ -56,7 +56,7 @@ import { renewReservations, startExpiryOfKeys } from './reserved-keys.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/workers/placement.js';
-import { isRecallable, isStartUnknown, prefetchLimit } from '../features/placement/prefetch.js';
+import { isRecallable, isStartUnknown, prefetchLimit } from '../services/placement/prefetch.js';
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobsState } from '../model/jobs-state.js';
@@ -64,19 +64,19 @@ import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../model/records/jobs/wait-reasons.js';
 import type { AwaitedRun } from '../model/records/schedules/awaited-run.js';
-import { checkWait } from '../features/run-days/day-ranges.js';
-import { timeOutHeldSteps } from '../features/used-days/held-steps.js';
-import { recordFailedWait } from '../features/used-days/take-uses.js';
-import { recordFinishedRun } from '../features/run-days/record-days.js';
+import { checkWait } from '../services/run-days/day-ranges.js';
+import { timeOutHeldSteps } from '../services/used-days/held-steps.js';
+import { recordFailedWait } from '../services/used-days/take-uses.js';
+import { recordFinishedRun } from '../services/run-days/record-days.js';
 import {
   extendsRunTimeout,
   extendsStepTimeout,
   isBackfilled,
   timeoutReason,
-} from '../features/run-days/wait-timeouts.js';
+} from '../services/run-days/wait-timeouts.js';
 import type { WaitTask } from '../model/records/workflows/signal.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
-import { keepValuesOfFinishedJob } from '../features/values/finished-jobs.js';
+import { keepValuesOfFinishedJob } from '../services/values/finished-jobs.js';
 import { startCleanUpClock, stopCleanUpClock } from './clean-up-clock.js';
 import { listOrphanedJobs, unlistOrphanedJob } from './orphaned-jobs.js';
 import { possibleSuccessorsOf } from './successors.js';

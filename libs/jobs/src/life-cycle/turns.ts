@@ -2,7 +2,7 @@
 // Otherwise the make-up runs go, oldest first, and as many at once as each of them allows. Below feature level 13, there
 // are no lanes, and the oldest waiting run goes next. A run that has given up its turn, and wants it again, stands in
 // line like a run that has not started (ADR 0075).
-import { isReplaced } from '../features/sweeps/replaced-jobs.js';
+import { isReplaced } from '../services/sweeps/replaced-jobs.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
 import { laneOf, maxRunningOf } from '../model/records/schedules/run-lanes.js';

@@ -6,7 +6,7 @@ import { fitSpareBundles } from '../features/bundles/spare-bundles.js';
 import { endSlice } from '../features/jobs/staged-jobs.js';
 import { endRetention } from '../features/deletion/end-retention.js';
 import { advanceSweep } from './advance-sweep.js';
-import { expireValues } from '../features/values/expire-values.js';
+import { expireValues } from '../services/values/expire-values.js';
 import { expireKeptJobs } from '../life-cycle/keep-jobs.js';
 
 /**

@@ -25,7 +25,7 @@ import { deregisterNode } from '../features/workers/deregister-node.js';
 import { evictWorker } from '../features/workers/evict-worker.js';
 import { fireSchedules } from '../features/schedules/fire-schedules.js';
 import { loseAttempts } from '../features/jobs/lose-attempts.js';
-import { applyNotificationCommand } from '../features/notifications/handlers.js';
+import { applyNotificationCommand } from '../services/notifications/handlers.js';
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { addPods, claimPod, notePods } from '../features/pods/handlers.js';
 import { recallBeforeChange } from '../features/recalls/recalls.js';
@@ -44,7 +44,7 @@ import {
 import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { recordRefusedDeliveries } from '../features/webhooks/record-refused-deliveries.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
-import { deleteSecret, rekeySecret, setSecret } from '../features/secrets/handlers.js';
+import { deleteSecret, rekeySecret, setSecret } from '../services/secrets/handlers.js';
 import { setFeatureLevel } from '../features/feature-levels/set-feature-level.js';
 import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
@@ -56,14 +56,14 @@ import { isNotificationCommand } from '../model/commands/notification-commands.j
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
 import { applyWrite } from '../features/writes/apply-write.js';
-import { reviseAdoption, setValueStore } from '../features/values/set-value-store.js';
+import { reviseAdoption, setValueStore } from '../services/values/set-value-store.js';
 import {
   abortValueUpload,
   beginValueUpload,
   commitValue,
   commitValues,
   renewValueUpload,
-} from '../features/values/uploads.js';
+} from '../services/values/uploads.js';
 
 /**
  * Checks and applies one command. The caller must already have filtered out resent commands that were applied before.

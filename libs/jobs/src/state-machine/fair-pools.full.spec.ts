@@ -1,5 +1,5 @@
-import { MAX_INCIDENTS } from '../features/notifications/incidents.js';
-import { MAX_OUTBOX_MESSAGES } from '../features/notifications/outbox.js';
+import { MAX_INCIDENTS } from '../services/notifications/incidents.js';
+import { MAX_OUTBOX_MESSAGES } from '../services/notifications/outbox.js';
 import { aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
 import type { Command } from '../model/commands/commands.js';
 import type { InnerSpec, JobId } from '../model/records/jobs/job.js';

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { checkBundles } from '../features/bundles/bundle-invariants.js';
 import { FINAL_JOB_STATES } from '../model/records/jobs/job.js';
-import { prefetchLimit } from '../features/placement/prefetch.js';
+import { prefetchLimit } from '../services/placement/prefetch.js';
 import type { JobState } from '../model/records/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
@@ -21,7 +21,7 @@ import { checkCalls } from '../features/durable-steps/calls/call-invariants.js';
 import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 import { checkJournals } from '../features/durable-steps/journal-invariants.js';
 import { pendingLossOf } from '../features/workers/abandoned-attempts.js';
-import { checkValues } from '../features/values/value-invariants.js';
+import { checkValues } from '../services/values/value-invariants.js';
 import { checkKeptJobs } from '../features/deletion/keep-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);

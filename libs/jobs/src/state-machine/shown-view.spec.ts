@@ -3,7 +3,7 @@ import { ChildStates } from '../model/records/workflows/child-states.js';
 import { CHILD_JOBS_LABEL } from '../model/records/workflows/workflow.js';
 import { anEnd, aWorker, Driver } from '../testing/machine.spec-support.js';
 import { shownView } from './shown-view.js';
-import { featureLabels } from '../features/placement/worker-features.js';
+import { featureLabels } from '../services/placement/worker-features.js';
 
 /** A cluster whose only worker has a capacity of 2. */
 class Cluster extends Driver {

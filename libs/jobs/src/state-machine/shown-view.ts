@@ -7,7 +7,7 @@ import { ChildStates } from '../model/records/workflows/child-states.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
 import { MAX_LISTED_PRIORITIES } from '../model/tables/queues/priority-counts.js';
 import type { JobsView } from './state-machine-port.js';
-import type { QueueSlotWaits } from '../features/placement/slot-waits.js';
+import type { QueueSlotWaits } from '../services/placement/slot-waits.js';
 
 type View = Pick<JobsView, 'prefetching'>;
 

@@ -12,7 +12,7 @@ import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/staged-jobs.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
-import { sliceSize } from '../sweeps/progress.js';
+import { sliceSize } from '../../services/sweeps/progress.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';

@@ -4,7 +4,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { NO_JOBS } from '../../model/records/jobs/sweep.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
-import { saveProgress } from '../sweeps/progress.js';
+import { saveProgress } from '../../services/sweeps/progress.js';
 import { RETRY_INTERVAL_MS } from '../workflows/create-children.js';
 
 /** Advances the parents whose postponed work waits for the abandoned time. A sweep takes those beyond the budget. */

@@ -1,6 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { EndedRun, Facts, IncidentRecord } from '../../model/records/cluster/notification.js';
-import { end } from '../notifications/incidents.js';
+import { end } from '../../services/notifications/incidents.js';
 
 /** Moves incidents, unsent messages and warnings back to the state machine's time, which has just fallen. */
 export function rewindAlerts(state: JobsState): void {

@@ -1,7 +1,7 @@
 import { unreachable } from '@synod/base';
 import type { Command } from '../../model/commands/commands.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { isSameNotification } from '../notifications/handlers.js';
+import { isSameNotification } from '../../services/notifications/handlers.js';
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queues/queue.js';
 import { isSameSchedule } from '../schedules/handlers.js';
 import { workdaysSpec } from '../../model/records/schedules/workdays.js';

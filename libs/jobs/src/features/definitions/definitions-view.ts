@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
-import { MAX_NOTIFICATIONS } from '../notifications/handlers.js';
+import { MAX_NOTIFICATIONS } from '../../services/notifications/handlers.js';
 import { MAX_WORKDAY_SETS } from '../../model/records/schedules/workdays.js';
 import type { DefinitionCommand } from './definition-commands.js';
 import { judgeDefinition } from './judge.js';

@@ -5,7 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { DeletedJob, DeleteJob } from '../../model/records/jobs/deletion.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { forgetRun } from '../schedules/keep-runs.js';
-import { forgetFailedRun } from '../run-days/record-days.js';
+import { forgetFailedRun } from '../../services/run-days/record-days.js';
 import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
 import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 

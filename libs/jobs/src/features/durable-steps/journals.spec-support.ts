@@ -5,7 +5,7 @@ import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { anEnd, aWorker } from '../../testing/machine.spec-support.js';
 import type { Driver } from '../../testing/machine.spec-support.js';
-import { featureLabels } from '../placement/worker-features.js';
+import { featureLabels } from '../../services/placement/worker-features.js';
 
 type Written = JournalWrite['entry'];
 

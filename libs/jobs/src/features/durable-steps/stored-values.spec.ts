@@ -10,8 +10,14 @@ import { lacksSecretResults, withoutSecretResults } from '../../model/records/se
 import type { ValueRef } from '../../model/records/values/value-ref.js';
 import { journalCharge } from '../../model/storage/charges.js';
 import { anEnd, aWorker } from '../../testing/machine.spec-support.js';
-import { featureLabels } from '../placement/worker-features.js';
-import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
+import { featureLabels } from '../../services/placement/worker-features.js';
+import {
+  aHandlerJob,
+  aStoredStep,
+  aValue,
+  BY_ATTEMPT,
+  ValueDriver,
+} from '../../services/values/values.spec-support.js';
 
 const SECRET = { task: { kind: 'handler', handler: 'work', payload: 'e30=', secretPayload: true } } as const;
 

@@ -3,7 +3,7 @@ import { matchesFilter } from '../../model/records/jobs/job-filter.js';
 import type { JobSpec, RetryPolicy } from '../../model/records/jobs/job.js';
 import { MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../../model/records/journals/journal-sizes.js';
 import { anEnd, aSpec, aWorker, refused, reported } from '../../testing/machine.spec-support.js';
-import { workerFits } from '../placement/worker-fit.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
 import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import { aDurableWorker, anError, aResult, aSleep, entriesOf, HANDLER, write } from './journals.spec-support.js';
 

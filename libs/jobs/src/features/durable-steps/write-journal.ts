@@ -18,13 +18,13 @@ import { findEntry, withEntry } from '../../model/records/journals/journal.js';
 import type { JournalEntry, JournalEntryKind } from '../../model/records/journals/journal.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { isRecallable } from '../placement/prefetch.js';
+import { isRecallable } from '../../services/placement/prefetch.js';
 import { beginCall } from './calls/begin-call.js';
 import { receiveMessages } from './messages/receive-messages.js';
 import { beginSignalWait } from './signals/handler-signals.js';
 import { recordCancellation } from './record-cancellation.js';
 import { recordStep, startOf } from './record-step.js';
-import { problemOfValues } from '../values/check-attempts.js';
+import { problemOfValues } from '../../services/values/check-attempts.js';
 
 const WRITE_STALE: JournalWriteResult = { outcome: 'stale' };
 

@@ -3,7 +3,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { KEY_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { keyDropsId } from '../../model/records/jobs/idempotency-key.js';
 import type { DroppedKey, KeyDrops, KeyKind } from '../../model/records/jobs/idempotency-key.js';
-import { noteKeyLost } from '../notifications/alerts.js';
+import { noteKeyLost } from '../../services/notifications/alerts.js';
 
 /**
  * A key that is dropped at a younger age causes a warning and an alert, because its request may still be repeated. A

@@ -3,15 +3,15 @@ import type { AssignmentRefusal, StoredReply } from '../../model/commands/replie
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { cancelAheadOfSweep } from '../durable-steps/calls/cancel-called-jobs.js';
-import { prefetchLimit } from '../placement/prefetch.js';
-import { mayPrefetch } from '../placement/prefetch-order.js';
+import { prefetchLimit } from '../../services/placement/prefetch.js';
+import { mayPrefetch } from '../../services/placement/prefetch-order.js';
 import { specToPlace } from '../../model/records/journals/journal-needs.js';
 import { hasResources } from '../../model/records/workers/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { assignJob, failJob } from '../../life-cycle/transitions.js';
 import { reserveForHosts } from '../pods/reserve-for-hosts.js';
-import { workerFits } from '../placement/worker-fit.js';
-import { refusalOfTask, unavailableSecretText } from '../secrets/grants.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
+import { refusalOfTask, unavailableSecretText } from '../../services/secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
 import { handlersInTheWay, waitForStoppedHandlers } from '../../life-cycle/stopped-handlers.js';
 

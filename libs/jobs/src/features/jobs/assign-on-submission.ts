@@ -6,8 +6,8 @@ import { VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
 import { placementOf } from '../../model/records/workers/placement.js';
 import type { WorkerDescription } from '../../model/records/workers/worker.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { workerFits } from '../placement/worker-fit.js';
-import { refusalOfTask } from '../secrets/grants.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
+import { refusalOfTask } from '../../services/secrets/grants.js';
 import { assign } from './assign-jobs.js';
 
 // A job that can start at once is assigned in the log entry that submits it (ADR 0069). The leader chooses the worker

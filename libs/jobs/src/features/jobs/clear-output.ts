@@ -7,7 +7,7 @@ import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverBudget } from '../backlog/limits.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
-import { redactOutputInAlerts } from '../notifications/redact-alerts.js';
+import { redactOutputInAlerts } from '../../services/notifications/redact-alerts.js';
 
 /**
  * Replaces the output of a job's finished attempts with `kept`. Each member removes its archived copies when it sees the

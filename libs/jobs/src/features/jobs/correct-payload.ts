@@ -18,10 +18,10 @@ import { refuseOverBudget } from '../backlog/limits.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { cutJournal } from '../durable-steps/retry/cut-journal.js';
 import { retryStamp } from '../durable-steps/retry/reopen-with-journals.js';
-import { noteWaitEnd } from '../notifications/alerts.js';
-import { refuseForeignValues } from '../values/check-specs.js';
-import { keepValuesOfFinishedJob } from '../values/finished-jobs.js';
-import { isStored } from '../values/uploaders.js';
+import { noteWaitEnd } from '../../services/notifications/alerts.js';
+import { refuseForeignValues } from '../../services/values/check-specs.js';
+import { keepValuesOfFinishedJob } from '../../services/values/finished-jobs.js';
+import { isStored } from '../../services/values/uploaders.js';
 import { checkFence } from './fence.js';
 
 type Obstacle = Extract<CommandRefusal, { readonly code: 'payloadUnchangeable' }>['cause'];

@@ -8,7 +8,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { REFILL_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { hashRivals } from '../placement/hash-rivals.js';
+import { hashRivals } from '../../services/placement/hash-rivals.js';
 import { assign } from './assign-jobs.js';
 
 /** Every replica visits all classes of ready jobs for each refill, so a cluster with more classes gets no refills. */

@@ -22,7 +22,7 @@ import { withCheckedOutputs } from './check-outputs.js';
 import { checkSuspendedCall } from '../durable-steps/calls/record-outcomes.js';
 import { passMessagesOn } from '../durable-steps/messages/pass-messages-on.js';
 import { isConsumerWithUnread, resumeForMissedMessage } from '../durable-steps/messages/unread-at-return.js';
-import { withoutForeignValues } from '../values/check-attempts.js';
+import { withoutForeignValues } from '../../services/values/check-attempts.js';
 
 /**
  * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an

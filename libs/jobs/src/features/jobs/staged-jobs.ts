@@ -2,7 +2,7 @@ import type { CommandEnvelope, StageJobs } from '../../model/commands/commands.j
 import { specsCharge } from '../../model/storage/charges.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
-import { refuseUngrantedSecrets } from '../secrets/grants.js';
+import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { StoredReply } from '../../model/commands/replies.js';
@@ -10,7 +10,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
 import { beginJob } from '../../life-cycle/transitions.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
-import { refuseSubmittedValues } from '../values/check-specs.js';
+import { refuseSubmittedValues } from '../../services/values/check-specs.js';
 
 // Creating ten thousand jobs in one log entry would block all other commands, so a large submission takes three steps.
 // First, `stageJobs` commands upload the jobs in batches ("slices"). Then one `submitJobs` command accepts all batches

@@ -16,13 +16,13 @@ import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
 import type { DuplicateJobs } from '../../model/records/jobs/unique-job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
-import { refuseUngrantedSecrets } from '../secrets/grants.js';
+import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { refuseCancelPolicy } from '../unique-jobs/refuse-cancel-policy.js';
 import { refuseLossOfMessages, refuseTakenAliases } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
-import { refuseSubmittedValues } from '../values/check-specs.js';
+import { refuseSubmittedValues } from '../../services/values/check-specs.js';
 import { aliasesAsKeys, makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };

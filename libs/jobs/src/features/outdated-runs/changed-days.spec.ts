@@ -1,7 +1,7 @@
 import { datesFrom } from '../../model/records/schedules/dates.js';
 import { RunUses } from '../../model/tables/schedules/run-uses.js';
 import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';
-import { Reports } from '../used-days/used-days.spec-support.js';
+import { Reports } from '../../services/used-days/used-days.spec-support.js';
 
 const AWAITED = datesFrom('2023-10-30', day(2));
 

@@ -4,8 +4,8 @@ import { datesFrom, endOfMonth, nextDate } from '../../model/records/schedules/d
 import { DAY_LETTERS, revisionOf } from '../../model/records/schedules/day-uses.js';
 import type { DayUse } from '../../model/records/schedules/day-uses.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
-import { statusOfDay } from '../run-days/schedule-day.js';
-import type { DayStatus } from '../run-days/schedule-day.js';
+import { statusOfDay } from '../../services/run-days/schedule-day.js';
+import type { DayStatus } from '../../services/run-days/schedule-day.js';
 import type { ChangedDay, OutdatedCause } from './outdated.js';
 
 interface Day {

@@ -7,7 +7,7 @@ import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { usesOfRun } from '../../model/records/schedules/uses-of-run.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
-import { isSameTime, timeOfRun } from '../run-days/remember-uses.js';
+import { isSameTime, timeOfRun } from '../../services/run-days/remember-uses.js';
 import { ChangedDays } from './changed-days.js';
 import type { DayUser, Outdated, OutdatedRun, UsedDay } from './outdated.js';
 

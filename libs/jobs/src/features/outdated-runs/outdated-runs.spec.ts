@@ -3,7 +3,7 @@ import type { InnerSpec, Step } from '../../model/records/jobs/job.js';
 import { aScheduleSpec, aSpec, aWorker } from '../../testing/machine.spec-support.js';
 import { RetryDriver, step } from '../durable-steps/retry/journal-retry.spec-support.js';
 import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';
-import { chain, needing, Reports } from '../used-days/used-days.spec-support.js';
+import { chain, needing, Reports } from '../../services/used-days/used-days.spec-support.js';
 import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 
 const ONE_STEP = [aRunWait('orders'), needing('work', 'orders')];

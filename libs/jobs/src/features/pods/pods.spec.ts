@@ -1,6 +1,6 @@
 import type { AttemptEnd, ExecTask, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, aWorker, anEnd, Driver, refused, reported } from '../../testing/machine.spec-support.js';
-import { featureLabels, neededFeatures } from '../placement/worker-features.js';
+import { featureLabels, neededFeatures } from '../../services/placement/worker-features.js';
 
 const START_TIMEOUT_MS = 60_000;
 const CLAIMED = { type: 'agentSessionOpened' };

@@ -1,7 +1,7 @@
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { HOST_LABEL, podObstacle } from '../placement/pod-fit.js';
+import { HOST_LABEL, podObstacle } from '../../services/placement/pod-fit.js';
 
 /** Gives a ready job the label {@link HOST_LABEL} if no pod can run it. Returns whether the job has changed. */
 export function reserveForHosts(state: JobsState, job: JobEntry): boolean {

@@ -3,7 +3,7 @@
 // a replica that loads a checkpoint meanwhile indexes the same jobs as the others. Until the range is empty, the queue
 // starts nothing: it knows neither its first job, nor how many jobs of each key are running.
 import type { JobsState } from '../../model/jobs-state.js';
-import { saveProgress, sliceSize } from '../sweeps/progress.js';
+import { saveProgress, sliceSize } from '../../services/sweeps/progress.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queues/queue.js';

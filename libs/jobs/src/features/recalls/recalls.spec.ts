@@ -5,7 +5,7 @@ import type { QueueSettings } from '../../model/records/queues/queue.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver, refused, reported } from '../../testing/machine.spec-support.js';
-import { featureLabels } from '../placement/worker-features.js';
+import { featureLabels } from '../../services/placement/worker-features.js';
 
 const GIVEN_BACK = anEnd('lost', { errorType: 'notStarted' });
 const TASK = { kind: 'handler', handler: 'mail', payload: '' } as const;

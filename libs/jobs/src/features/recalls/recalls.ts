@@ -12,8 +12,8 @@ import { replacesPending } from '../../model/tables/jobs/unique-keys.js';
 import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
-import { answersRecalls, hasPlainQueue, isRecallable } from '../placement/prefetch.js';
-import { hasRival, isBeingRecalled } from '../placement/prefetch-order.js';
+import { answersRecalls, hasPlainQueue, isRecallable } from '../../services/placement/prefetch.js';
+import { hasRival, isBeingRecalled } from '../../services/placement/prefetch-order.js';
 
 /**
  * Refuses a command whose effect depends on whether a prefetched job has started, and recalls that job. The coordinator

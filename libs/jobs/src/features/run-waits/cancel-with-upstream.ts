@@ -8,8 +8,8 @@ import { rangeOfWait } from '../../model/records/schedules/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import { cancellationsOn } from '../run-days/remember-endings.js';
-import { awaitedByStep } from '../used-days/take-uses.js';
+import { cancellationsOn } from '../../services/run-days/remember-endings.js';
+import { awaitedByStep } from '../../services/used-days/take-uses.js';
 
 /** After this many comparisons, a log entry postpones the runs of repairs. Changing it needs a new feature level. */
 const MAX_COMPARISONS_PER_ENTRY = 100_000;

@@ -8,8 +8,8 @@ import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { openDays } from '../run-days/day-ranges.js';
-import { outcomeOfWait } from '../run-days/schedule-day.js';
+import { openDays } from '../../services/run-days/day-ranges.js';
+import { outcomeOfWait } from '../../services/run-days/schedule-day.js';
 
 /** A search looks at about this many runs, steps and days together. */
 const MAX_EXAMINED = 50_000;

@@ -8,7 +8,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isInRange } from '../../model/storage/job-range.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { runWaitKey, runWaitKeysOf } from '../../model/tables/jobs/run-waits.js';
-import { outcomeOfWait } from '../run-days/schedule-day.js';
+import { outcomeOfWait } from '../../services/run-days/schedule-day.js';
 import { brokenUpstream } from './check-upstreams.js';
 
 /**

@@ -13,11 +13,11 @@ import type { WaitTask } from '../../model/records/workflows/signal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import { inputsOf } from '../parameters/run-inputs.js';
-import { chargeDays, checkWait } from '../run-days/day-ranges.js';
-import { outcomeOfWait } from '../run-days/schedule-day.js';
+import { inputsOf } from '../../services/parameters/run-inputs.js';
+import { chargeDays, checkWait } from '../../services/run-days/day-ranges.js';
+import { outcomeOfWait } from '../../services/run-days/schedule-day.js';
 import { deliverSignal } from '../signals/wait-step.js';
-import { recordOutcome } from '../used-days/take-uses.js';
+import { recordOutcome } from '../../services/used-days/take-uses.js';
 
 /** Starts the new job of a step that waits for a run of a schedule. A kept signal ends it at once. */
 export function beginRunWait(

@@ -7,7 +7,7 @@ import { anEnd, aScheduleSpec, aSpec, aWorker } from '../../testing/machine.spec
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
-import { featureLabels } from '../placement/worker-features.js';
+import { featureLabels } from '../../services/placement/worker-features.js';
 
 /** Returns a date in November 2023, the month in which the driver's clock starts. */
 export const day = (number: number): string => `2023-11-${String(number).padStart(2, '0')}`;

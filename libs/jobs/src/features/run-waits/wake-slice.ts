@@ -2,7 +2,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { Sweep } from '../../model/records/jobs/sweep.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { visitSlice } from '../../model/storage/job-range.js';
-import { saveProgress, sliceSize } from '../sweeps/progress.js';
+import { saveProgress, sliceSize } from '../../services/sweeps/progress.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import type { EntryContext } from '../../model/entry-context.js';
 

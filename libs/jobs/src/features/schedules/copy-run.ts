@@ -6,7 +6,7 @@ import type { Firing, JobSpec } from '../../model/records/jobs/job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { keepRun } from './keep-runs.js';
-import { markOtherValues, recordNewRun } from '../run-days/record-days.js';
+import { markOtherValues, recordNewRun } from '../../services/run-days/record-days.js';
 
 /**
  * Returns the firing for the copy of a run, which has this spec. Like a backfill, a copy repeats a past time on

@@ -7,7 +7,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
 import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
-import { saveProgress, sliceSize } from '../sweeps/progress.js';
+import { saveProgress, sliceSize } from '../../services/sweeps/progress.js';
 import { sweepKey } from '../../model/records/jobs/sweep.js';
 import type { RunLane } from '../../model/records/schedules/run-lanes.js';
 import type { JobRange, SweepTask } from '../../model/records/jobs/sweep.js';

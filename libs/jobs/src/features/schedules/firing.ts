@@ -13,16 +13,16 @@ import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.
 import { beginJob, beginNextRuns, waitForTurn } from '../../life-cycle/transitions.js';
 import { isTurnFree } from '../../life-cycle/turns.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
-import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
+import { resolveParameters, withInputs } from '../../services/parameters/run-inputs.js';
 import { endOthers } from './end-others.js';
 import { keepRun } from './keep-runs.js';
 import { hasPendingRun } from './pending-run.js';
 import { hasRoomInCluster, hasRoomInQueues } from './room-for-runs.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { hasSeveralTimes } from '../../model/records/schedules/open-times.js';
-import { fixDayTimes, markNoTime } from '../run-days/fix-times.js';
-import { daysOf } from '../run-days/stored-days.js';
-import { markOtherValues, recordNewRun } from '../run-days/record-days.js';
+import { fixDayTimes, markNoTime } from '../../services/run-days/fix-times.js';
+import { daysOf } from '../../services/run-days/stored-days.js';
+import { markOtherValues, recordNewRun } from '../../services/run-days/record-days.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {

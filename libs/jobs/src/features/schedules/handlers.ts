@@ -11,14 +11,14 @@ import { scheduleGrowth } from '../backlog/limits.js';
 import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
-import { refuseUngrantedSecrets } from '../secrets/grants.js';
+import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
 import { backfilledRun, isBackfillKeyReused, rememberBackfilledRun } from './backfill-keys.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { carryProgressOver, withOriginalDate } from './moved-runs.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import { jobSpec } from '../../model/records/jobs/job.js';
-import { clearAlert } from '../notifications/alerts.js';
+import { clearAlert } from '../../services/notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
 import { previousKeyAfterChange } from '../../model/records/schedules/webhook-keys.js';
@@ -29,12 +29,12 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
-import { noteFrequencies } from '../run-days/fix-times.js';
-import { wakeSteps } from '../run-days/record-days.js';
-import { forgetUsesAndRevisions } from '../run-days/remember-uses.js';
+import { noteFrequencies } from '../../services/run-days/fix-times.js';
+import { wakeSteps } from '../../services/run-days/record-days.js';
+import { forgetUsesAndRevisions } from '../../services/run-days/remember-uses.js';
 import { addsUpstream, brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
 import { valuesOf } from '../../model/records/values/named-values.js';
-import { refuseForeignValues } from '../values/check-specs.js';
+import { refuseForeignValues } from '../../services/values/check-specs.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(

@@ -3,7 +3,7 @@ import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/schedules/kept-runs.js';
 import { lacksTurn, laneOf, maxRunningOf } from '../../model/records/schedules/run-lanes.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { isReplaced } from '../sweeps/replaced-jobs.js';
+import { isReplaced } from '../../services/sweeps/replaced-jobs.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 

@@ -3,11 +3,11 @@ import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { failJob, finishJob } from '../../life-cycle/transitions.js';
-import { noteSignalWanted } from '../notifications/alerts.js';
+import { noteSignalWanted } from '../../services/notifications/alerts.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { signalText } from '../../model/records/workflows/signal.js';
 import type { Signal, WaitTask } from '../../model/records/workflows/signal.js';
-import { recordOutcome } from '../used-days/take-uses.js';
+import { recordOutcome } from '../../services/used-days/take-uses.js';
 
 // The job of a `wait` step goes from the state `waiting` straight to a final state. It is never ready, so the planner
 // never sees it, and it counts against no limit of its queue.

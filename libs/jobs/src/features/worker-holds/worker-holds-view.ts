@@ -1,7 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { specToPlace, VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
-import { workerFits } from '../placement/worker-fit.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/workers/worker.js';
 import type { WorkerHold } from '../../model/records/workers/worker-hold.js';
 

@@ -1,7 +1,7 @@
 import type { CloseWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
-import { noteWorkerLost } from '../notifications/alerts.js';
+import { noteWorkerLost } from '../../services/notifications/alerts.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { closePod } from '../pods/handlers.js';

@@ -1,6 +1,6 @@
 import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { noteWorkerBack } from '../notifications/alerts.js';
+import { noteWorkerBack } from '../../services/notifications/alerts.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';

@@ -1,7 +1,7 @@
 import { OUTCOMES_SUFFIX } from '../../model/records/workflows/allowed-failures.js';
 import type { Step } from '../../model/records/jobs/job.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
-import { inputsOf } from '../parameters/run-inputs.js';
+import { inputsOf } from '../../services/parameters/run-inputs.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';

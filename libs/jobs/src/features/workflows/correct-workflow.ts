@@ -8,7 +8,7 @@ import { RETRY_REPAIRS_LEVEL } from '../../model/records/feature-levels.js';
 import { arraySpec } from '../../model/records/workflows/workflow.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import { dropOutdatedJournals } from '../durable-steps/outdated-journals.js';
-import { forgetFailedRun, markOtherValues } from '../run-days/record-days.js';
+import { forgetFailedRun, markOtherValues } from '../../services/run-days/record-days.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 
 /** Whether `corrected` may replace the spec of a finished job. */

@@ -16,7 +16,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { beginJob, failJob } from '../../life-cycle/transitions.js';
 import { inheritJournal } from '../durable-steps/inherit-journal.js';
-import { workerFits } from '../placement/worker-fit.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/workers/worker.js';
 import { beginWait } from '../signals/wait-step.js';
 import { beginItems } from './begin-items.js';
@@ -31,7 +31,7 @@ import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
 import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
-import { StepGate } from '../used-days/step-gate.js';
+import { StepGate } from '../../services/used-days/step-gate.js';
 import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 import { reserveAliases } from '../../life-cycle/aliases.js';
 

@@ -7,8 +7,8 @@ import type { HttpTask, JobSpec, Step } from '../../model/records/jobs/job.js';
 import { graphOf, reachable, stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { WorkerRecord } from '../../model/records/workers/worker.js';
 import { hasItems } from '../../model/storage/children-entry.js';
-import { supportsFeature } from '../placement/worker-features.js';
-import { workerFits } from '../placement/worker-fit.js';
+import { supportsFeature } from '../../services/placement/worker-features.js';
+import { workerFits } from '../../services/placement/worker-fit.js';
 import { parseCondition } from './parse-condition.js';
 
 /** What `when`, `forEach` and HTTP requests read. Steps and items are named by their indexes. */

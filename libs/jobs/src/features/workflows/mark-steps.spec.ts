@@ -1,7 +1,7 @@
 import type { RetryJob } from '../../model/commands/commands.js';
 import type { InnerSpec, JobId, Step } from '../../model/records/jobs/job.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
-import { chain, Reports } from '../used-days/used-days.spec-support.js';
+import { chain, Reports } from '../../services/used-days/used-days.spec-support.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 
 const DATE = '2023-11-01';

@@ -1,6 +1,6 @@
 import type { InnerSpec, Step } from '../../model/records/jobs/job.js';
 import { anEnd } from '../../testing/machine.spec-support.js';
-import { aHandlerJob, ValueDriver } from '../values/values.spec-support.js';
+import { aHandlerJob, ValueDriver } from '../../services/values/values.spec-support.js';
 import { resultRoomWarning } from './result-room-warning.js';
 import { anArray, aStep, aWorkflow } from './workflows.spec-support.js';
 

@@ -2,7 +2,7 @@ import type { InnerSpec, JobId, Step } from '../../model/records/jobs/job.js';
 import { CHILD_JOBS_LABEL, MAX_ITEMS, MAX_RESULT_UNITS } from '../../model/records/workflows/workflow.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec, aWorker } from '../../testing/machine.spec-support.js';
-import { aHandlerJob, aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
+import { aHandlerJob, aValue, BY_ATTEMPT, ValueDriver } from '../../services/values/values.spec-support.js';
 import { resultWarning } from './altered-results.js';
 import { anArray, aStep, aWorkflow } from './workflows.spec-support.js';
 

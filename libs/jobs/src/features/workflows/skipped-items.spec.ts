@@ -3,7 +3,7 @@ import { countAllowedFailures } from '../../model/records/workflows/allowed-fail
 import type { AttemptEnd, InnerSpec, JobId, JobSpec, Step } from '../../model/records/jobs/job.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
-import { aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
+import { aValue, BY_ATTEMPT, ValueDriver } from '../../services/values/values.spec-support.js';
 import { aStep, aWorkflow, WorkflowDriver } from './workflows.spec-support.js';
 
 let driver: WorkflowDriver;

@@ -5,7 +5,7 @@ import { MAX_EARLIER_RESULT_BYTES } from '../../model/records/values/kept-values
 import type { Output } from '../../model/records/values/value-ref.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
-import { aHandlerJob, aValue, BY_ATTEMPT, ValueDriver } from '../values/values.spec-support.js';
+import { aHandlerJob, aValue, BY_ATTEMPT, ValueDriver } from '../../services/values/values.spec-support.js';
 import { aStep, aWorkflow } from './workflows.spec-support.js';
 
 const running = (job: JobSpec): Partial<Step> => ({ job: job as InnerSpec });

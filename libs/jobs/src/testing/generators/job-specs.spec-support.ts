@@ -1,9 +1,9 @@
 import type { ExecTask, InnerSpec, JobSpec, RetryPolicy, Step } from '../../model/records/jobs/job.js';
 import { labelsForSecrets } from '../../model/records/secrets/secrets.js';
 import type { Parameter, RunInputs } from '../../model/records/workflows/parameter.js';
-import { resolveParameters, withInputs } from '../../features/parameters/run-inputs.js';
+import { resolveParameters, withInputs } from '../../services/parameters/run-inputs.js';
 import type { PlacementRequest } from '../../model/records/workers/placement.js';
-import { featureLabels, neededFeatures } from '../../features/placement/worker-features.js';
+import { featureLabels, neededFeatures } from '../../services/placement/worker-features.js';
 import { anHttpTask, aSpec, someLimits } from '../machine.spec-support.js';
 import { someNamedSecret } from './secrets.spec-support.js';
 import { BUNDLES, QUEUES, someLabels, uses } from './situation.spec-support.js';

@@ -3,7 +3,7 @@ import type { JobRecord } from '../../model/records/jobs/job.js';
 import { SpecsHasher } from '../../model/records/jobs/specs-hash.js';
 import { stepsOf } from '../../model/records/workflows/step-graph.js';
 import type { RetryJob, SubmitJobs } from '../../model/commands/commands.js';
-import { withInputs } from '../../features/parameters/run-inputs.js';
+import { withInputs } from '../../services/parameters/run-inputs.js';
 import { correctionOf, someSpec, submittedSpec } from './job-specs.spec-support.js';
 import { idOf, QUEUES, SCHEDULES, seenRevision, someJob, someSource, uses } from './situation.spec-support.js';
 import { retryOfJournal } from './journal-retries.spec-support.js';

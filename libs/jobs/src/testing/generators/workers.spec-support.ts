@@ -1,7 +1,7 @@
 import type { AttemptEnd, RetryAdvice, RetryPolicy } from '../../model/records/jobs/job.js';
 import { SECRETS_LABELS } from '../../model/records/secrets/secrets.js';
 import { offerLabels } from '../../model/records/workers/resources.js';
-import { featureLabels } from '../../features/placement/worker-features.js';
+import { featureLabels } from '../../services/placement/worker-features.js';
 import type { WorkerRecord } from '../../model/records/workers/worker.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../model/commands/commands.js';

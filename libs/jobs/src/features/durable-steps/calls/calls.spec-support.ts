@@ -9,7 +9,7 @@ import { CHILD_JOBS_LABEL } from '../../../model/records/workflows/workflow.js';
 import { restoreJobsStateMachine } from '../../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../../state-machine/state-machine.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../../testing/machine.spec-support.js';
-import { featureLabels } from '../../placement/worker-features.js';
+import { featureLabels } from '../../../services/placement/worker-features.js';
 
 export function aHandlerJob(changes: Partial<JobSpec> = {}, payload = ''): JobSpec {
   return aSpec({ task: { kind: 'handler', handler: 'work', payload }, ...changes });

@@ -13,7 +13,7 @@ import { sweepKey } from '../../../model/records/jobs/sweep.js';
 import type { JobRange, SweepTask } from '../../../model/records/jobs/sweep.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { isInRange, joinRanges } from '../../../model/storage/job-range.js';
-import { saveProgress, sliceSize } from '../../sweeps/progress.js';
+import { saveProgress, sliceSize } from '../../../services/sweeps/progress.js';
 import { callWorkOf } from './call-work.js';
 import { isAwaited } from './record-outcomes.js';
 import { budgetFor } from '../../../model/entry-budget.js';

@@ -12,7 +12,7 @@ import { journalsOfNote } from '../../../model/records/journals/kept-journals.js
 import type { JobRange, Sweep } from '../../../model/records/jobs/sweep.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
-import { saveProgress, sliceSize } from '../../sweeps/progress.js';
+import { saveProgress, sliceSize } from '../../../services/sweeps/progress.js';
 import { findJobAt, findKeptJournal } from './kept-calls.js';
 
 /** Cancels the unclaimed jobs of a finished parent. Those that exceed the log entry's budget are left to sweeps. */

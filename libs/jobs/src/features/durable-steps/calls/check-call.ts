@@ -7,7 +7,7 @@ import { coversQueue } from '../../../model/records/cluster/tokens.js';
 import { specsCharge } from '../../../model/storage/charges.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { valuesOf } from '../../../model/records/values/named-values.js';
-import { problemOfValues } from '../../values/check-attempts.js';
+import { problemOfValues } from '../../../services/values/check-attempts.js';
 import { journalLimits } from '../../../model/records/journals/journal-limits.js';
 
 /** Says why the job may not make or repeat this call, whatever its jobs are. Returns undefined if it may. */

@@ -4,7 +4,7 @@ import { journalBytes, MAX_JOURNAL_BYTES } from '../../../model/records/journals
 import { isOpenCall } from '../../../model/records/journals/journal.js';
 import type { CalledBy } from '../../../model/records/journals/journal.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
-import { supportsFeature } from '../../placement/worker-features.js';
+import { supportsFeature } from '../../../services/placement/worker-features.js';
 
 /**
  * Returns how many bytes of result a called job may return inline. The jobs that a caller waits for share the room in

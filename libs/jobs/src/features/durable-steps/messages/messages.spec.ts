@@ -4,7 +4,7 @@ import type { JobSpec } from '../../../model/records/jobs/job.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { causeOf, RetryDriver, step } from '../retry/journal-retry.spec-support.js';
 import { aSpec, aWorker } from '../../../testing/machine.spec-support.js';
-import { featureLabels } from '../../placement/worker-features.js';
+import { featureLabels } from '../../../services/placement/worker-features.js';
 import { CONSUMER, receive } from './consumers.spec-support.js';
 
 const ARRAY = { size: 1, maxRunning: 0, maxFailed: 0 };

@@ -15,8 +15,8 @@ import {
 } from '../../../model/records/journals/mailbox.js';
 import type { CommandCaller } from '../../../model/records/cluster/tokens.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
-import { supportsFeature } from '../../placement/worker-features.js';
-import { isUploadedBy } from '../../values/uploaders.js';
+import { supportsFeature } from '../../../services/placement/worker-features.js';
+import { isUploadedBy } from '../../../services/values/uploaders.js';
 
 /**
  * Refuses a message for which the job has no room. If data can be stored, the unread and the received messages share

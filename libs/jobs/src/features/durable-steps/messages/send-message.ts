@@ -19,11 +19,11 @@ import { refuseOverBudget, refuseOverJobLimit } from '../../backlog/limits.js';
 import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCaps } from '../../queues/unfinished-cap.js';
-import { refuseUngrantedSecrets } from '../../secrets/grants.js';
+import { refuseUngrantedSecrets } from '../../../services/secrets/grants.js';
 import { handlerOf } from '../../unique-jobs/handler-conflict.js';
 import { rememberMessageKey, replyOfKnownKey } from './message-keys.js';
 import { refusalOfRoom, refusalOfStoredData } from './room-for-messages.js';
-import { refuseForeignValues } from '../../values/check-specs.js';
+import { refuseForeignValues } from '../../../services/values/check-specs.js';
 import { makeRoomForReservations } from '../../unique-jobs/room-for-reservations.js';
 import { reservedFor, reserveKey } from '../../../life-cycle/reserved-keys.js';
 

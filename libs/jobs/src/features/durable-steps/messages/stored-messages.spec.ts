@@ -1,8 +1,8 @@
 import type { AttemptRef, SendMessage } from '../../../model/commands/commands.js';
 import type { JobId } from '../../../model/records/jobs/job.js';
 import { anEnd, aWorker } from '../../../testing/machine.spec-support.js';
-import { featureLabels } from '../../placement/worker-features.js';
-import { aHandlerJob, aValue, ValueDriver } from '../../values/values.spec-support.js';
+import { featureLabels } from '../../../services/placement/worker-features.js';
+import { aHandlerJob, aValue, ValueDriver } from '../../../services/values/values.spec-support.js';
 import { causeOf } from '../retry/journal-retry.spec-support.js';
 import { receive } from './consumers.spec-support.js';
 import { withStoredData } from './message-keys.js';

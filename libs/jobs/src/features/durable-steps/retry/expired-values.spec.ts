@@ -3,7 +3,13 @@ import type { ExpiredValueUse } from '../../../model/commands/replies.js';
 import type { ExecTask, InnerSpec, JobId } from '../../../model/records/jobs/job.js';
 import { anEnd, aSpec, refused } from '../../../testing/machine.spec-support.js';
 import { write } from '../journals.spec-support.js';
-import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, ValueDriver } from '../../values/values.spec-support.js';
+import {
+  aHandlerJob,
+  aStoredStep,
+  aValue,
+  BY_ATTEMPT,
+  ValueDriver,
+} from '../../../services/values/values.spec-support.js';
 import { aStep, aWorkflow } from '../../workflows/workflows.spec-support.js';
 
 const VALUE = aValue(1);

@@ -17,7 +17,7 @@ import {
 import { keepsHandlerInput } from '../../../model/records/jobs/rounds.js';
 import type { ValueRef } from '../../../model/records/values/value-ref.js';
 import type { ChildrenEntry } from '../../../model/storage/children-entry.js';
-import { isStored } from '../../values/uploaders.js';
+import { isStored } from '../../../services/values/uploaders.js';
 import type { CalledJobsPlan } from './called-jobs.js';
 import { cutJournal } from './cut-journal.js';
 import { childrenAfterRetry } from './plan-journal-retry.js';

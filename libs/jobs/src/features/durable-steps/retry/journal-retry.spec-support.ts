@@ -6,7 +6,7 @@ import type { JobsOptions } from '../../../model/records/options.js';
 import { CHILD_JOBS_LABEL } from '../../../model/records/workflows/workflow.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
 import { CallDriver } from '../calls/calls.spec-support.js';
-import { featureLabels } from '../../placement/worker-features.js';
+import { featureLabels } from '../../../services/placement/worker-features.js';
 
 export function step(name: string, value = '1'): JournalWrite['entry'] {
   return { kind: 'step', name, durationMs: 1, value, isCaught: false };

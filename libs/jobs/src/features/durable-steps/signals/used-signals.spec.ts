@@ -2,7 +2,7 @@ import type { AttemptRef } from '../../../model/commands/commands.js';
 import { MAX_HANDLER_SIGNAL_KEYS } from '../../../model/records/journals/journal-signals.js';
 import type { SignalHandler } from '../../../model/records/workflows/signal.js';
 import { anEnd } from '../../../testing/machine.spec-support.js';
-import { featureLabels } from '../../placement/worker-features.js';
+import { featureLabels } from '../../../services/placement/worker-features.js';
 import { HandlerSignalDriver } from './handler-signals.spec-support.js';
 
 let driver: HandlerSignalDriver;

@@ -2,7 +2,7 @@ import type { BackfillSchedule } from '../../model/commands/commands.js';
 import type { DayTimes } from '../../model/records/schedules/day-times.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import { aScheduleSpec } from '../../testing/machine.spec-support.js';
-import { afterWaits, aRunWait, day, Pipelines } from '../run-waits/run-waits.spec-support.js';
+import { afterWaits, aRunWait, day, Pipelines } from '../../features/run-waits/run-waits.spec-support.js';
 
 export const HOURS = [1, 2, 3];
 export const DATE = day(1);

@@ -6,7 +6,7 @@ import { workerFits } from '../placement/worker-fit.js';
 import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
-import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
+import { anArray, aStep, aWorkflow, WorkflowDriver } from '../../features/workflows/workflows.spec-support.js';
 import type { Parameter, ParameterType } from '../../model/records/workflows/parameter.js';
 import { inputsOf, parameterVariable, withInputs } from './run-inputs.js';
 

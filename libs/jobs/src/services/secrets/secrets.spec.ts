@@ -2,7 +2,7 @@ import type { Command } from '../../model/commands/commands.js';
 import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { MAX_NAMED_SECRETS, MAX_NAMED_SECRETS_BYTES } from '../../model/records/secrets/named-secret.js';
 import { anEnd, anHttpTask, aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
+import { anArray, aStep, aWorkflow, WorkflowDriver } from '../../features/workflows/workflows.spec-support.js';
 
 const encrypted = { keyFingerprint: 'key1', ciphertext: 'first' };
 const task: ExecTask = { ...(aSpec().task as ExecTask), secrets: { PGPASSWORD: 'cluster:db' } };

@@ -2,8 +2,8 @@ import type { Step } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { JobTable } from '../../model/tables/jobs/job-table.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
-import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';
-import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import { afterWaits, aRunWait, day } from '../../features/run-waits/run-waits.spec-support.js';
+import { aStep, aWorkflow } from '../../features/workflows/workflows.spec-support.js';
 import { chain, needing, Reports } from './used-days.spec-support.js';
 
 const HELD = 'running: succeeded succeeded waiting';

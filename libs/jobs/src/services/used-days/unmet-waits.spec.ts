@@ -1,6 +1,6 @@
 import type { JobId, Step } from '../../model/records/jobs/job.js';
-import { aRunWait, day } from '../run-waits/run-waits.spec-support.js';
-import { aStep } from '../workflows/workflows.spec-support.js';
+import { aRunWait, day } from '../../features/run-waits/run-waits.spec-support.js';
+import { aStep } from '../../features/workflows/workflows.spec-support.js';
 import { needing, Reports } from './used-days.spec-support.js';
 
 const OPTIONAL: Step = { ...aRunWait('orders', { timeoutMs: 1_000 }), allowFailure: true };

@@ -9,7 +9,7 @@ import { JobStore } from '../../model/storage/job-store.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
 import type { QueueSettings } from '../../model/records/queues/queue.js';
 import type { OverlapPolicy } from '../../model/records/schedules/schedule.js';
-import { anArray } from '../workflows/workflows.spec-support.js';
+import { anArray } from '../../features/workflows/workflows.spec-support.js';
 
 const SLICE = 3;
 

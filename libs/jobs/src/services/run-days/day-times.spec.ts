@@ -1,8 +1,8 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { inputsOf } from '../parameters/run-inputs.js';
-import { afterWaits, aRunWait, day } from '../run-waits/run-waits.spec-support.js';
-import { firingOfCopy } from '../schedules/copy-run.js';
+import { afterWaits, aRunWait, day } from '../../features/run-waits/run-waits.spec-support.js';
+import { firingOfCopy } from '../../features/schedules/copy-run.js';
 import { DATE, Hours, HOURS, named } from './day-times.spec-support.js';
 
 it('a step waits until all times of the day have succeeded, also those from before the step was defined', () => {

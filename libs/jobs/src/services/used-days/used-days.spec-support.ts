@@ -2,8 +2,8 @@ import type { JobId, Step } from '../../model/records/jobs/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import type { WaitTask } from '../../model/records/workflows/signal.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
-import { aRunWait, Pipelines } from '../run-waits/run-waits.spec-support.js';
-import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import { aRunWait, Pipelines } from '../../features/run-waits/run-waits.spec-support.js';
+import { aStep, aWorkflow } from '../../features/workflows/workflows.spec-support.js';
 
 export const needing = (name: string, needed: string, more: Partial<Step> = {}): Step =>
   aStep(name, { [needed]: 'succeeded' }, more);

@@ -1,8 +1,8 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { anEnd, aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import { write } from '../durable-steps/journals.spec-support.js';
-import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import { write } from '../../features/durable-steps/journals.spec-support.js';
+import { aStep, aWorkflow } from '../../features/workflows/workflows.spec-support.js';
 import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, ValueDriver } from './values.spec-support.js';
 
 const VALUE = aValue(1);

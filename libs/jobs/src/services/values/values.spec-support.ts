@@ -7,7 +7,7 @@ import type { SetValueStore, Uploader } from '../../model/records/values/value-s
 import { CHILD_JOBS_LABEL } from '../../model/records/workflows/workflow.js';
 import { anEnd, aSpec, aWorker } from '../../testing/machine.spec-support.js';
 import { featureLabels } from '../placement/worker-features.js';
-import { WorkflowDriver } from '../workflows/workflows.spec-support.js';
+import { WorkflowDriver } from '../../features/workflows/workflows.spec-support.js';
 
 export const KEEP_MS = 600_000;
 export const BY_ATTEMPT: Uploader = { queue: 'default' };

@@ -1,9 +1,9 @@
 import type { InnerSpec, JobId } from '../../model/records/jobs/job.js';
 import type { ScheduleSpec } from '../../model/records/schedules/schedule.js';
 import { anEnd, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
-import { write } from '../durable-steps/journals.spec-support.js';
+import { write } from '../../features/durable-steps/journals.spec-support.js';
 import { aHandlerJob, aStoredStep, aValue, BY_ATTEMPT, KEEP_MS, ValueDriver } from './values.spec-support.js';
-import { anArray, aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import { anArray, aStep, aWorkflow } from '../../features/workflows/workflows.spec-support.js';
 
 const FIRST = aValue(1);
 const SECOND = aValue(2);
