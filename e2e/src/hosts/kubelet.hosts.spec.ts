@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { LAST_RELEASE } from '@synod/testkit';
 import { ControlPlane } from '../harness/kubernetes/control-plane.js';
 import { outputOf } from './guest.js';
 import type { Guest } from './guest.js';
@@ -8,7 +9,6 @@ import { SETTINGS } from './kubernetes/node-settings.js';
 import { assignUser, POLICY_FLAGS } from './kubernetes/platform-user.js';
 import { ServiceClient } from './kubernetes/service-client.js';
 
-const RELEASE = 'd3a5709135f5eb3df7ed876cb468921adbbdfe4d';
 const CHART = 'deploy/helm/synod';
 const FOUNDERS = ['synod-coordinator-0', 'synod-coordinator-1', 'synod-coordinator-2'];
 const ARBITRARY_USER = 1_000_650_000;
@@ -63,7 +63,7 @@ describe('the Helm chart on a real kubelet', () => {
     plane = await ControlPlane.start(programs, [...API_SERVER_FLAGS, ...POLICY_FLAGS]);
     release = join(plane.directory, 'release');
     const images = join(plane.directory, 'images.tar');
-    await unpackRelease(RELEASE, release);
+    await unpackRelease(LAST_RELEASE.commit, release);
     await saveImages(images, (podman) => buildReleaseImages(podman, release));
     guest = await startNode(plane, images, {
       '/usr/local/bin/kubectl': join(programs, 'kubectl'),

@@ -2,12 +2,12 @@
 // joining coordinators, the rolling restart, a new authority and recovery. Each test can also run alone.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { LAST_RELEASE } from '@synod/testkit';
 import { ROOT } from '../harness/processes.js';
 import { outputOf } from './guest.js';
 import { SHOP_WORKER, shopFiles, startShopWorker } from './shop-worker.js';
 import { AGENT, blocksOf, COORDINATOR, debIn, SynodHost } from './synod-host.js';
 
-const LAST_RELEASE = { commit: 'd3a5709135f5eb3df7ed876cb468921adbbdfe4d', version: '0.7.0' };
 const { version: VERSION } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const DEB = debIn(join(ROOT, 'dist/packages'), VERSION);
 const REGISTRY = 'synod-registry';

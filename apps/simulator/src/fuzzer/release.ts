@@ -6,8 +6,11 @@ import type * as Contracts from '@synod/contracts';
 import type * as Jobs from '@synod/jobs';
 
 /** What the fuzzer uses of an earlier commit's `libs/jobs` and `libs/contracts`. */
-export interface Release extends Pick<typeof Jobs, 'createJobsStateMachine' | 'MAX_FEATURE_LEVEL'> {
-  readonly contracts: Pick<typeof Contracts, 'decodeCommand'>;
+export interface Release extends Pick<
+  typeof Jobs,
+  'createJobsStateMachine' | 'restoreJobsStateMachine' | 'MAX_FEATURE_LEVEL'
+> {
+  readonly contracts: Pick<typeof Contracts, 'decodeCommand' | 'encodeStateRecord' | 'decodeStateRecord'>;
 }
 
 /** The commit is not in this clone, which may be shallow. */

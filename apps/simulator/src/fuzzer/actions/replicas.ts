@@ -10,7 +10,7 @@ const SLOTS_BETWEEN_GROUPS = 10;
 /** A release is refused for the longest `lostAfterMs`, which is a minute here. Most of that is over, so that logs go on. */
 const RESTORED_AGO_MS = 59_900;
 
-/** What happens to coordinators: restarts, repeated commands, restores, recoveries and wrong clocks. */
+/** What happens to coordinators: restarts, repeated commands, new members, restores, recoveries and wrong clocks. */
 export const REPLICA_ACTIONS: ActionTypes = {
   writeCheckpoint: action({ weight: 0.8, draw: () => ({}), run: ({ twin }) => twin.writeCheckpoint() }),
 
@@ -32,6 +32,18 @@ export const REPLICA_ACTIONS: ActionTypes = {
     weight: 0.4,
     draw: ({ dice }) => ({ nodeId: dice.pick(COORDINATORS), count: dice.pick([1, CLIENT_SESSION_WINDOW - 2]) }),
     run: ({ sessions }, { nodeId, count }) => sessions.skip(nodeId, count),
+  }),
+
+  // The state machine ignores a membership whose version is not the next one.
+  changeMembers: action({
+    weight: ({ view }) => (view.featureLevel >= MEMBERS_CHANGE_LEVEL ? 0.2 : 0),
+    draw: ({ dice, view }) => ({
+      members: {
+        version: (view.members?.version ?? 0) + dice.pick([0, 1, 1, 1]),
+        members: COORDINATORS.map((nodeId) => ({ nodeId, address: nodeId, storageId: '', votes: dice.chance(0.8) })),
+      },
+    }),
+    run: (cluster, { members }) => cluster.changeMembers(members),
   }),
 
   restoreBackup: action({

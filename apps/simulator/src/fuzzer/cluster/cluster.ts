@@ -32,6 +32,7 @@ import { proposalFor, withRefill } from './assignments.js';
 import { ClientSessions } from './client-sessions.js';
 import { History } from './history.js';
 import { ReleasedReplica } from './released-replica.js';
+import type { GroupMembers } from './released-replica.js';
 import { createRpcs, createWriteRpcs } from './rpcs.js';
 import type { Identity, RpcHost, RpcName, Rpcs } from './rpcs.js';
 import { Twin } from './twin.js';
@@ -145,10 +146,19 @@ export class Cluster {
     }
   }
 
+  /** Applies an entry that changes the group's members. */
+  changeMembers(members: GroupMembers): void {
+    this.throwIfFailed();
+    const applied = this.machine.applyMembers(this.machine.appliedSlot + 1, members);
+    this.twin.machine.applyMembers(applied.slot, members);
+    this.released?.applyMembers(members, applied);
+  }
+
   restartTwin(): void {
     this.twin.restart();
     checkSameQueries(this.machine, this.twin.machine);
     this.usedDays.check(this.twin.machine);
+    this.released?.exchangeCheckpoints(this.twin.machine);
   }
 
   /**

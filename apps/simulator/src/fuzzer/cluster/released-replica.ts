@@ -1,18 +1,22 @@
-import type { AppliedEntry, JobsOptions, JobsStateMachine, Omission } from '@synod/jobs';
+import { decodeStateRecord, encodeStateRecord } from '@synod/contracts';
+import { restoreJobsStateMachine } from '@synod/jobs';
+import type { AppliedEntry, JobsOptions, JobsStateMachine, JobsView, Omission } from '@synod/jobs';
 import { assertSame, withSortedRecalls } from '../checks/entry-checks.js';
 import type { Release } from '../release.js';
 import { jobsInState } from '../world.js';
 
+export type GroupMembers = NonNullable<JobsView['members']>;
+
 /**
- * A replica that runs the code of a release. Each method repeats what the `current` state machine has just done, and
- * throws an `InvariantViolation` if the result or the state hash differs.
+ * A replica that runs the code of a release. It repeats what the `current` state machine has just done, and throws an
+ * `InvariantViolation` if the result or the state hash differs.
  */
 export class ReleasedReplica {
   private readonly machine: JobsStateMachine;
 
   constructor(
     private readonly release: Release,
-    options: Partial<JobsOptions>,
+    private readonly options: Partial<JobsOptions>,
     private readonly current: JobsStateMachine,
   ) {
     this.machine = release.createJobsStateMachine(options);
@@ -24,9 +28,27 @@ export class ReleasedReplica {
     this.compareEntries(this.machine.apply(applied.slot, commands), applied);
   }
 
+  applyMembers(members: GroupMembers, applied: AppliedEntry): void {
+    this.compareEntries(this.machine.applyMembers(applied.slot, members), applied);
+  }
+
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
     this.machine.beginNewGroup(base, restoredAtMs, omission);
     this.compareStates();
+  }
+
+  /** Throws unless each version can restore the other's checkpoint, as it must while a cluster has members of both. */
+  exchangeCheckpoints(restarted: JobsStateMachine): void {
+    const { machine, options, release } = this;
+    const { contracts } = release;
+    const fromRelease = Array.from(machine.records(), (record) =>
+      decodeStateRecord(contracts.encodeStateRecord(record)),
+    );
+    const toRelease = Array.from(restarted.records(), (record) =>
+      contracts.decodeStateRecord(encodeStateRecord(record)),
+    );
+    restoreJobsStateMachine(options, machine.appliedSlot, fromRelease, machine.stateHash()).checkInvariants();
+    release.restoreJobsStateMachine(options, machine.appliedSlot, toRelease, machine.stateHash()).checkInvariants();
   }
 
   private compareEntries(released: AppliedEntry, applied: AppliedEntry): void {
