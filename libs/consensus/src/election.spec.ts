@@ -169,6 +169,45 @@ describe('election, stability', () => {
     expectServes(cluster, leader.nodeId);
   });
 
+  it('a leader stays while its entries arrive, although its poll replies do not', () => {
+    const { cluster, leader } = started(3);
+    const before = elections(cluster);
+    cluster.drop = ({ header, body }) => header.from === leader.nodeId && body.type === 'pollReply';
+    for (let index = 0; index < 40; index += 1) {
+      cluster.propose(leader.nodeId, `v${index}`);
+      cluster.run(50);
+    }
+    expect(elections(cluster)).toBe(before);
+    expectServes(cluster, leader.nodeId);
+  });
+
+  it.each([30, 60, 90, 120])(
+    'a leader that hangs after %i ms of writes is replaced as soon as an idle one',
+    (busyMs) => {
+      const replacedAtMs = (writes: boolean): number => {
+        const { cluster, leader, others } = started(3);
+        for (let elapsedMs = 0; elapsedMs < busyMs; elapsedMs += 10) {
+          if (writes) cluster.propose(leader.nodeId, `v${elapsedMs}`);
+          cluster.run(10);
+        }
+        cluster.isolate(leader.nodeId);
+        cluster.runUntil(() => others.some((id) => cluster.node(id).status.serving));
+        return cluster.nowMs;
+      };
+      expect(replacedAtMs(true)).toBe(replacedAtMs(false));
+    },
+  );
+
+  it('a leader that receives no messages is replaced although it keeps proposing', () => {
+    const { cluster, leader, others } = started(3);
+    for (const other of others) cluster.cutOneWay(other, leader.nodeId);
+    for (let index = 0; index < 20; index += 1) {
+      cluster.propose(leader.nodeId, `v${index}`);
+      cluster.run(50);
+    }
+    expect(others).toContain(cluster.leader.nodeId);
+  });
+
   it('a former leader that comes back follows', () => {
     const { cluster, leader } = started(3);
     cluster.kill(leader.nodeId);

@@ -55,8 +55,8 @@ export class Election {
   /** The ballot of the leader or candidate that this node follows. `ZERO_BALLOT` if this node follows nobody. */
   private followedBallot: Ballot;
   private happyNow = false;
-  /** When this follower's leader last replied that it works. */
-  private leaderRepliedAtMs = -Infinity;
+  /** When this follower's leader last showed that it works, by a poll reply or an `accept`. */
+  private leaderWorkedAtMs = -Infinity;
   private pollRound = 0;
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
@@ -147,7 +147,7 @@ export class Election {
     if (order === 0 || (order < 0 && this.happyNow)) return;
     this.followedBallot = ballot;
     this.happyNow = true;
-    this.leaderRepliedAtMs = -Infinity;
+    this.leaderWorkedAtMs = -Infinity;
     this.followedSinceRound = this.pollRound;
     this.unhappyRounds = 0;
   }
@@ -226,7 +226,7 @@ export class Election {
     this.replies.set(from, reply);
     if (standing.ownBallot === undefined && this.isHappyLeader(from, reply)) {
       this.happyNow = true;
-      this.leaderRepliedAtMs = this.env.nowMs;
+      this.leaderWorkedAtMs = this.env.nowMs;
     }
     return this.judgeEarly(standing);
   }
@@ -249,6 +249,16 @@ export class Election {
       this.happyNow = false;
       this.startRound(standing);
     }
+  }
+
+  /**
+   * Counts an `accept` from the followed leader as a sign that the leader works. Poll replies travel behind the leader's
+   * entries, so a burst of large entries can make every reply late. The `accept` counts from the start of the round,
+   * like a prompt reply, so that a leader that hangs is replaced no later than an idle one.
+   */
+  onAccept(ballot: Ballot): void {
+    if (this.roundStartedMs === undefined || !equalBallots(ballot, this.followedBallot)) return;
+    this.leaderWorkedAtMs = Math.max(this.leaderWorkedAtMs, this.roundStartedMs);
   }
 
   private awaited({ ownBallot, quorum }: Standing): Awaited {
@@ -304,7 +314,7 @@ export class Election {
     if (this.happyNow && this.followedSinceRound === this.pollRound) return 'stay';
     const leader = ballotOwner(this.followedBallot);
     const reply = leader === undefined ? undefined : this.replies.get(leader);
-    const timesOutAtMs = this.leaderRepliedAtMs + LEADER_TIMEOUT_ROUNDS * this.env.options.electionRoundMs;
+    const timesOutAtMs = this.leaderWorkedAtMs + LEADER_TIMEOUT_ROUNDS * this.env.options.electionRoundMs;
     if (reply === undefined && this.happyNow && this.env.nowMs < timesOutAtMs) return 'stay';
     this.happyNow = leader !== undefined && reply !== undefined && this.isHappyLeader(leader, reply);
     return this.askedAll && this.mayTakeOver(standing) ? 'takeOver' : 'stay';

@@ -138,8 +138,8 @@ export const ROUNDS_BETWEEN_FULL_ONES = 5;
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
 
 /**
- * How long a follower goes without a reply before it gives up on its leader, as a multiple of `electionRoundMs`.
- * It must exceed the pause of a garbage collection on a busy host.
+ * How long a follower goes without a poll reply or an `accept` before it gives up on its leader, as a multiple of
+ * `electionRoundMs`. It must exceed the pause of a garbage collection on a busy host.
  */
 export const LEADER_TIMEOUT_ROUNDS = 3;
 

@@ -337,6 +337,7 @@ export class PaxosReplica implements Replica {
     if (!this.components.disk.isPassed || this.lacksRoomFor(body, body.entries)) return;
     if (compareBallots(body.ballot, this.acceptor.promised) >= 0) this.yieldTo(body.ballot);
     if (!this.acceptor.onAccept(from, body)) return;
+    this.election.onAccept(body.ballot);
     this.components.transfer.onLeader(body.ballot);
     this.learn(from, body.ballot, body.chosenThroughSlot);
   }
