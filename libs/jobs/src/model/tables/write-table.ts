@@ -24,6 +24,7 @@ export type RememberedWrite = ValueOf<typeof rememberedWrite>;
 export class WriteTable extends KeyedRows<string, RememberedWrite> {
   /** The total length of the stored answers. */
   answerLength = 0;
+  /** The order of the newest write, or 0. A checkpoint doesn't store it, so it must follow from the writes. */
   lastOrder = 0;
 
   constructor(rows: RowTable<KeyedRow<RememberedWrite>>) {
@@ -39,6 +40,7 @@ export class WriteTable extends KeyedRows<string, RememberedWrite> {
   override delete(write: RememberedWrite): void {
     this.answerLength -= answerLengthOf(this.get(write.key));
     super.delete(write);
+    if (this.size === 0) this.lastOrder = 0;
   }
 
   override restore(write: RememberedWrite): KeyedRow<RememberedWrite> | undefined {
