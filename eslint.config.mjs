@@ -4,6 +4,7 @@ import tseslint from 'typescript-eslint';
 import { agentOrder } from './tools/eslint/agent-order.mjs';
 import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/eslint/client.mjs';
 import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
+import { NO_MOVES, NO_READING_OF_STOP_FLAGS, OWNERS_OF_STOP_FLAGS } from './tools/eslint/jobs-life-cycle.mjs';
 import { jobsOrder } from './tools/eslint/jobs-order.mjs';
 import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
 import {
@@ -20,6 +21,7 @@ import {
 const TS = ['**/*.ts', '**/*.tsx'];
 const TESTS = ['**/*.spec.ts', '**/*.spec-support.ts'];
 const CORE = CORE_PROJECTS.map((name) => `libs/${name}/src/**/*.ts`);
+const ALL_CORE_SYNTAX = [...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...CORE_SYNTAX];
 
 const boundaries = ({ forTests = false, allow = [] } = {}) => ({
   '@nx/enforce-module-boundaries': [
@@ -82,7 +84,7 @@ export default tseslint.config(
       'no-restricted-globals': ['error', ...CORE_GLOBALS],
       'no-restricted-imports': ['error', CORE_IMPORTS],
       'no-restricted-properties': ['error', ...CORE_PROPERTIES],
-      'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...CORE_SYNTAX],
+      'no-restricted-syntax': ['error', ...ALL_CORE_SYNTAX],
     },
   },
   {
@@ -112,6 +114,16 @@ export default tseslint.config(
     ignores: TESTS,
     plugins: { synod: { rules: { 'jobs-order': jobsOrder } } },
     rules: { 'synod/jobs-order': 'error' },
+  },
+  {
+    files: ['libs/jobs/src/**/*.ts'],
+    ignores: [...TESTS, ...OWNERS_OF_STOP_FLAGS],
+    rules: { 'no-restricted-syntax': ['error', ...ALL_CORE_SYNTAX, ...NO_READING_OF_STOP_FLAGS, ...NO_MOVES] },
+  },
+  {
+    files: ['libs/jobs/src/life-cycle/**/*.ts'],
+    ignores: [...TESTS, ...OWNERS_OF_STOP_FLAGS],
+    rules: { 'no-restricted-syntax': ['error', ...ALL_CORE_SYNTAX, ...NO_READING_OF_STOP_FLAGS] },
   },
   {
     // Keeps the agent and its guard apart. Tests are exempt, because many run both.

@@ -437,7 +437,7 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
     as: 'libs/jobs/src/model/jobs-state.ts',
     rule: JOBS_ORDER,
     message: /comes before/,
-    code: `import * as it from '../life-cycle/transitions.js';\nexport const x = it;\n`,
+    code: `import * as it from '../life-cycle/finish-job.js';\nexport const x = it;\n`,
   },
   {
     name: 'a feature of jobs imports a later feature',
@@ -459,6 +459,27 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
     rule: JOBS_ORDER,
     message: /need a place/,
     code: `import * as it from '../../model/jobs-state.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'the life cycle decides by the flag cancelRequested',
+    as: 'libs/jobs/src/life-cycle/snooze.ts',
+    rule: 'no-restricted-syntax',
+    message: /Ask for the phase/,
+    code: `export const x = (job: { cancelRequested: boolean }) => job.cancelRequested;\n`,
+  },
+  {
+    name: 'a feature of jobs asks whether a clean-up is running',
+    as: 'libs/jobs/src/features/queues/handlers.ts',
+    rule: 'no-restricted-syntax',
+    message: /Ask for the phase/,
+    code: `export const x = (journal?: { cleanUp?: { state: string } }) => journal?.cleanUp?.state === 'running';\n`,
+  },
+  {
+    name: 'a feature of jobs moves a job',
+    as: 'libs/jobs/src/features/queues/handlers.ts',
+    rule: 'no-restricted-syntax',
+    message: /Only the folder life-cycle/,
+    code: `export const x = (state: { jobs: { move(): void } }) => state.jobs.move();\n`,
   },
   {
     name: 'two record declarations load each other',
@@ -515,7 +536,7 @@ export const PASSING = [
   {
     name: 'a feature of jobs imports the life cycle',
     as: 'libs/jobs/src/features/queues/handlers.ts',
-    code: `import * as it from '../../life-cycle/transitions.js';\nexport const x = it;\n`,
+    code: `import * as it from '../../life-cycle/finish-job.js';\nexport const x = it;\n`,
   },
   {
     name: 'two records of jobs name the types of each other',

@@ -15,7 +15,7 @@ const MAPPED_PROJECTS: Readonly<Record<string, readonly string[]>> = {
   'apps/registry': [''],
   'apps/simulator': ['', 'consensus/', 'scheduler/'],
   'apps/worker-agent': ['', 'agent/', 'guard/', 'shared/'],
-  'libs/jobs': ['', 'model/', 'features/', 'features/durable-steps/'],
+  'libs/jobs': ['', 'model/', 'services/', 'features/', 'features/durable-steps/'],
 };
 
 /** Words that look like paths in the repository, but name files that a build or a running program writes. */

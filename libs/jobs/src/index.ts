@@ -339,7 +339,7 @@ export { answersRecalls, MAX_PREFETCHED, prefetchLimit } from './services/placem
 export type { SlotWait } from './services/placement/prefetching-view.js';
 export { shownJob, shownView } from './state-machine/shown-view.js';
 export type { Recall } from './model/entry-context.js';
-export { START_UNKNOWN } from './life-cycle/transitions.js';
+export { START_UNKNOWN } from './life-cycle/lose-attempt.js';
 export {
   ENGINE_PROBLEM_LABEL,
   featureLabels,

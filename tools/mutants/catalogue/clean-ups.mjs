@@ -29,8 +29,8 @@ export const CLEAN_UP_MUTANTS = [
     edits: [
       edit(
         jobs('life-cycle/cancel.ts'),
-        'if (job.isCleaningUp && !withoutGrace) return;',
-        'if (job.isCleaningUp && !withoutGrace) return openCleanUp(state, entry, job);',
+        'if (isCleaningUp(job) && !withoutGrace) return;',
+        'if (isCleaningUp(job) && !withoutGrace) return openCleanUp(state, entry, job);',
       ),
     ],
     dies: [DURABLE_STEPS, FUZZER],
@@ -40,7 +40,7 @@ export const CLEAN_UP_MUTANTS = [
     id: 'p34-timeout-skips-clean-up',
     title: 'a job fails after its final timeout without cleaning up',
     quietBecause: 'no job with a clean-up times out',
-    edits: [edit(jobs('life-cycle/transitions.ts'), 'const mayCleanUp =', 'const mayCleanUp = false &&')],
+    edits: [edit(jobs('life-cycle/after-attempt.ts'), 'const mayCleanUp =', 'const mayCleanUp = false &&')],
     dies: [tests('libs/jobs', 'clean-up-journal.spec')],
     quiet,
   }),

@@ -41,7 +41,7 @@ export const PREFETCH_MUTANTS = [
     id: 'p27-giving-back-is-a-loss',
     title: 'an attempt that was given back counts towards maxLostAttempts',
     quietBecause: 'short jobs stay short, so nothing is given back',
-    edits: [edit('libs/jobs/src/life-cycle/transitions.ts', 'else if (!isGivenBack && !mayHaveRun) job', 'else job')],
+    edits: [edit('libs/jobs/src/life-cycle/lose-attempt.ts', 'else if (!isGivenBack && !mayHaveRun) job', 'else job')],
     ...IN_STATE,
   }),
   mutant({

@@ -4,7 +4,7 @@ import { PREFETCH, tests, testsNamed } from '../places.mjs';
 
 const RECALLS = 'libs/jobs/src/features/recalls/recalls.ts';
 const RULES = 'libs/jobs/src/services/placement/prefetch.ts';
-const TRANSITIONS = 'libs/jobs/src/life-cycle/transitions.ts';
+const LOSE_ATTEMPT = 'libs/jobs/src/life-cycle/lose-attempt.ts';
 const WAITER = 'apps/coordinator/src/kernel/commands/recall-waiter.ts';
 
 const UNDISTURBED = 'no command affects a prefetched job';
@@ -45,7 +45,7 @@ export const RECALL_MUTANTS = [
     'cancellation-recalls-nothing',
     'a prefetched job starts after its cancellation was answered',
     UNDISTURBED,
-    edit(RECALLS, '(job.cancelRequested || state.parents.willCancel(job))', 'false'),
+    edit(RECALLS, '(isStopping(job) || state.parents.willCancel(job))', 'false'),
   ),
   recallMutant(
     'urgent-job-recalls-nothing',
@@ -124,31 +124,31 @@ export const RECALL_MUTANTS = [
     edit(
       RECALLS,
       'import { reservedFor }',
-      "import { forgetAttempt, returnToQueue } from '../../life-cycle/forget-attempt.js';\nimport { reservedFor }",
+      "import { giveBack } from '../../life-cycle/give-back.js';\nimport { reservedFor }",
     ),
     edit(
       RECALLS,
       'isRecallable(state, job));',
-      "isRecallable(state, job));\n  if (command.type === 'changeJob') for (const job of jobs.splice(0)) { forgetAttempt(state, job); returnToQueue(state, entry, job); }",
+      "isRecallable(state, job));\n  if (command.type === 'changeJob') for (const job of jobs.splice(0)) { giveBack(state, entry, job); }",
     ),
   ),
   recallMutant(
     'given-back-attempt-stays',
     'a job that was given back shows a lost attempt, and first runs as attempt 2',
     UNDISTURBED,
-    edit(TRANSITIONS, 'wasRecallable && isGivenBack && mayBePending', 'false'),
+    edit(LOSE_ATTEMPT, 'mayForgetAttempt(state, job) && isGivenBack', 'false'),
   ),
   recallMutant(
     'unknown-start-is-forgotten',
     'a lost attempt without a recorded start is forgotten, although it may have run',
     NO_LOSS,
-    edit(TRANSITIONS, 'wasRecallable && isGivenBack && mayBePending', 'wasRecallable && mayBePending'),
+    edit(LOSE_ATTEMPT, 'mayForgetAttempt(state, job) && isGivenBack', 'mayForgetAttempt(state, job)'),
   ),
   recallMutant(
     'unknown-start-is-a-loss',
     'a lost attempt without a recorded start counts towards maxLostAttempts',
     NO_LOSS,
-    edit(TRANSITIONS, '!isGivenBack && !mayHaveRun', '!isGivenBack'),
+    edit(LOSE_ATTEMPT, '!isGivenBack && !mayHaveRun', '!isGivenBack'),
   ),
   recallMutant(
     'prefetched-after-loss',

@@ -38,9 +38,9 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'the log’s time advances promptly, unless there was no leader for a while',
     edits: [
       edit(
-        jobs('life-cycle/transitions.ts'),
-        'if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(',
-        "if (job.state !== 'waiting' && expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(",
+        jobs('life-cycle/job-timer.ts'),
+        'if (expiryMs !== undefined && expiryMs <= entry.timeMs) {',
+        "if (job.state !== 'waiting' && expiryMs !== undefined && expiryMs <= entry.timeMs) {",
       ),
     ],
     ...TIME,
@@ -64,7 +64,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no job uses up its attempts',
     edits: [
       edit(
-        jobs('life-cycle/transitions.ts'),
+        jobs('life-cycle/finish-attempt.ts'),
         'job.failedAttempts >= retry.maxAttempts',
         'job.failedAttempts > retry.maxAttempts',
       ),
@@ -77,8 +77,8 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'a cancelled attempt ends as cancelled, unless it fails by itself at that moment',
     edits: [
       edit(
-        jobs('life-cycle/transitions.ts'),
-        "if (job.isAttemptCancelled || mode === 'atMostOnce' ||",
+        jobs('life-cycle/finish-attempt.ts'),
+        "if (mustAttemptStop(job) || mode === 'atMostOnce' ||",
         "if (mode === 'atMostOnce' ||",
       ),
     ],

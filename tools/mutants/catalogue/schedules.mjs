@@ -83,7 +83,7 @@ export const SCHEDULE_MUTANTS = [
     id: 'p23-active-ended-first',
     title: 'a waiting run takes the turn that a new firing has freed for itself by cancelling the active run',
     quietBecause: 'a policy that cancels older jobs buffers none, unless a backfill waits',
-    edits: [edit(jobs('life-cycle/transitions.ts'), 'if (entry.isReplacingRuns) return;', '')],
+    edits: [edit(jobs('life-cycle/next-runs.ts'), 'if (entry.isReplacingRuns) return;', '')],
     ...IN_JOBS,
   }),
   mutant({

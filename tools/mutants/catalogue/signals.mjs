@@ -52,9 +52,9 @@ export const SIGNAL_MUTANTS = [
     quietBecause: 'every signal comes in time',
     edits: [
       edit(
-        jobs('life-cycle/transitions.ts'),
-        'failJob(state, entry, job, `timed out: no signal came within ${timeout}`)',
-        "finishJob(state, entry, job, 'succeeded')",
+        jobs('life-cycle/wait-steps.ts'),
+        'endWaitStep(state, entry, step, `timed out: no signal came within ${timeout}`)',
+        'endWaitStep(state, entry, step)',
       ),
     ],
     dies: [SIGNALS, UNIT],

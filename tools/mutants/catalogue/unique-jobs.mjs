@@ -4,7 +4,6 @@ import { tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const DUPLICATES = jobs('features/unique-jobs/duplicates.ts');
-const TRANSITIONS = jobs('life-cycle/transitions.ts');
 
 const IN_STATE = {
   dies: [tests('libs/jobs', 'unique-jobs.spec')],
@@ -39,21 +38,27 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-delay-ends-beside-started-job',
     title: 'a job whose delay ends runs beside the started job',
     quietBecause: 'runs are shorter than delays',
-    edits: [edit(TRANSITIONS, 'if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);', '')],
+    edits: [
+      edit(
+        jobs('life-cycle/make-ready.ts'),
+        'resume: { delay: false, uniqueKey: true',
+        'resume: { delay: false, uniqueKey: false',
+      ),
+    ],
     ...IN_STATE,
   }),
   mutant({
     id: 'p22-key-never-released',
     title: 'the pending job keeps waiting after the started job has finished',
     quietBecause: 'nothing is submitted during a run',
-    edits: [edit(TRANSITIONS, 'releaseUniqueKey(state, entry, job.terms);', '')],
+    edits: [edit(jobs('life-cycle/finish-job.ts'), 'releaseUniqueKey(state, entry, job.terms);', '')],
     ...IN_STATE,
   }),
   mutant({
     id: 'p22-longest-delay-slides',
     title: 'the longest delay counts from the last submission',
     quietBecause: 'bursts are short',
-    edits: [edit(DUPLICATES, 'job.submittedAtMs + (spec', 'nowMs + (spec')],
+    edits: [edit(jobs('life-cycle/replace-job.ts'), 'job.submittedAtMs + (spec', 'nowMs + (spec')],
     ...IN_STATE,
   }),
   mutant({

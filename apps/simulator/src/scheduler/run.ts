@@ -371,6 +371,7 @@ export class SchedulerRun {
       applied: (node, applied, envelopes) => {
         const { machine } = node;
         if (machine === undefined) return;
+        machine.checkTransitions();
         this.checked(() => {
           checker.applied(node.nodeId, node.incarnation, applied, envelopes, machine.stateHash(), machine);
           if (applied.slot % invariantsEachSlots === 0) machine.checkInvariants();

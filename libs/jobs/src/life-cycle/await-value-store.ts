@@ -2,7 +2,10 @@ import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { closeActiveAttempt, finishAttempt, waitUntil } from './transitions.js';
+import { mustAttemptStop } from '../model/records/jobs/phase.js';
+import { waitUntil } from './begin-wait.js';
+import { closeActiveAttempt } from './close-attempt.js';
+import { finishAttempt } from './finish-attempt.js';
 
 /** How long a job waits after an attempt that couldn't use the value store. Changing it needs a new feature level. */
 export const VALUE_STORE_WAIT_MS = 5_000;
@@ -19,7 +22,7 @@ export function awaitValueStore(
   finishedAtMs = entry.timeMs,
 ): void {
   const { errorType: _, ...end } = request;
-  if (job.isAttemptCancelled) {
+  if (mustAttemptStop(job)) {
     const message = 'it waited for the value store while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }

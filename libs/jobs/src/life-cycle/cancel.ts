@@ -12,13 +12,16 @@ import {
   openCleanUp,
   suspendOnStoppingCall,
 } from './clean-up-journal.js';
-import { wakeJob } from './journal-waits.js';
-import { endWait, finishJob, loseAttempt, lostEnd } from './transitions.js';
 import { isStoppingCall } from '../model/records/journals/journal.js';
 import { replaceJournal } from './replace-journal.js';
 import { isActiveAttemptHung } from './stopped-handlers.js';
 import { shortenWaits } from './shorten-waits.js';
 import { handlersUnder } from './successors.js';
+import { isCancelledOrCleaningUp, isCleaningUp, isStopping } from '../model/records/jobs/phase.js';
+import { finishJob } from './finish-job.js';
+import { resumeSuspended } from './journal-waits.js';
+import { loseAttempt, lostEnd } from './lose-attempt.js';
+import { resumeJob } from './make-ready.js';
 
 /**
  * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
@@ -31,11 +34,12 @@ export function cancelUnfinished(
   reason: string,
   withoutGrace: boolean,
 ): void {
-  if (!job.cancelRequested && needsCleanUp(job)) {
+  entry.transitions?.note(job, withoutGrace ? 'forceCancel' : 'cancel');
+  if (!isStopping(job) && needsCleanUp(job)) {
     openCleanUp(state, entry, job);
     if (!withoutGrace) return interruptForCleanUp(state, entry, job, reason);
   }
-  if (job.isCleaningUp && !withoutGrace) return;
+  if (isCleaningUp(job) && !withoutGrace) return;
   closeCleanUp(state, job, 'aborted');
   // The called jobs that only now become orphans are still awaited. They get no grace period, so that wait is short.
   const forced = withoutGrace ? handlersUnder(state, [job.jobId]) : [];
@@ -43,8 +47,14 @@ export function cancelUnfinished(
   if (forced.length > 0) shortenWaits(state, entry, forced, entry.timeMs);
 }
 
+/** Whether cancelling the unfinished job would change anything. A cancellation without grace follows up on one with it. */
+export function isCancelNeeded(job: JobEntry, withoutGrace: boolean): boolean {
+  return !isCancelledOrCleaningUp(job) || (withoutGrace && !job.terminated);
+}
+
 /** Handles the timer of a job whose time for cleaning up is over. */
 export function timeOutCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  entry.transitions?.note(job, 'cleanUpTimedOut');
   closeCleanUp(state, job, 'timedOut');
   stopJob(state, entry, job, job.cancelReason, true);
 }
@@ -56,8 +66,7 @@ export function stopAwaitingHandlers(state: JobsState, entry: EntryContext, job:
   const { awaitsHandlersUntilMs: _, ...cleanUp } = journal.cleanUp;
   replaceJournal(state, job, { ...journal, cleanUp });
   // After a drain or a lapse of its lease, a worker doesn't report an attempt until its handler has returned.
-  if (isActiveAttemptHung(state, job))
-    loseAttempt(state, entry, job, lostEnd('its handler has not stopped'), undefined);
+  if (isActiveAttemptHung(state, job)) loseAttempt(state, entry, job, { end: lostEnd('its handler has not stopped') });
 }
 
 /** Starts a clean-up that awaits its called jobs, and its time, if those jobs have all ended. */
@@ -68,8 +77,9 @@ export function cleanUpAfterCalledJobs(state: JobsState, entry: EntryContext, jo
     suspendOnStoppingCall(state, entry, job);
     return;
   }
+  entry.transitions?.note(job, 'calledJobsEnded');
   openCleanUp(state, entry, job, journal.cleanUp.failure);
-  if (journal.waitsFor !== undefined) wakeJob(state, entry, job);
+  if (journal.waitsFor !== undefined) resumeSuspended(state, entry, job);
 }
 
 /** Makes a retried job go on with the clean-up that its journal has kept, if there is one. */
@@ -79,14 +89,14 @@ export function resumeCleanUp(state: JobsState, entry: EntryContext, job: JobEnt
   openCleanUp(state, entry, job, failure);
   requestCancel(state, entry, job, failure?.message ?? 'it was retried to finish cleaning up after its cancellation');
   // The deadline is running, so the clean-up doesn't wait for other runs of its schedule.
-  if (job.waitReason === 'overlap') endWait(state, entry, job);
+  if (job.waitReason === 'overlap') resumeJob(state, entry, job);
 }
 
 /** Wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
 function interruptForCleanUp(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
   requestCancel(state, entry, job, reason);
   if (job.waitReason === 'signal') noteWaitEnd(state, job, 'cancelled');
-  if (job.state === 'waiting') wakeJob(state, entry, job);
+  if (job.state === 'waiting') resumeSuspended(state, entry, job);
   cancelWaitingEntries(state, entry, job);
   suspendOnStoppingCall(state, entry, job);
 }
@@ -97,7 +107,7 @@ function stopJob(state: JobsState, entry: EntryContext, job: JobEntry, reason: s
     // A suspended job has no attempt to stop, but passes the lack of a grace period on to the jobs that it has called.
     requestCancel(state, entry, job, reason, withoutGrace && job.journal !== undefined);
     finishJob(state, entry, job, 'cancelled');
-  } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
+  } else if (isCancelNeeded(job, withoutGrace)) {
     requestCancel(state, entry, job, reason, withoutGrace);
   }
 }
@@ -114,7 +124,7 @@ function requestCancel(
   withoutGrace = false,
 ): void {
   // A job that was retried below feature level 13 may still be marked from the stop before that retry.
-  if (!job.cancelRequested && state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
+  if (!isCancelledOrCleaningUp(job) && state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   job.cancelRequested = true;
   job.cancelReason = reason;
   job.terminated ||= withoutGrace;

@@ -4,8 +4,9 @@ import type { JobsState } from '../model/jobs-state.js';
 import { moveSleep } from './journal-waits.js';
 import { redefineJob } from './redefine-job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { endWait, waitUntil } from './transitions.js';
 import { waitProperties } from '../model/records/jobs/wait-reasons.js';
+import { waitUntil } from './begin-wait.js';
+import { resumeJob } from './make-ready.js';
 
 /**
  * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay, its sleep or the wait for its
@@ -20,7 +21,8 @@ export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
   const { outlastsNewDelay, endTime } = waitProperties(job.waitReason);
   if (outlastsNewDelay) return;
+  entry.transitions?.note(job, 'reschedule');
   const reason = endTime === 'never' ? undefined : job.waitReason;
   if (delayMs > 0) waitUntil(state, entry, job, reason ?? 'delay', runAtMs);
-  else if (job.state === 'waiting') endWait(state, entry, job);
+  else if (job.state === 'waiting') resumeJob(state, entry, job);
 }

@@ -4,6 +4,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { CleanUp } from '../model/records/journals/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
+import { isCleaningUp } from '../model/records/jobs/phase.js';
 
 // Changing either of these limits needs a new feature level.
 
@@ -26,7 +27,7 @@ export function newCleanUpClock({ timeMs }: EntryContext, { terms }: JobEntry): 
 /** Call this when a job has become ready. */
 export function stopCleanUpClock(state: JobsState, { timeMs }: EntryContext, job: JobEntry): void {
   const { journal } = job;
-  if (journal?.cleanUp?.state !== 'running') return;
+  if (!isCleaningUp(job) || journal?.cleanUp === undefined) return;
   const { heldSinceMs, latestDeadlineMs, deadlineMs } = journal.cleanUp;
   if (heldSinceMs !== undefined || latestDeadlineMs === undefined || deadlineMs <= timeMs) return;
   replaceJournal(state, job, { ...journal, cleanUp: { ...journal.cleanUp, heldSinceMs: timeMs } });

@@ -1,5 +1,5 @@
 // What a clean-up records in its job's journal. The transitions that start and stop a clean-up are in `cancel.ts`
-// and `transitions.ts`.
+// and `after-attempt.ts`.
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { mayHideStep } from '../model/records/journals/inferred-catches.js';

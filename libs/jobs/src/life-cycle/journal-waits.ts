@@ -8,7 +8,8 @@ import { hasMessageFor } from '../model/records/journals/mailbox.js';
 import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
-import { endWait, waitUntil } from './transitions.js';
+import { waitUntil } from './begin-wait.js';
+import { resumeJob } from './make-ready.js';
 
 /** A wait of a journal with its outcome. */
 export type FinishedWait = JournalEntry & { readonly state: 'succeeded' | 'failed' };
@@ -25,10 +26,16 @@ export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry,
   wakeJob(state, entry, job);
 }
 
-/** Makes a suspended job ready. */
+/** Makes a suspended job ready, because its wait is over. */
 export function wakeJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  entry.transitions?.note(job, 'waitOver');
+  resumeSuspended(state, entry, job);
+}
+
+/** Like `resumeJob`, for a job that may be suspended. */
+export function resumeSuspended(state: JobsState, entry: EntryContext, job: JobEntry): void {
   state.parents.childResumed(job);
-  endWait(state, entry, job);
+  resumeJob(state, entry, job);
 }
 
 /**

@@ -5,7 +5,7 @@ import { SECRETS_LABELS, withoutSecrets } from '../model/records/secrets/secrets
 import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
 import { inheritableTask, withEnvironmentOf } from './on-failure-environment.js';
-import { lostEnd } from './transitions.js';
+import { lostEnd } from './lose-attempt.js';
 
 type Settings = Partial<ExecTask>;
 

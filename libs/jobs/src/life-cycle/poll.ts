@@ -5,7 +5,10 @@ import type { AttemptEnd } from '../model/records/jobs/job.js';
 import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { beginSnooze } from './snooze.js';
-import { closeActiveAttempt, finishAttempt, finishJob } from './transitions.js';
+import { isStopping } from '../model/records/jobs/phase.js';
+import { closeActiveAttempt } from './close-attempt.js';
+import { finishAttempt } from './finish-attempt.js';
+import { finishJob } from './finish-job.js';
 
 /**
  * Ends the active attempt of a job that polls, after that check has answered "not yet" with `answer`. The job snoozes
@@ -25,7 +28,7 @@ export function finishCheck(
   const { poll } = job.terms;
   const attempt = job.activeAttempt;
   assert(poll !== undefined && attempt !== undefined, 'a check is an attempt of a job that polls', () => job.jobId);
-  if (job.cancelRequested) {
+  if (isStopping(job)) {
     const message = `not yet (${answer}), and the job was being cancelled`;
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }

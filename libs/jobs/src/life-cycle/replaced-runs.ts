@@ -1,12 +1,12 @@
 // Version 0.3 let a corrected retry give a run a unique key. A duplicate could then replace that run, which makes it a
 // job of no schedule. Such a key is refused now, but stored runs may still have one.
-import { beginNextRuns } from './transitions.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { REPLACED_RUNS_LEVEL } from '../model/records/feature-levels.js';
 import type { Firing } from '../model/records/jobs/job.js';
 import { runWaitKey } from '../model/tables/jobs/run-waits.js';
 import { wakeSteps } from '../services/run-days/record-days.js';
+import { beginNextRuns } from './next-runs.js';
 
 /** Lets the runs and steps go on that have waited for a run which a duplicate has replaced. */
 export function resumeAfterReplacedRun(state: JobsState, entry: EntryContext, { scheduleId, date }: Firing): void {

@@ -15,7 +15,10 @@ import { redefineJob } from './redefine-job.js';
 import { replaceJournal, resetTries } from './replace-journal.js';
 import { yieldKeyAfterRound } from './shared-keys.js';
 import { refuseAttemptEnd } from './suspend.js';
-import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
+import { isStopping } from '../model/records/jobs/phase.js';
+import { closeActiveAttempt } from './close-attempt.js';
+import { finishAttempt } from './finish-attempt.js';
+import { resumeJob } from './make-ready.js';
 
 /** Ends the job's active attempt, and makes the job ready to run from the start, without its journal's entries. */
 export function restartAttempt(
@@ -26,7 +29,7 @@ export function restartAttempt(
   { finishedAtMs, restartPayload, restartPayloadRef }: AttemptReport,
 ): void {
   const { errorType: _errorType, resultRef: _resultRef, ...end } = request;
-  if (job.cancelRequested) {
+  if (isStopping(job)) {
     const message = 'it asked to restart while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }
@@ -53,7 +56,7 @@ export function restartAttempt(
   replaceJournal(state, job, keepsPayload ? withKeptPayload(emptied, payload, payloadRef) : emptied);
   (entry.abandonedCalls ??= []).push({ caller: job, journal });
   state.parents.childMoved(job, 'ready');
-  endWait(state, entry, job);
+  resumeJob(state, entry, job);
   if (payload !== undefined) replacePayload(state, job, payload, payloadRef);
   if (journal.sharesKey) yieldKeyAfterRound(state, entry, job, journal);
 }

@@ -10,7 +10,8 @@ import { hasReceivedInRound, obstacleToMessages, summarizeReceives } from '../mo
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
 import { reservedFor } from './reserved-keys.js';
-import { endWait, waitForUniqueKey } from './transitions.js';
+import { waitForUniqueKey } from './begin-wait.js';
+import { endWait } from './end-wait.js';
 
 /**
  * Whether a finished job may be retried although its key is taken, because it holds messages that no other job gets.
@@ -33,7 +34,10 @@ export function openKeyForRetry(state: JobsState, entry: EntryContext, { terms }
   const started = state.jobs.unique.started(terms);
   const pending = state.jobs.unique.pending(terms);
   if (started !== undefined) markAsSharing(state, started);
-  if (pending?.state === 'ready') waitForUniqueKey(state, entry, pending);
+  if (pending?.state === 'ready') {
+    entry.transitions?.note(pending, 'blocked');
+    waitForUniqueKey(state, entry, pending);
+  }
   // The retried job may never end, so the pending job's messages can't wait for that.
   if (pending?.journal?.mailbox !== undefined) markAsSharing(state, pending);
   return started !== undefined || pending !== undefined;

@@ -4,7 +4,7 @@ import type { JobId } from '../model/records/jobs/job.js';
 import type { ListedHandler } from '../model/records/workers/stopped-handler.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { handlersUnder } from './successors.js';
-import { wakeSuccessors } from './transitions.js';
+import { wakeSuccessors } from './end-wait.js';
 
 /**
  * Ends all waits for the stopped handlers of a job, of its child jobs and of its called jobs. Clean-ups keep waiting.

@@ -4,7 +4,11 @@ import { PENDING_RUNS_LEVEL } from '../model/records/feature-levels.js';
 import { timeoutText } from '../model/records/jobs/timeout-text.js';
 import type { AttemptEnd } from '../model/records/jobs/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { closeActiveAttempt, endWait, finishAttempt, waitUntil } from './transitions.js';
+import { mustAttemptStop } from '../model/records/jobs/phase.js';
+import { waitUntil } from './begin-wait.js';
+import { closeActiveAttempt } from './close-attempt.js';
+import { finishAttempt } from './finish-attempt.js';
+import { resumeJob } from './make-ready.js';
 
 /** The error type of a snooze by which a worker returns a job before any of the program's code has seen it. */
 export const GIVEN_BACK = 'givenBack';
@@ -28,7 +32,7 @@ export function snoozeAttempt(
 ): void {
   // The reported error is meant for clusters that don't support snoozing.
   const { errorType, ...end } = request;
-  if (job.isAttemptCancelled) {
+  if (mustAttemptStop(job)) {
     const message = 'it asked to snooze while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }
@@ -55,7 +59,7 @@ export function beginSnooze(
   closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed' }, finishedAtMs);
   job.snoozedAttempts += 1;
   state.parents.childMoved(job, 'ready');
-  if (end.snoozeMs === 0) endWait(state, entry, job);
+  if (end.snoozeMs === 0) resumeJob(state, entry, job);
   else waitUntil(state, entry, job, 'snooze', entry.timeMs + end.snoozeMs);
 }
 

@@ -10,6 +10,7 @@ import type { ListedHandler } from '../model/records/workers/stopped-handler.js'
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
 import { handlersUnder, isSuccessor, predecessorsOf } from './successors.js';
+import { isCleaningUp } from '../model/records/jobs/phase.js';
 
 export interface HandlersInTheWay {
   /** A handler that the job's clean-up waits for. While there is one, the job starts on no worker. */
@@ -31,7 +32,7 @@ export function handlersInTheWay(state: JobsState, jobId: JobId): HandlersInTheW
 
 /** Returns the stopped handler that a job other than a clean-up has to wait for the longest, if there is one. */
 export function awaitedHandler(state: JobsState, job: JobEntry): ListedHandler | undefined {
-  if (job.isCleaningUp) return undefined;
+  if (isCleaningUp(job)) return undefined;
   const handlers = predecessorsOf(state, job);
   return handlers.sort((left, right) => (right.awaitedUntilMs ?? 0) - (left.awaitedUntilMs ?? 0))[0];
 }
@@ -66,7 +67,7 @@ export function noteOvertaking(state: JobsState, job: JobEntry): void {
 /** Records that a successor doesn't wait for a handler: in its clean-up if it has one, and otherwise in the stopped job. */
 export function noteOverlap(state: JobsState, successor: JobEntry, handler: ListedHandler): void {
   const { journal } = successor;
-  if (journal?.cleanUp?.state !== 'running') return markOvertaken(state, handler, successor.jobId);
+  if (!isCleaningUp(successor) || journal?.cleanUp === undefined) return markOvertaken(state, handler, successor.jobId);
   if (journal.cleanUp.overtook !== undefined) return;
   const { jobId, attempt, steps } = handler;
   const cleanUp = { ...journal.cleanUp, overtook: { jobId, attempt, steps } };

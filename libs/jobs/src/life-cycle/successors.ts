@@ -8,10 +8,11 @@ import { hasEnded } from '../model/records/workflows/child-states.js';
 import { laterSteps } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { exclusiveKey } from '../model/tables/jobs/unique-keys.js';
+import { isCleaningUp } from '../model/records/jobs/phase.js';
 
 /** Whether the unfinished job undoes or replaces the handler's work. Below feature level 17, only clean-ups do. */
 export function isSuccessor(state: JobsState, job: JobEntry, handler: ListedHandler): boolean {
-  if (job.isCleaningUp) return undoesInCleanUp(job, handler);
+  if (isCleaningUp(job)) return undoesInCleanUp(job, handler);
   const { origin } = handler;
   if (origin === undefined) return false;
   if (handler.callers.includes(job.jobId)) return undoesAfterFailedCall(job, handler);

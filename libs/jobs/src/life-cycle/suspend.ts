@@ -3,13 +3,19 @@ import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd, RetryAdvice } from '../model/records/jobs/job.js';
-import { findEntry, SUSPENSION_REASONS } from '../model/records/journals/journal.js';
+import { findEntry, SUSPENSION_REASONS, withEntry } from '../model/records/journals/journal.js';
 import type { Journal, JournalEntry } from '../model/records/journals/journal.js';
 import { hasMessageFor } from '../model/records/journals/mailbox.js';
 import type { WaitReason } from '../model/records/jobs/wait-reasons.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { finishWaitIfDue } from './journal-waits.js';
-import { closeActiveAttempt, endWait, finishAttempt, releaseUniqueKey } from './transitions.js';
+import type { AttemptReport } from '../model/commands/commands.js';
+import { mustAttemptStop } from '../model/records/jobs/phase.js';
+import { closeActiveAttempt } from './close-attempt.js';
+import { releaseUniqueKey } from './end-wait.js';
+import { finishAttempt } from './finish-attempt.js';
+import { resumeJob } from './make-ready.js';
+import { replaceJournal } from './replace-journal.js';
 
 type SuspensionRequest = AttemptEnd & { readonly suspendedOn: string };
 
@@ -40,7 +46,7 @@ export function suspendAttempt(
 ): void {
   const { errorType: _, ...end } = request;
   const name = end.suspendedOn;
-  if (job.isAttemptCancelled) {
+  if (mustAttemptStop(job)) {
     const message = `it came to the wait "${name}" while the job was being cancelled`;
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }
@@ -56,7 +62,7 @@ export function suspendAttempt(
   state.parents.childMoved(job, 'ready');
   finishWaitIfDue(state, entry, job, wait);
   if (mustWait(job.journal, name)) suspendJob(state, entry, job, wait, SUSPENSION_REASONS[wait.kind]);
-  else endWait(state, entry, job);
+  else resumeJob(state, entry, job);
 }
 
 /** Fails the job without a retry, because its attempt has asked for something impossible. */
@@ -91,4 +97,23 @@ function suspendJob(
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
   if (reason === 'signal') noteHandlerSignalWanted(state, job, wait);
   if (job.journal?.sharesKey) releaseUniqueKey(state, entry, job.terms);
+}
+
+/**
+ * Ends the attempt of a handler that has returned after an empty `receive`, and reopens that `receive`. It takes the
+ * message that came meanwhile in the next attempt. No step has depended on its empty result.
+ */
+export function receiveAgain(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  { finishedAtMs: _finishedAtMs, ...receive }: JournalEntry,
+  { resultRef: _resultRef, ...end }: AttemptEnd,
+  { finishedAtMs = entry.timeMs }: AttemptReport,
+): void {
+  const message = `continues at "${receive.name}", because a message came while the handler was returning`;
+  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message, result: '' }, finishedAtMs);
+  job.snoozedAttempts += 1;
+  replaceJournal(state, job, withEntry(job.journal, { ...receive, state: 'waiting' }));
+  resumeJob(state, entry, job);
 }

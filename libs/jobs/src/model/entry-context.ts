@@ -4,6 +4,7 @@ import type { Journal } from './records/journals/journal.js';
 import type { ChildPlace } from './records/workflows/workflow.js';
 import type { JobEntry } from './storage/job-entry.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
+import type { Cause, PhaseFields } from './records/jobs/phase.js';
 
 /** The kinds of work that share the budget of a log entry. See `budgetFor`. */
 export type WorkKind =
@@ -47,6 +48,12 @@ export interface Recall {
   readonly jobIds: readonly string[] | undefined;
 }
 
+/** Learns the cause of each transition. Only tests and simulations have one. See `TransitionChecker`. */
+export interface TransitionObserver {
+  /** Says that the job's changes from now until its next cause, or the end of the log entry, are due to `cause`. */
+  note(job: PhaseFields & { readonly jobId: string }, cause: Cause): void;
+}
+
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
   readonly slot: number;
@@ -55,6 +62,7 @@ export interface EntryContext {
   readonly events: JobEvent[];
   /** The queue of the job that each event is about, at the event's index. Other events leave a hole. */
   readonly eventQueues: (string | undefined)[];
+  readonly transitions?: TransitionObserver | undefined;
   /** Index of the next job that this entry creates, counted across all of its commands. */
   nextJobIndex: number;
   /**

@@ -3,7 +3,6 @@ import type { Timed } from '../collections/timer-index.js';
 import { stopAwaitingHandlers, timeOutCleanUp } from '../life-cycle/cancel.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { fireWaitTimer } from '../life-cycle/journal-waits.js';
-import { fireJobTimer } from '../life-cycle/transitions.js';
 import type { KeyBucket } from '../model/tables/queues/key-rates.js';
 import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
 import { budgetFor } from '../model/entry-budget.js';
@@ -15,6 +14,8 @@ import type { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import type { DueQueue } from '../model/tables/jobs/job-timers.js';
 import { cleanUpEndMs } from '../model/records/journals/journal.js';
 import { endTimedPause } from '../features/queues/handlers.js';
+import { fireJobTimer } from '../life-cycle/job-timer.js';
+import { isCleaningUp } from '../model/records/jobs/phase.js';
 
 // Changing any of these figures needs a new feature level.
 
@@ -133,8 +134,10 @@ function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: W
   if (caller !== undefined && !FINAL_JOB_STATES.has(caller.state)) budget.spendOn(caller);
 }
 
-function timerHandlerOf({ journal }: JobEntry, timeMs: number): typeof fireJobTimer {
-  if (journal?.cleanUp?.state === 'running' && cleanUpEndMs(journal.cleanUp) <= timeMs) return timeOutCleanUp;
+function timerHandlerOf(job: JobEntry, timeMs: number): typeof fireJobTimer {
+  const { journal } = job;
+  if (journal?.cleanUp !== undefined && isCleaningUp(job) && cleanUpEndMs(journal.cleanUp) <= timeMs)
+    return timeOutCleanUp;
   if ((journal?.cleanUp?.awaitsHandlersUntilMs ?? Infinity) <= timeMs) return fireHandlerWaitTimer;
   return journal?.waitsFor === undefined ? fireJobTimer : fireWaitTimer;
 }

@@ -83,6 +83,8 @@ import { awaitedHandler, handlersInTheWay } from '../life-cycle/stopped-handlers
 import type { HandlersInTheWay } from '../life-cycle/stopped-handlers.js';
 import { keyOf as keyOfWrite } from '../features/writes/apply-write.js';
 import { keptJobsView } from '../features/deletion/kept-jobs-view.js';
+import { TransitionChecker } from '../life-cycle/transition-checker.js';
+import type { TransitionListener } from '../life-cycle/transition-checker.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -90,6 +92,11 @@ export interface CheckedJobsStateMachine extends JobsStateMachine {
   recomputeStateHash(): string;
   /** Throws `InvariantViolation` unless every invariant holds. Reads the whole state. */
   checkInvariants(): void;
+  /**
+   * Makes `apply` throw `InvariantViolation` from now on if a job's transition is not in the life cycle's table. Only the
+   * first call has an effect.
+   */
+  checkTransitions(listener?: TransitionListener): void;
   /** Applies an entry like `apply`, and also returns the ids of all jobs that it has read, created or changed. */
   measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry;
 }
@@ -188,6 +195,7 @@ class StateMachine implements CheckedJobsStateMachine {
   private currentEntry: EntryContext | undefined;
   private commandIndex: number | undefined;
   private lastOutdatedReads: OutdatedReads | undefined;
+  private transitions: TransitionChecker | undefined;
 
   constructor(
     private readonly options: JobsOptions,
@@ -198,6 +206,7 @@ class StateMachine implements CheckedJobsStateMachine {
     assert(later instanceof StateMachine, 'a state machine takes over the state of one of its kind');
     assert(later.appliedSlot > this.appliedSlot, 'I5 a state is replaced by a later one only');
     this.state = later.state;
+    this.transitions &&= new TransitionChecker(this.transitions.listener);
     this.lastOutdatedReads = undefined;
   }
 
@@ -283,6 +292,7 @@ class StateMachine implements CheckedJobsStateMachine {
       timeMs: state.timeMs,
       events: [],
       eventQueues: [],
+      transitions: this.transitions,
       nextJobIndex: 0,
       subject: undefined,
     };
@@ -297,6 +307,7 @@ class StateMachine implements CheckedJobsStateMachine {
     });
     this.commandIndex = undefined;
     assignOnSubmission(state, entry);
+    this.transitions?.endEntry();
     this.currentEntry = undefined;
     if (entry.hasDeleted) redactAlerts(state);
     const retired = state.jobs.retire(finishedBounds(state), this.options, () =>
@@ -369,6 +380,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   checkInvariants(): void {
     checkInvariants(this.state);
+    this.transitions?.checkPhases(this.state);
+  }
+
+  checkTransitions(listener?: TransitionListener): void {
+    this.transitions ??= new TransitionChecker(listener);
   }
 
   job(jobId: JobId): JobRecord | undefined {

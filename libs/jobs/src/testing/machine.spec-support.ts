@@ -24,6 +24,7 @@ import type { AppliedEntry } from '../state-machine/state-machine-port.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
 import type { NodeRecord, WorkerDescription, WorkerScheduling } from '../model/records/workers/worker.js';
+import type { Transition } from '../life-cycle/transition-checker.js';
 
 export const START_MS = 1_700_000_000_000;
 
@@ -116,17 +117,19 @@ export function anEnd(outcome: AttemptOutcome, changes: Partial<AttemptEnd> = {}
   return { outcome, exitCode, signal: '', message: '', result: '', stdoutTail: 'b2s=', stderrTail: '', ...changes };
 }
 
-/** Drives a state machine command by command and keeps its log. Checks all invariants after every entry. */
+/** Drives a state machine command by command and keeps its log. Checks all transitions and invariants of every entry. */
 export class Driver {
   readonly machine: CheckedJobsStateMachine;
   readonly log: (readonly CommandEnvelope[])[] = [];
   readonly events: JobEvent[] = [];
+  readonly transitions: Transition[] = [];
   readonly retired: JobRecord[] = [];
   nowMs = START_MS;
   private sequence = 0;
 
   constructor(readonly options: Partial<JobsOptions> = {}) {
     this.machine = createJobsStateMachine(options);
+    this.machine.checkTransitions((transition) => this.transitions.push(transition));
   }
 
   envelope(body: Command, changes: Partial<Omit<CommandEnvelope, 'body'>> = {}): CommandEnvelope {

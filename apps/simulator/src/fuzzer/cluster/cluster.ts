@@ -101,6 +101,7 @@ export class Cluster {
   ) {
     this.usedDays = new UsedDaysChecker((situation) => setup.onReached?.(situation));
     this.machine = createJobsStateMachine(options);
+    this.machine.checkTransitions();
     this.twin = new Twin(options);
     const release = setup.releaseCommit === undefined ? undefined : loadRelease(setup.releaseCommit);
     this.released = release && new ReleasedReplica(release, options, this.machine);

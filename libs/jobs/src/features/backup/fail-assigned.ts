@@ -2,9 +2,10 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { failJob } from '../../life-cycle/transitions.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { AssignedJob } from '../../model/tables/hold-row.js';
+import { failParent } from '../../life-cycle/end-parent.js';
+import { failJob } from '../../life-cycle/finish-job.js';
 
 export const RECOVERED =
   'recovered: an omitted log entry may have started it, and mode atMostOnce forbids to run it again';
@@ -33,7 +34,7 @@ function failUnstarted(state: JobsState, entry: EntryContext, job: JobEntry): bo
   if (job.activeAttempt !== undefined) return false;
   if (hasChildren(job) && job.state === 'running') {
     // This is a step with items. It cancels its items, and then fails.
-    job.parts.failure ||= RECOVERED;
+    failParent(entry, job, RECOVERED);
     state.jobs.touch(job);
     state.parents.changed.add(job);
   } else {

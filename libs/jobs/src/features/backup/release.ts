@@ -7,7 +7,6 @@ import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { finishJob } from '../../life-cycle/transitions.js';
 import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/staged-jobs.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
@@ -18,6 +17,7 @@ import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';
 import type { Hold, Recovery, ReleaseProgress } from '../../model/tables/hold-row.js';
 import { budgetFor } from '../../model/entry-budget.js';
+import { failJob } from '../../life-cycle/finish-job.js';
 
 /**
  * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster
@@ -89,8 +89,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
       continue;
     }
     if (job.terms.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
-    job.cancelReason = reason;
-    finishJob(state, entry, job, 'failed');
+    failJob(state, entry, job, reason);
     failedJobs += 1;
   }
   if (next !== undefined) return keepHolding(state, hold, { ...progress, next, failedJobs });

@@ -53,7 +53,9 @@ function checkMessages(jobId: string, journal: Journal): void {
   assert(awaited === undefined || !hasMessageFor(journal, awaited), 'D5 a message wakes its job', () => jobId);
 }
 
-function checkCleanUp({ jobId, state, journal, cancelRequested, isCleaningUp }: JobEntry): void {
+/** Checks the stored fields that a stopping job's phase is derived from. */
+function checkCleanUp({ jobId, state, journal, cancelRequested }: JobEntry): void {
+  const isCleaningUp = journal?.cleanUp?.state === 'running';
   if (state === 'waiting' || state === 'ready') {
     assert(cancelRequested === isCleaningUp, 'D6 a cancelled job waits only in order to clean up', () => jobId);
   }

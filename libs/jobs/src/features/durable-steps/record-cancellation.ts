@@ -8,6 +8,7 @@ import { MAX_JOURNAL_ENTRIES } from '../../model/records/journals/journal-sizes.
 import type { JournalEntry } from '../../model/records/journals/journal.js';
 import { withEntry } from '../../model/records/journals/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { isCleaningUp } from '../../model/records/jobs/phase.js';
 
 /** Records that the job's cancellation has hit a step or wait. Such entries have their own limit, so they fit a full journal. */
 export function recordCancellation(
@@ -22,7 +23,7 @@ export function recordCancellation(
   // The cancellation has ended every entry that was waiting, so an entry that waits now belongs to the clean-up.
   if (stored !== undefined) return WRITE_ACCEPTED;
   // A step of the clean-up that is stopped at the deadline must run again if a retry resumes the clean-up.
-  if (!job.isCleaningUp && hasCancelledEntry(journal)) return WRITE_ACCEPTED;
+  if (!isCleaningUp(job) && hasCancelledEntry(journal)) return WRITE_ACCEPTED;
   if (journal.entries.filter(({ cancelled }) => cancelled).length >= MAX_JOURNAL_ENTRIES) {
     return refusedWrite(`a journal holds at most ${MAX_JOURNAL_ENTRIES} cancelled steps: run fewer steps at once`);
   }

@@ -3,7 +3,6 @@ import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { cancelWaitingEntries } from '../../life-cycle/clean-up-journal.js';
 import { finishWaitIfDue } from '../../life-cycle/journal-waits.js';
 import { recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
-import { startAttempt } from '../../life-cycle/transitions.js';
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type {
   JournalWrite,
@@ -25,6 +24,8 @@ import { beginSignalWait } from './signals/handler-signals.js';
 import { recordCancellation } from './record-cancellation.js';
 import { recordStep, startOf } from './record-step.js';
 import { problemOfValues } from '../../services/values/check-attempts.js';
+import { startAttempt } from '../../life-cycle/start-attempt.js';
+import { phaseOf } from '../../model/records/jobs/phase.js';
 
 const WRITE_STALE: JournalWriteResult = { outcome: 'stale' };
 
@@ -71,14 +72,14 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
   const foreign = written.kind === 'step' && written.valueRef && problemOfValues(state, job, [written.valueRef]);
   if (foreign) return refusedWrite(`the step "${written.name}" ${foreign}`);
   // The worker may not have learned of the cancellation yet. No wait that its attempt starts may delay the clean-up.
-  if (job.awaitsCleanUp && kind !== 'step') {
+  if (phaseOf(job) === 'interrupting' && kind !== 'step') {
     return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);
   }
   const { revision } = job;
   const result = record(state, entry, job, attempt, written, stored);
   // The job is still waiting, and the step is removed again before a change of the job is applied.
   if (isBeforeStart) job.revision = revision;
-  if (job.awaitsCleanUp) cancelWaitingEntries(state, entry, job);
+  if (phaseOf(job) === 'interrupting') cancelWaitingEntries(state, entry, job);
   const wait = written.kind === 'step' ? undefined : findEntry(job.journal, written.name);
   if (wait !== undefined) finishWaitIfDue(state, entry, job, wait);
   return result;

@@ -8,12 +8,14 @@ import { mayPrefetch } from '../../services/placement/prefetch-order.js';
 import { specToPlace } from '../../model/records/journals/journal-needs.js';
 import { hasResources } from '../../model/records/workers/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { assignJob, failJob } from '../../life-cycle/transitions.js';
 import { reserveForHosts } from '../pods/reserve-for-hosts.js';
 import { workerFits } from '../../services/placement/worker-fit.js';
 import { refusalOfTask, unavailableSecretText } from '../../services/secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
-import { handlersInTheWay, waitForStoppedHandlers } from '../../life-cycle/stopped-handlers.js';
+import { handlersInTheWay } from '../../life-cycle/stopped-handlers.js';
+import { failJob } from '../../life-cycle/finish-job.js';
+import { assignJob, blockOnStoppedHandlers } from '../../life-cycle/start-attempt.js';
+import { isCleaningUp } from '../../model/records/jobs/phase.js';
 
 /** Applies each proposed assignment that is still valid, and refuses the others individually. */
 export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
@@ -31,7 +33,7 @@ export function assign(
   if (job === undefined) return 'jobUnknown';
   entry.subject = job;
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
-  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job) && !job.isCleaningUp)
+  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job) && !isCleaningUp(job))
     return 'jobChanged';
   if (state.parents.mayMove(job)) return 'jobChanged';
   if (cancelAheadOfSweep(state, entry, job)) return 'jobChanged';
@@ -62,7 +64,7 @@ export function assign(
     return 'jobChanged';
   }
   // The job may have become ready before the handler was listed, or by a retry.
-  if (hasStoppedHandlers && waitForStoppedHandlers(state, entry, job)) return 'jobChanged';
+  if (hasStoppedHandlers && blockOnStoppedHandlers(state, entry, job)) return 'jobChanged';
   assignJob(state, entry, job, worker, proposed.choice);
   return undefined;
 }

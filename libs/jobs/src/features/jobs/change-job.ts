@@ -22,7 +22,6 @@ import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.j
 import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../workflows/change-parent.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
-import { endWait, releaseUniqueKey } from '../../life-cycle/transitions.js';
 import { mayShareKey } from '../../life-cycle/shared-keys.js';
 import { isRetryAwaitingTurn } from '../../life-cycle/turns.js';
 import { correctJob, isCorrectionOf } from '../workflows/correct-workflow.js';
@@ -48,6 +47,7 @@ import { refuseExpiredValues, refuseForeignValues } from '../../services/values/
 import { makeRoomForReservations } from '../unique-jobs/room-for-reservations.js';
 import { reserveKey } from '../../life-cycle/reserved-keys.js';
 import { isRemoved } from '../../life-cycle/keep-jobs.js';
+import { endWait, releaseUniqueKey } from '../../life-cycle/end-wait.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(

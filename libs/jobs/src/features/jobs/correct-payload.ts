@@ -23,6 +23,7 @@ import { refuseForeignValues } from '../../services/values/check-specs.js';
 import { keepValuesOfFinishedJob } from '../../services/values/finished-jobs.js';
 import { isStored } from '../../services/values/uploaders.js';
 import { checkFence } from './fence.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 type Obstacle = Extract<CommandRefusal, { readonly code: 'payloadUnchangeable' }>['cause'];
 
@@ -57,7 +58,7 @@ function obstacleTo(job: JobRecord, { payloadRef, fresh, fencingToken }: Payload
   if (job.part !== undefined || job.calledBy !== undefined) return 'childJob';
   if (task.kind !== 'handler' || job.parts !== undefined) return 'noHandler';
   if (task.secretPayload && payloadRef !== undefined) return 'secretPayload';
-  if (job.cancelRequested && !FINAL_JOB_STATES.has(job.state)) return 'cancelling';
+  if (isStopping(job)) return 'cancelling';
   const hasEntries = (job.journal?.entries.length ?? 0) > 0;
   if (fencingToken !== undefined) {
     if (!checkFence(job, fencingToken).current) return 'staleAttempt';

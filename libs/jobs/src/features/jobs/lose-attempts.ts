@@ -2,11 +2,11 @@ import type { LoseAttempts } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
 import { missingReason } from '../../life-cycle/pod-interruptions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { recordLoss } from '../workers/record-loss.js';
 import { budgetFor } from '../../model/entry-budget.js';
+import { loseAttempt, lostEnd } from '../../life-cycle/lose-attempt.js';
 
 /**
  * Marks attempts as lost after their worker was unreachable for too long. Attempts that have since finished are
@@ -21,7 +21,7 @@ export function loseAttempts(state: JobsState, entry: EntryContext, command: Los
     const attempt = job?.activeAttempt;
     if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
     const end = lostEnd(missingReason(state, job) ?? command.reason);
-    budget.spend(job, () => loseAttempt(state, entry, job, end, undefined));
+    budget.spend(job, () => loseAttempt(state, entry, job, { end }));
     recordLoss(state, entry, state.workers.get(attempt.workerId), [job]);
     lost += 1;
   }

@@ -15,7 +15,6 @@ import { deferInterruption } from '../../life-cycle/pod-interruptions.js';
 import { finishCheck } from '../../life-cycle/poll.js';
 import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
 import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
-import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { awaitValueStore } from '../../life-cycle/await-value-store.js';
 import { withCheckedOutputs } from './check-outputs.js';
@@ -23,6 +22,9 @@ import { checkSuspendedCall } from '../durable-steps/calls/record-outcomes.js';
 import { passMessagesOn } from '../durable-steps/messages/pass-messages-on.js';
 import { isConsumerWithUnread, resumeForMissedMessage } from '../durable-steps/messages/unread-at-return.js';
 import { withoutForeignValues } from '../../services/values/check-attempts.js';
+import { finishAttempt } from '../../life-cycle/finish-attempt.js';
+import { loseAttempt, takeBackAttempt } from '../../life-cycle/lose-attempt.js';
+import { startAttempt } from '../../life-cycle/start-attempt.js';
 
 /**
  * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an
@@ -104,11 +106,10 @@ function applyToActive(
   if (end === undefined) return starts ? 'applied' : 'duplicate';
   if (deferInterruption(state, entry, attempt.workerId, report)) return 'applied';
   if (end.outcome === 'lost') {
-    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. So tell
-    // `loseAttempt` whether the worker is being drained.
-    const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
-    const isExcused = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
-    loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
+    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost.
+    const isDraining = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
+    const isHostToBlame = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
+    loseAttempt(state, entry, job, { end, finishedAtMs, isExcused: isDraining || isHostToBlame });
   } else if (end.restarted) {
     restartAttempt(state, entry, job, end, report);
   } else if (end.waitsForValueStore) {

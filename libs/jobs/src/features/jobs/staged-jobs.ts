@@ -3,12 +3,11 @@ import { specsCharge } from '../../model/storage/charges.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
 import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
-import { createJob } from '../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
-import { beginJob } from '../../life-cycle/transitions.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 import { refuseSubmittedValues } from '../../services/values/check-specs.js';
 

@@ -1,7 +1,6 @@
 // A pod is a worker for one attempt (ADR 0102). It is added when its launcher asks for its credential, gets the attempt
 // when it claims it, and is removed when it is closed. `closeActiveAttempt` removes a pod that has claimed nothing.
 import { refersTo } from '../../life-cycle/attempt-ref.js';
-import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
 import type { CommandEnvelope } from '../../model/commands/commands.js';
 import type { AddPods, ClaimPod, NotePods } from '../../model/commands/pod-commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
@@ -13,6 +12,8 @@ import { afterQuota, awaitsPod } from '../../model/records/workers/pod.js';
 import type { PodWorker } from '../../model/records/workers/pod.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
+import { loseAttempt, lostEnd } from '../../life-cycle/lose-attempt.js';
+import { mustAttemptStop } from '../../model/records/jobs/phase.js';
 
 const CLAIM_REFUSED: StoredReply = { type: 'refused', refusal: { code: 'claimRefused' } };
 
@@ -63,7 +64,7 @@ function takeAttempt(state: JobsState, entry: EntryContext, worker: WorkerEntry,
   const job = state.jobs.find(pod.jobId);
   const attempt = job?.activeAttempt;
   if (job === undefined || attempt?.pod?.name !== worker.workerId || state.hold !== undefined) return false;
-  const isCancelled = job.isAttemptCancelled || state.parents.willCancel(job);
+  const isCancelled = mustAttemptStop(job) || state.parents.willCancel(job);
   const claimed = { ...afterQuota(attempt.pod, entry.timeMs), status: '' };
   if (isCancelled || attempt.evicting || entry.timeMs > claimed.startByMs) return false;
   state.workers.get(pod.launcherId)?.removeActive(job);
@@ -100,7 +101,7 @@ export function closePod(state: JobsState, entry: EntryContext, worker: WorkerEn
   const { workerId, incarnation } = worker;
   for (const job of [...worker.activeJobs]) {
     entry.subject = job;
-    loseAttempt(state, entry, job, lostEnd(`its pod ${workerId} is gone`), undefined);
+    loseAttempt(state, entry, job, { end: lostEnd(`its pod ${workerId} is gone`) });
   }
   state.workers.removePod(workerId);
   entry.events.push({ type: 'workerChanged', workerId, incarnation, state: 'left', isPod: true });

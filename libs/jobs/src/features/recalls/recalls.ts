@@ -14,6 +14,7 @@ import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { reservedFor } from '../../life-cycle/reserved-keys.js';
 import { answersRecalls, hasPlainQueue, isRecallable } from '../../services/placement/prefetch.js';
 import { hasRival, isBeingRecalled } from '../../services/placement/prefetch-order.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /**
  * Refuses a command whose effect depends on whether a prefetched job has started, and recalls that job. The coordinator
@@ -118,7 +119,7 @@ function subjectsOf(command: Command, events: readonly JobEvent[]): Subjects | u
 
 function isStopped(state: JobsState, job: JobEntry, worker: WorkerEntry, subjects: Subjects): boolean {
   if (subjects.workerIds.has(worker.workerId) && worker.scheduled.scheduling !== 'active') return true;
-  if (isWithin(state, job, subjects.jobIds) && (job.cancelRequested || state.parents.willCancel(job))) return true;
+  if (isWithin(state, job, subjects.jobIds) && (isStopping(job) || state.parents.willCancel(job))) return true;
   const { queue } = job.terms;
   if (!subjects.queues.has(queue)) return false;
   return !hasPlainQueue(state, job) || state.queues.block(queue, state.timeMs) === 'queuePaused';

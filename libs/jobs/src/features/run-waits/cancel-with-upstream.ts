@@ -6,10 +6,10 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { rangeOfWait } from '../../model/records/schedules/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
-import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { cancellationsOn } from '../../services/run-days/remember-endings.js';
 import { awaitedByStep } from '../../services/used-days/take-uses.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /** After this many comparisons, a log entry postpones the runs of repairs. Changing it needs a new feature level. */
 const MAX_COMPARISONS_PER_ENTRY = 100_000;

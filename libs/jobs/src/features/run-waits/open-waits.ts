@@ -10,6 +10,7 @@ import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { openDays } from '../../services/run-days/day-ranges.js';
 import { outcomeOfWait } from '../../services/run-days/schedule-day.js';
+import { isCancelledOrCleaningUp } from '../../model/records/jobs/phase.js';
 
 /** A search looks at about this many runs, steps and days together. */
 const MAX_EXAMINED = 50_000;
@@ -37,7 +38,7 @@ export function openWaits(state: JobsState, upstreamIds: ReadonlySet<string>): O
   for (const run of unfinishedRuns(state, upstreamIds)) {
     examined += 1;
     if (examined > MAX_EXAMINED) return { waits, isIncomplete: true };
-    if (run.cancelRequested || !upstreamsOf(run.spec).some((id) => upstreamIds.has(id))) continue;
+    if (isCancelledOrCleaningUp(run) || !upstreamsOf(run.spec).some((id) => upstreamIds.has(id))) continue;
     examined += stepsOf(run.spec).length;
     for (const wait of waitsOfRun(state, run, upstreamIds)) {
       waits.push(wait);

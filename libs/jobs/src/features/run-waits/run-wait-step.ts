@@ -1,10 +1,8 @@
 // A `wait` step with a schedule waits for that schedule's run of a day (ADR 0075). Whenever its workflow advances, the
 // step looks at the day again. So waking a step only has to advance its workflow. A step with a range waits for one day at
 // a time, and looks at all of its days when that day is there.
-import { beginNextRuns, failJob, finishJob, resumeRun } from '../../life-cycle/transitions.js';
 import { mayResumeAtOnce } from '../../life-cycle/turns.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { awaitedByTask, MAX_RANGES_PER_ENTRY } from '../../model/records/schedules/awaited-run.js';
 import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
@@ -18,6 +16,8 @@ import { chargeDays, checkWait } from '../../services/run-days/day-ranges.js';
 import { outcomeOfWait } from '../../services/run-days/schedule-day.js';
 import { deliverSignal } from '../signals/wait-step.js';
 import { recordOutcome } from '../../services/used-days/take-uses.js';
+import { beginNextRuns, resumeRun } from '../../life-cycle/next-runs.js';
+import { awaitNextDay, beginWaitStep, endWaitStep } from '../../life-cycle/wait-steps.js';
 
 /** Starts the new job of a step that waits for a run of a schedule. A kept signal ends it at once. */
 export function beginRunWait(
@@ -27,21 +27,18 @@ export function beginRunWait(
   index: number,
   task: WaitTask,
 ): void {
-  const { schedule: scheduleId, timeoutMs } = task;
   const { parts } = workflow;
   const step = parts.live.get(index) as JobEntry;
   const date = inputsOf(workflow)?.date;
   if (date === undefined) {
-    return failJob(state, entry, step, `its run has no date, so it can't wait for a day of ${scheduleId}`);
+    return endWaitStep(state, entry, step, `its run has no date, so it can't wait for a day of ${task.schedule}`);
   }
   const awaited = awaitedByTask(task, date);
   if (awaited.lastDate !== undefined) chargeDays(entry, awaited);
   parts.setAwaited(index, { ...awaited, date: checkWait(state, awaited, workflow.firing?.scheduleId).date });
   const { signal } = parts.noteOf(index);
   if (signal !== undefined) return deliverSignal(state, entry, workflow, index, signal);
-  const untilMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
-  state.jobs.waitForRun(step, untilMs);
-  emitJobEvent(entry, step, { type: 'jobWaits', jobId: step.jobId, reason: 'scheduleRun', untilMs });
+  beginWaitStep(state, entry, step, task);
 }
 
 /**
@@ -78,13 +75,13 @@ export function advanceRunWaits(
       // The index finds the step by its date, which may change now.
       state.jobs.runWaits.remove(step);
       if (isDeleted) {
-        failJob(state, entry, step, `it waited for the schedule ${awaited.scheduleId}, which was deleted`);
+        endWaitStep(state, entry, step, `it waited for the schedule ${awaited.scheduleId}, which was deleted`);
       } else if (hasEnded) {
         recordOutcome(state, parts, index, checked);
-        finishJob(state, entry, step, 'succeeded');
+        endWaitStep(state, entry, step);
       } else {
         parts.setAwaited(index, checked);
-        state.jobs.waitForRun(step, step.waitsUntilMs);
+        awaitNextDay(state, step);
       }
     });
   }

@@ -1,5 +1,4 @@
-import { createJob } from '../../life-cycle/create-job.js';
-import { beginCopiedRun } from '../../life-cycle/transitions.js';
+import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { Firing, JobSpec } from '../../model/records/jobs/job.js';
@@ -7,6 +6,8 @@ import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { keepRun } from './keep-runs.js';
 import { markOtherValues, recordNewRun } from '../../services/run-days/record-days.js';
+import { mustAwaitTurn } from '../../life-cycle/turns.js';
+import { waitForTurn } from '../../life-cycle/begin-wait.js';
 
 /**
  * Returns the firing for the copy of a run, which has this spec. Like a backfill, a copy repeats a past time on
@@ -33,5 +34,6 @@ export function createRunCopy(
     keepRun(state, schedule, job);
     recordNewRun(state, schedule, firing);
   }
-  beginCopiedRun(state, entry, job);
+  if (mustAwaitTurn(state, job)) waitForTurn(state, entry, job);
+  else beginJob(state, entry, job);
 }

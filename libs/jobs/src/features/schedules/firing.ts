@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import { createJob } from '../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { DayTimes } from '../../model/records/schedules/day-times.js';
 import { RUN_TURNS_LEVEL, SUCCESSORS_WAIT_LEVEL } from '../../model/records/feature-levels.js';
@@ -10,7 +10,6 @@ import type { FiringOrigin, JobSpec } from '../../model/records/jobs/job.js';
 import { MAX_BACKFILL_RUNNING, MAX_WAITING_FIRINGS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
-import { beginJob, beginNextRuns, waitForTurn } from '../../life-cycle/transitions.js';
 import { isTurnFree } from '../../life-cycle/turns.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { resolveParameters, withInputs } from '../../services/parameters/run-inputs.js';
@@ -23,6 +22,8 @@ import { hasSeveralTimes } from '../../model/records/schedules/open-times.js';
 import { fixDayTimes, markNoTime } from '../../services/run-days/fix-times.js';
 import { daysOf } from '../../services/run-days/stored-days.js';
 import { markOtherValues, recordNewRun } from '../../services/run-days/record-days.js';
+import { beginNextRuns } from '../../life-cycle/next-runs.js';
+import { waitForTurn } from '../../life-cycle/begin-wait.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {

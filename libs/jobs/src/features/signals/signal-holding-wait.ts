@@ -5,10 +5,10 @@ import type { AwaitedRun } from '../../model/records/schedules/awaited-run.js';
 import { signalText } from '../../model/records/workflows/signal.js';
 import type { Signal } from '../../model/records/workflows/signal.js';
 import { MAX_RESULT_UNITS } from '../../model/records/workflows/workflow.js';
-import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { failHeldSteps } from '../../services/used-days/held-steps.js';
 import { awaitedByStep, recordOutcome } from '../../services/used-days/take-uses.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /** Whether the wait at `index` has ended, but one of its days holds later steps back. */
 export function isHoldingWait(workflow: ParentEntry, index: number): boolean {

@@ -4,7 +4,6 @@ import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SignalOutcome, StoredReply } from '../../model/commands/replies.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
-import { fireJobTimer } from '../../life-cycle/transitions.js';
 import { hasEnded } from '../../model/records/workflows/child-states.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
@@ -12,6 +11,7 @@ import { isSameSignal } from '../../model/records/workflows/signal.js';
 import type { Signal, SignalJob } from '../../model/records/workflows/signal.js';
 import { isHoldingWait, signalHoldingWait } from './signal-holding-wait.js';
 import { deliverSignal } from './wait-step.js';
+import { fireJobTimer } from '../../life-cycle/job-timer.js';
 
 // The limits below affect what log commands do, so changing one needs a new feature level.
 

@@ -1,16 +1,12 @@
 import type { EntryContext } from '../../model/entry-context.js';
-import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { failJob, finishJob } from '../../life-cycle/transitions.js';
 import { noteSignalWanted } from '../../services/notifications/alerts.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { signalText } from '../../model/records/workflows/signal.js';
 import type { Signal, WaitTask } from '../../model/records/workflows/signal.js';
 import { recordOutcome } from '../../services/used-days/take-uses.js';
-
-// The job of a `wait` step goes from the state `waiting` straight to a final state. It is never ready, so the planner
-// never sees it, and it counts against no limit of its queue.
+import { beginWaitStep, endWaitStep } from '../../life-cycle/wait-steps.js';
 
 /** Starts the new job of a `wait` step. If the workflow has kept a signal for the step, the job ends at once. */
 export function beginWait(
@@ -23,9 +19,7 @@ export function beginWait(
   const job = workflow.parts.live.get(index) as JobEntry;
   const { signal } = workflow.parts.noteOf(index);
   if (signal !== undefined) return deliverSignal(state, entry, workflow, index, signal);
-  const untilMs = task.timeoutMs === 0 ? 0 : entry.timeMs + task.timeoutMs;
-  state.jobs.waitForSignal(job, untilMs);
-  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'signal', untilMs });
+  beginWaitStep(state, entry, job, task);
   noteSignalWanted(state, workflow, job, task.prompt);
 }
 
@@ -44,6 +38,5 @@ export function deliverSignal(
     recordOutcome(state, parts, index, { ...awaited, outcome: 'overridden' });
   // The data moves to the step's job. The workflow stores it as a result only if a later step may read it.
   parts.note(index, { signal: { ...signal, data: '' } });
-  if (signal.rejected) failJob(state, entry, job, signalText(signal));
-  else finishJob(state, entry, job, 'succeeded');
+  endWaitStep(state, entry, job, signal.rejected ? signalText(signal) : undefined);
 }

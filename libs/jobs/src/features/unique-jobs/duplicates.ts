@@ -1,27 +1,19 @@
 import type { EntryContext } from '../../model/entry-context.js';
-import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { cancelUnfinished } from '../../life-cycle/cancel.js';
-import { createJob } from '../../life-cycle/create-job.js';
-import { replaceJournal } from '../../life-cycle/replace-journal.js';
-import { notBeforeMs, startTimeMs } from '../../model/records/jobs/job-times.js';
+import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { Firing, JobId, JobSpec } from '../../model/records/jobs/job.js';
-import { onlyMailbox } from '../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
-import { beginJob, endWait, waitUntil } from '../../life-cycle/transitions.js';
-import { ChildrenEntry } from '../../model/storage/children-entry.js';
-import { isParent } from '../../model/records/jobs/is-parent.js';
 import type { DuplicateJobs } from '../../model/records/jobs/unique-job.js';
 import { exclusiveKey, hasUniqueKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
-import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
-import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
 import { originalOf, replacesOriginal, reserveKey } from '../../life-cycle/reserved-keys.js';
 import type { KeyReservation } from '../../model/records/jobs/key-reservation.js';
 import { freeAliases, reserveAliases } from '../../life-cycle/aliases.js';
 import { aliasedSpecsOf } from '../../model/records/workflows/step-graph.js';
+import { replaceJob, rescheduleReplaced } from '../../life-cycle/replace-job.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
@@ -92,7 +84,7 @@ function mergeJobs(
   }
   // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.
   for (const job of created) beginJob(state, entry, job);
-  for (const job of replaced) reschedule(state, entry, job);
+  for (const job of replaced) rescheduleReplaced(state, entry, job);
   for (const firing of replacedRuns) resumeAfterReplacedRun(state, entry, firing);
   // A cancelled job may end at once and pass its key on, so its successor must be waiting by now.
   for (const job of superseded) cancelSuperseded(state, entry, job);
@@ -107,44 +99,6 @@ function cancelSuperseded(state: JobsState, entry: EntryContext, job: JobEntry):
 /** A replacement may change how long its key is reserved, but can't end the reservation. */
 function keepingReservation({ consumer: _, ...spec }: JobSpec, { uniqueForMs }: KeyReservation): JobSpec {
   return Object.assign(spec, { uniqueForMs: spec.uniqueForMs ?? uniqueForMs });
-}
-
-/** Gives a pending job a new spec and submitter. The job keeps its id, and with it its place in the queue. */
-function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given: JobSpec, origin: JobOrigin): void {
-  const shared = state.specs.share(withStartTime(given, job, entry.timeMs));
-  const { spec } = shared;
-  // A workflow or array is never `ready`, because no worker runs it.
-  if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
-  // The new definition has its own deadlines for starting.
-  job.postponedMs = 0;
-  // Early signals were given to the earlier definition. Messages were sent to the key, so they stay.
-  if (job.journal !== undefined) replaceJournal(state, job, onlyMailbox(job.journal));
-  // A job that left its queue with every replacement could lose its key's turn each time.
-  const keepsPlace =
-    shared.classKey === state.specs.classify(job.specWithoutPackedPayload).classKey &&
-    (spec.priority ?? 0) === job.priority &&
-    spec.limitKey === job.terms.limitKey;
-  const parts = isParent(spec) ? new ChildrenEntry(spec) : undefined;
-  redefineJob(state, job, { shared, replacement: { origin, parts }, keepsPlace });
-  emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
-}
-
-/**
- * Returns a replacement's spec with its start as a point in time. A delay or a timeout for starting would otherwise
- * count from the job's first submission.
- */
-function withStartTime(spec: JobSpec, job: JobEntry, nowMs: number): JobSpec {
-  const { delayMs, ...rest } = spec;
-  if ((delayMs ?? spec.runAtMs ?? spec.scheduleToStartTimeoutMs) === undefined) return spec;
-  const latestMs = job.submittedAtMs + (spec.maxDelayMs ?? Infinity);
-  const runAtMs = Math.max(nowMs, Math.min(notBeforeMs(spec, nowMs), latestMs));
-  return Object.assign(rest, { runAtMs });
-}
-
-function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  const startMs = startTimeMs(job.terms, job.submittedAtMs, entry.timeMs);
-  if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
-  else if (job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey) endWait(state, entry, job);
 }
 
 /**

@@ -1,6 +1,5 @@
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { reservationsOfJob } from '../../life-cycle/reserved-keys.js';
-import { endWait, releaseUniqueKey } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { isParent } from '../../model/records/jobs/is-parent.js';
@@ -8,6 +7,7 @@ import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 import { isAlias } from '../../model/records/jobs/key-reservation.js';
+import { endWait, releaseUniqueKey } from '../../life-cycle/end-wait.js';
 
 /** False if more depends on the job's key than the merging of duplicates: a reservation, messages or child jobs. */
 export function mayGiveUpKey(state: JobsState, job: JobEntry): boolean {

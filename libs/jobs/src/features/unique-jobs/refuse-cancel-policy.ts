@@ -5,6 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /**
  * Refuses a submission that has the policy `cancel` for a key that is reserved or held by a consumer. Another spec of
@@ -44,9 +45,10 @@ function refuseProtectedKey(state: JobsState, spec: JobSpec): StoredReply | unde
  * A job that doesn't declare `consumer` counts as one if it takes turns with a retried consumer, or if its cancellation
  * would leave messages for its key unread.
  */
-function isStartedConsumer({ terms, journal, cancelRequested }: JobEntry): boolean {
+function isStartedConsumer(job: JobEntry): boolean {
+  const { terms, journal } = job;
   if (terms.consumer || journal?.sharesKey) return true;
-  return !cancelRequested && journal?.mailbox?.some(({ byKey }) => byKey) === true;
+  return !isStopping(job) && journal?.mailbox?.some(({ byKey }) => byKey) === true;
 }
 
 function keyOf({ queue, uniqueKey = '' }: JobSpec): string {

@@ -1,7 +1,6 @@
 // A worker abandons its attempts when it goes offline, or restarts without them. They are then lost in slices, and a
 // sweep continues what doesn't fit into one log entry. An abandoned attempt stays active until its turn, so its job goes
 // to no other worker before that, and it is never sent to its own worker again.
-import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -12,6 +11,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { failBroadcastsTo } from '../workflows/create-children.js';
 import { recordLoss } from './record-loss.js';
+import { loseAttempt, lostEnd } from '../../life-cycle/lose-attempt.js';
 
 const MESSAGES: Readonly<Record<LossCause, (workerId: string) => string>> = {
   restarted: (workerId) => `worker ${workerId} restarted and no longer holds the attempt`,
@@ -76,6 +76,7 @@ function abandonedJobs(worker: WorkerEntry, cause: LossCause): { job: JobEntry; 
 function lose(state: JobsState, entry: EntryContext, job: JobEntry, cause: LossCause): void {
   const { workerId, startedAtMs } = job.activeAttempt as AttemptEntry;
   // A worker that shuts down cleanly has reported every start, so an attempt without a start time never ran.
-  const neverBegun = (cause === 'left' || cause === 'drained') && startedAtMs === undefined;
-  loseAttempt(state, entry, job, lostEnd(MESSAGES[cause](workerId)), undefined, cause === 'drained', neverBegun);
+  const hasNeverStarted = (cause === 'left' || cause === 'drained') && startedAtMs === undefined;
+  const end = lostEnd(MESSAGES[cause](workerId));
+  loseAttempt(state, entry, job, { end, isExcused: cause === 'drained', hasNeverStarted });
 }

@@ -2,8 +2,9 @@ import type { EvictWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { evictAttempt } from '../../life-cycle/transitions.js';
 import { budgetFor } from '../../model/entry-budget.js';
+import { evictAttempt } from '../../life-cycle/start-attempt.js';
+import { mustAttemptStop } from '../../model/records/jobs/phase.js';
 
 /**
  * Asks a draining worker to stop its attempts, if the drain deadline has passed by the state machine's clock. Skips
@@ -21,7 +22,7 @@ export function evictWorker(state: JobsState, entry: EntryContext, { workerId }:
   let evicting = 0;
   for (const job of worker.activeJobs) {
     const attempt = job.activeAttempt;
-    if (attempt === undefined || attempt.evicting || job.isAttemptCancelled) continue;
+    if (attempt === undefined || attempt.evicting || mustAttemptStop(job)) continue;
     if (job.spec.mode === 'atMostOnce') continue;
     if (budget.isSpent) break;
     budget.spend(job, () => evictAttempt(state, entry, job, attempt));

@@ -1,12 +1,13 @@
 import { describeHandler } from '../../life-cycle/describe-handler.js';
 import { letJobsLeave, markOvertaken, noteOverlap, noteOvertaking } from '../../life-cycle/stopped-handlers.js';
 import { alwaysStepsAfter, outermostIdOf, successorsOf } from '../../life-cycle/successors.js';
-import { wakeSuccessors } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { SUCCESSORS_WAIT_LEVEL } from '../../model/records/feature-levels.js';
 import type { ListedHandler, StoppedHandler } from '../../model/records/workers/stopped-handler.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
+import { wakeSuccessors } from '../../life-cycle/end-wait.js';
+import { hasCleanUpAttempt, isCleaningUp, isStopping } from '../../model/records/jobs/phase.js';
 
 /**
  * Replaces a worker's stopped handlers. One whose attempt never ran on that worker is ignored. A handler that is no
@@ -35,7 +36,7 @@ export function listStoppedHandlers(
   // A clean-up may have started while the worker was cut off.
   for (const jobId of new Set(added.flatMap((handler) => [handler.jobId, ...handler.callers]))) {
     const job = state.jobs.find(jobId);
-    if (job?.isCleaningUp && job.hasCleanUpAttempt) noteOvertaking(state, job);
+    if (job !== undefined && isCleaningUp(job) && hasCleanUpAttempt(job)) noteOvertaking(state, job);
   }
   if (state.featureLevel < SUCCESSORS_WAIT_LEVEL) return;
   for (const handler of added) noteStartedSuccessors(state, handler);
@@ -62,11 +63,11 @@ function noteStartedSuccessors(state: JobsState, handler: ListedHandler): void {
 function noteAbandoned(state: JobsState, handler: ListedHandler): void {
   const stopped = state.jobs.find(handler.jobId);
   // A job that runs again holds its other successors back itself.
-  const isOver = stopped !== undefined && (stopped.finishedAtMs !== undefined || stopped.cancelRequested);
+  const isOver = stopped !== undefined && (stopped.finishedAtMs !== undefined || isStopping(stopped));
   for (const job of successorsOf(state, handler)) {
     // A job that is due only after the longest wait would never have waited for the handler.
     const isDueLater = job.waitReason === 'delay' && job.waitsUntilMs > (handler.awaitedUntilMs ?? 0);
-    if ((isOver && !isDueLater) || job.isCleaningUp) noteOverlap(state, job, handler);
+    if ((isOver && !isDueLater) || isCleaningUp(job)) noteOverlap(state, job, handler);
   }
   const workflow = state.parents.running.get(outermostIdOf(handler));
   const [index] = alwaysStepsAfter(state, handler);

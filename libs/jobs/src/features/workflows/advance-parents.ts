@@ -1,20 +1,18 @@
-import { assert } from '@synod/base';
-import { cancelUnfinished } from '../../life-cycle/cancel.js';
+import { cancelUnfinished, isCancelNeeded } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { finishJob } from '../../life-cycle/transitions.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import { continueChange } from './change-parent.js';
 import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
 import { countFatalFailures } from './fatal-failures.js';
-import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { cancelWithUpstream, mayCheckUpstreams } from '../run-waits/cancel-with-upstream.js';
 import { advanceRunWaits } from '../run-waits/run-wait-step.js';
+import { failParent, finishParent } from '../../life-cycle/end-parent.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /**
  * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent
@@ -46,7 +44,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   const { parts, spec } = parent;
   const maxFailed = spec.array?.maxFailed || Infinity;
   if (parts.states.counts.failed - parts.failedBefore >= maxFailed)
-    parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
+    failParent(entry, parent, `${maxFailed} failed, which is its maxFailed`);
   parts.resumeAtMs = 0;
   cancelWithUpstream(state, entry, parent);
   if (isStopping(parent)) cancelRest(state, entry, parent);
@@ -60,18 +58,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
       emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
-  // If no child job failed or was cancelled, all the work is done. The workflow or array then succeeds, even if it was
-  // cancelled or timed out at the last moment. Otherwise a user might retry work that is already complete.
-  const fatalFailures = countFatalFailures(state.parents, parent);
-  if (fatalFailures === 0 && parts.states.size > 0) parts.failure = '';
-  else if (parent.cancelRequested && !hadTimedOut(parts)) return finishJob(state, entry, parent, 'cancelled');
-  if (fatalFailures > 0) parts.failure ||= failureOf(parts);
-  finishJob(state, entry, parent, parts.failure === '' ? 'succeeded' : 'failed');
-}
-
-/** Whether a timeout started the workflow's clean-up. A cancellation during that clean-up doesn't hide the timeout. */
-function hadTimedOut({ stoppedAtMs, failure }: ChildrenEntry): boolean {
-  return stoppedAtMs > 0 && failure !== '';
+  finishParent(state, entry, parent, countFatalFailures(state.parents, parent));
 }
 
 /**
@@ -84,7 +71,7 @@ function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry):
   state.jobs.setHeldBack(parent, undefined);
   const reason = parts.failure === '' ? `${jobId} was cancelled` : `${jobId} has failed: ${parts.failure}`;
   const notYetCancelled = [...parts.live].filter(
-    ([index, job]) => !parts.isCleanUp(index) && (!job.cancelRequested || (terminated && !job.terminated)),
+    ([index, job]) => !parts.isCleanUp(index) && isCancelNeeded(job, terminated),
   );
   notYetCancelled.sort(([left], [right]) => left - right);
   const budget = budgetFor(state, entry, 'children');
@@ -96,17 +83,4 @@ function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry):
     budget.spend(job, () => cancelUnfinished(state, entry, job, reason, terminated));
   }
   if (parts.stoppedAtMs > 0) runCleanUp(state, entry, parent);
-}
-
-function failureOf(parts: ChildrenEntry): string {
-  const { states, steps } = parts;
-  if (steps.length === 0) {
-    const worst = states.counts.failed > 0 ? 'failed' : 'cancelled';
-    return `${states.counts[worst]} of ${states.size} ${worst}`;
-  }
-  const fatal = [...steps.keys()].filter((at) => !parts.hasAllowedFailure(at));
-  const index = fatal.find((at) => states.get(at) === 'failed') ?? fatal.find((at) => states.get(at) === 'cancelled');
-  assert(index !== undefined, 'a workflow fails because of a step');
-  const { reason } = parts.noteOf(index);
-  return `step ${steps[index]?.name} ${states.get(index)}${reason === '' ? '' : `: ${reason}`}`;
 }

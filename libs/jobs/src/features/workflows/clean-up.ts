@@ -5,6 +5,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { createSteps } from './create-children.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFromLevel14 } from '../../model/entry-budget.js';
+import { isCancelledOrCleaningUp } from '../../model/records/jobs/phase.js';
 
 /**
  * How long a stopped workflow waits for a clean-up step that has no timeout of its own, or that no worker takes. The
@@ -37,7 +38,7 @@ function limitedSteps({ parts }: ParentEntry): readonly JobEntry[] {
   return [...parts.live]
     .sort(([left], [right]) => left - right)
     .map(([, job]) => job)
-    .filter((job) => !job.cancelRequested && !hasOwnTimeout(job));
+    .filter((job) => !isCancelledOrCleaningUp(job) && !hasOwnTimeout(job));
 }
 
 /** Whether a timeout of the step's own is counting down. */

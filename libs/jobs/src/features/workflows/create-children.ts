@@ -1,7 +1,7 @@
 import { storedInputsOf } from '../../model/tables/jobs/stored-inputs.js';
 import { specToPlace, withValuesNeeded } from '../../model/records/journals/journal-needs.js';
 import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
-import { createJob } from '../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import {
   LARGE_BACKLOG_LEVEL,
@@ -14,7 +14,6 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
-import { beginJob, failJob } from '../../life-cycle/transitions.js';
 import { inheritJournal } from '../durable-steps/inherit-journal.js';
 import { workerFits } from '../../services/placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/workers/worker.js';
@@ -34,6 +33,8 @@ import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { StepGate } from '../../services/used-days/step-gate.js';
 import { forgetKeptJob } from '../../life-cycle/keep-jobs.js';
 import { reserveAliases } from '../../life-cycle/aliases.js';
+import { failParent } from '../../life-cycle/end-parent.js';
+import { failJob } from '../../life-cycle/finish-job.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.
@@ -206,13 +207,14 @@ function gone(workerId: string): string {
   return `its worker ${workerId} is gone`;
 }
 
-function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: ParentEntry): void {
+function findWorkers(state: JobsState, entry: EntryContext, broadcast: ParentEntry): void {
+  const { spec, parts } = broadcast;
   const needs = specToPlace({ spec: arrayTaskSpec(spec) });
   const hosts = state.workers.records().filter(({ launcher }) => launcher === undefined);
   const workers = hosts.filter((worker) => isSchedulable(worker) && workerFits(worker, needs));
   if (workers.length > 0) parts.setItems(workers.map(({ workerId }) => workerId));
   else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
-  else parts.failure = 'no worker that takes work matches it';
+  else failParent(entry, broadcast, 'no worker that takes work matches it');
 }
 
 /**

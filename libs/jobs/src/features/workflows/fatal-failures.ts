@@ -1,5 +1,5 @@
-import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry, Parents } from '../../model/tables/jobs/parents.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /**
  * Counts the child jobs that keep a workflow or array from succeeding: those that failed or were cancelled, except for

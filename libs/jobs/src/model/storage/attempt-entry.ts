@@ -5,6 +5,7 @@ import type { AttemptPod } from '../records/workers/pod.js';
 import type { JobEntry } from './job-entry.js';
 import type { AttemptRef } from '../commands/commands.js';
 import type { ChildPlace } from '../records/workflows/workflow.js';
+import { hasCleanUpAttempt, mustAttemptStop } from '../records/jobs/phase.js';
 
 export interface ActiveAttempt extends AttemptRef {
   readonly workerIncarnation: number;
@@ -117,7 +118,7 @@ export class AttemptEntry {
       workerIncarnation: this.workerIncarnation,
       spec: job.spec,
       started: this.startedAtMs !== undefined,
-      cancelRequested: job.cancelRequested,
+      cancelRequested: mustAttemptStop(job),
       evicting: this.evicting,
     };
     if (job.terminated) active.terminated = true;
@@ -130,8 +131,7 @@ export class AttemptEntry {
     if (job.calledBy !== undefined) active.calledBy = job.calledBy;
     if (job.journal === undefined) return active;
     active.journal = job.journal;
-    active.cancelRequested = job.isAttemptCancelled;
-    if (job.hasCleanUpAttempt) active.cleansUp = true;
+    if (hasCleanUpAttempt(job)) active.cleansUp = true;
     return active;
   }
 }

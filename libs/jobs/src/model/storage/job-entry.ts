@@ -27,6 +27,7 @@ import { waitProperties } from '../records/jobs/wait-reasons.js';
 import type { AwaitedRun } from '../records/schedules/awaited-run.js';
 import { NO_VALUES } from '../records/values/named-values.js';
 import type { ValueRef } from '../records/values/value-ref.js';
+import { awaitsKeyToCleanUp } from '../records/jobs/phase.js';
 
 const {
   source,
@@ -90,6 +91,7 @@ export class JobEntry implements Summed {
   overtakenBy: JobId | undefined = undefined;
   /** When the job was last retried manually, or 0 if never. */
   retriedAtMs = 0;
+  /** Also true during a clean-up after a failure. Ask for the job's phase instead of reading this. */
   cancelRequested = false;
   cancelReason = '';
   /** True if the job was asked to stop without a grace period. */
@@ -296,34 +298,6 @@ export class JobEntry implements Summed {
     return this.attempts.at(-1)?.attempt ?? this.part?.previous?.lastAttempt ?? 0;
   }
 
-  /** Whether the job was cancelled or has failed, and its handler still has time to clean up. */
-  get isCleaningUp(): boolean {
-    return this.journal?.cleanUp?.state === 'running';
-  }
-
-  /** Whether the job's last attempt was assigned in order to clean up. */
-  get hasCleanUpAttempt(): boolean {
-    const cleanUp = this.journal?.cleanUp;
-    return cleanUp !== undefined && this.lastAttemptNumber > cleanUp.afterAttempt;
-  }
-
-  /** Whether the job is to clean up, but has had no attempt for that yet. */
-  get awaitsCleanUp(): boolean {
-    return this.isCleaningUp && !this.hasCleanUpAttempt;
-  }
-
-  /** Whether only another job of a shared unique key keeps the clean-up from beginning. Its time doesn't run meanwhile. */
-  get awaitsKeyToCleanUp(): boolean {
-    const { journal } = this;
-    if (!journal?.sharesKey || journal.cleanUp?.awaitsCalledJobs) return false;
-    return this.waitReason === 'uniqueKey' && this.awaitsCleanUp;
-  }
-
-  /** Whether a cancellation applies to the job's last attempt. An attempt that cleans up is exempt while it has time. */
-  get isAttemptCancelled(): boolean {
-    return this.cancelRequested && !(this.isCleaningUp && this.hasCleanUpAttempt);
-  }
-
   get priority(): number {
     return this.terms.priority ?? 0;
   }
@@ -352,8 +326,8 @@ export class JobEntry implements Summed {
    */
   get nextDueMs(): number | undefined {
     const cleanUp = this.journal?.cleanUp;
-    if (cleanUp?.awaitsCalledJobs || this.awaitsKeyToCleanUp) return undefined;
     if (cleanUp?.state === 'running') {
+      if (cleanUp.awaitsCalledJobs || awaitsKeyToCleanUp(this)) return undefined;
       const dueMs = Math.min(cleanUpEndMs(cleanUp), cleanUp.awaitsHandlersUntilMs ?? Infinity);
       return Math.min(dueMs, this.waitsUntilMs || Infinity);
     }

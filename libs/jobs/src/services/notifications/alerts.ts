@@ -33,6 +33,7 @@ import type {
   Subject,
   Alert,
 } from '../../model/records/cluster/notification.js';
+import { endedAfterCancel } from '../../model/records/jobs/phase.js';
 
 // Decides what raises an alert and what clears it. An alert is recorded by the same log entry that causes it, so a
 // change of leader can't lose it.
@@ -69,7 +70,7 @@ const ofHandler = ({ jobId }: JobEntry, name: string): Subject => ({
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
   const finished = finishedRunOf(state, job);
   if (finished !== undefined) recordScheduleResult(state, finished);
-  if ((job.state === 'failed' || job.state === 'expired') && !job.cancelRequested) {
+  if ((job.state === 'failed' || job.state === 'expired') && !endedAfterCancel(job)) {
     noteFailure(state, 'failed', job, finished);
   }
   if (job.state !== 'succeeded') return;

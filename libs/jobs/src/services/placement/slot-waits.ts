@@ -7,6 +7,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 import { answersRecalls } from './prefetch.js';
+import { isStopping } from '../../model/records/jobs/phase.js';
 
 /** The prefetched jobs of one queue that wait for a slot. */
 export interface QueueSlotWaits {
@@ -33,7 +34,7 @@ export function jobsWaitingForSlot(state: JobsState, worker: WorkerEntry): reado
   if (!answersRecalls(state.featureLevel, worker.description)) return [];
   const firstCounter = firstCounterWithoutSlot(worker);
   // A cancelled job is still on its worker only while that worker hasn't answered, and so it counts as started.
-  return state.workers.prefetched.of(worker).filter((job) => counterOf(job) >= firstCounter && !job.cancelRequested);
+  return state.workers.prefetched.of(worker).filter((job) => counterOf(job) >= firstCounter && !isStopping(job));
 }
 
 function firstCounterWithoutSlot({ activeJobs, description }: WorkerEntry): number {

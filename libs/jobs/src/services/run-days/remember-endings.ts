@@ -9,6 +9,7 @@ import { CANCELLED_REPAIRS_LEVEL } from '../../model/records/feature-levels.js';
 import type { Firing } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isSameTime, timeOfRun } from './remember-uses.js';
+import { endedAfterCancel } from '../../model/records/jobs/phase.js';
 
 /** Updates the endings of a day, after a run that counts for the day has finished. */
 export function rememberEnding(state: JobsState, entry: EntryContext, run: JobEntry, date: string): void {
@@ -21,7 +22,7 @@ export function rememberEnding(state: JobsState, entry: EntryContext, run: JobEn
   const timeMs = timeOfRun(state, firing);
   const known = before.find((other) => isSameTime(other.timeMs, timeMs));
   const own = { jobId: run.jobId, endedSlot: entry.slot, ...(timeMs !== undefined && { timeMs }) };
-  const wasCancelled = run.cancelRequested && run.state !== 'succeeded';
+  const wasCancelled = endedAfterCancel(run) && run.state !== 'succeeded';
   const ending = wasCancelled ? afterCancellation(run, own, known) : afterOutcome(run, own, known);
   const all = before.filter((other) => other !== known).concat(ending ?? []);
   const endings = schedules.hasUnfinishedRunOn(scheduleId, date) ? all : all.filter(isCancellation);

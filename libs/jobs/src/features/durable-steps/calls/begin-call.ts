@@ -1,7 +1,6 @@
-import { createJob } from '../../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../../life-cycle/create-job.js';
 import { journalScopeOf } from '../../../life-cycle/journal-scope.js';
 import { exceededLimit, recordEntry, replaceJournal } from '../../../life-cycle/replace-journal.js';
-import { beginJob } from '../../../life-cycle/transitions.js';
 import { refusedWrite, WRITE_ACCEPTED } from '../../../model/commands/journal-commands.js';
 import type { CallWrite, JournalWriteResult } from '../../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';

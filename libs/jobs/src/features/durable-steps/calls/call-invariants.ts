@@ -10,6 +10,7 @@ import { isLeftToSweep } from './cancel-called-jobs.js';
 import { countCalledJobs } from './check-call.js';
 import { awaits } from './record-outcomes.js';
 import { CLEAN_UP_LIMITS, journalLimits } from '../../../model/records/journals/journal-limits.js';
+import { isCancelledOrCleaningUp } from '../../../model/records/jobs/phase.js';
 
 /**
  * Checks the invariants of calls.
@@ -27,7 +28,7 @@ export function checkCalls(state: JobsState): void {
     if (job.calledBy === undefined || FINAL_JOB_STATES.has(job.state)) continue;
     counted.count(job, 1);
     assert(job.calledBy.depth <= MAX_CALL_DEPTH, 'C4 calls are not nested too deeply', () => job.jobId);
-    const isEnding = job.cancelRequested || isLeftToSweep(state, job);
+    const isEnding = isCancelledOrCleaningUp(job) || isLeftToSweep(state, job);
     const isWanted = job.retriedAtMs > 0 || awaits(state.jobs.peek(job.calledBy.jobId), job);
     assert(isEnding || isWanted, 'C3 no job outlives its caller', () => job.jobId);
   }

@@ -17,6 +17,7 @@ import { saveProgress, sliceSize } from '../../../services/sweeps/progress.js';
 import { callWorkOf } from './call-work.js';
 import { isAwaited } from './record-outcomes.js';
 import { budgetFor } from '../../../model/entry-budget.js';
+import { isCleaningUp } from '../../../model/records/jobs/phase.js';
 
 const CALL_ACTIONS = ['terminateCalled', 'cancelCalled'] as const;
 
@@ -65,7 +66,7 @@ export function isLeftToSweep(state: JobsState, job: JobEntry): boolean {
  * Cancels a ready job that a sweep has yet to reach, so that no worker gets it. Returns whether it cancelled the job.
  */
 export function cancelAheadOfSweep(state: JobsState, entry: EntryContext, job: JobEntry): boolean {
-  if (!isLeftToSweep(state, job) || isAwaited(state, job) || job.isCleaningUp) return false;
+  if (!isLeftToSweep(state, job) || isAwaited(state, job) || isCleaningUp(job)) return false;
   cancel(state, entry, job, false);
   return true;
 }

@@ -4,6 +4,7 @@ import { hidesJournal } from '../../../model/records/journals/hidden-journals.js
 import type { AttemptEnd, JobRecord } from '../../../model/records/jobs/job.js';
 import { base64Bytes, utf8Length } from '../../../model/records/journals/journal-sizes.js';
 import type { CalledJob, JournalEntry, JournalError } from '../../../model/records/journals/journal.js';
+import { endedAfterCancel } from '../../../model/records/jobs/phase.js';
 
 /** The bytes that the errors of one call's jobs share beyond their reserves. The limit leaves room for later steps. */
 const ERRORS_BYTES = 32 * 1024;
@@ -73,7 +74,7 @@ function outcomeOf(job: FinishedJob, freeBytes: number, callSize: number): Parti
   const failure = job.journal?.cleanUp?.failure;
   if (failure !== undefined) return { state: 'failed', error: fitError(failure.type, failure.message, maxBytes) };
   // A job that has failed without an attempt to blame has the cause in `cancelReason`.
-  const ownCause = job.cancelRequested ? '' : job.cancelReason;
+  const ownCause = endedAfterCancel(job) ? '' : job.cancelReason;
   if (ownCause !== '' || end === undefined) return { state: 'failed', error: fitError('failed', ownCause, maxBytes) };
   return { state: 'failed', error: fitError(end.errorType ?? end.outcome, end.message, maxBytes) };
 }

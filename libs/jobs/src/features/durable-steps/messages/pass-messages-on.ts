@@ -1,8 +1,7 @@
-import { createJob } from '../../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../../life-cycle/create-job.js';
 import { scopeOfSuccessor } from '../../../life-cycle/journal-scope.js';
 import { wakeJob } from '../../../life-cycle/journal-waits.js';
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
-import { beginJob } from '../../../life-cycle/transitions.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';

@@ -1,7 +1,6 @@
-import { createJob } from '../../../life-cycle/create-job.js';
+import { createJob, beginJob } from '../../../life-cycle/create-job.js';
 import { wakeJob } from '../../../life-cycle/journal-waits.js';
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
-import { beginJob } from '../../../life-cycle/transitions.js';
 import type { CommandEnvelope, SendMessage } from '../../../model/commands/commands.js';
 import { refused } from '../../../model/commands/replies.js';
 import type { StoredReply, UndeliverableCause } from '../../../model/commands/replies.js';

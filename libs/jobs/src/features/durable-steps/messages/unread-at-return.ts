@@ -1,22 +1,21 @@
 // Only the state machine can order a consumer's return against a message for it.
-import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { restartAttempt } from '../../../life-cycle/restart.js';
-import { closeActiveAttempt, endWait } from '../../../life-cycle/transitions.js';
 import type { AttemptReport } from '../../../model/commands/commands.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { FINAL_RETURNS_LEVEL } from '../../../model/records/feature-levels.js';
 import type { AttemptEnd } from '../../../model/records/jobs/job.js';
-import { withEntry } from '../../../model/records/journals/journal.js';
 import type { Journal, JournalEntry } from '../../../model/records/journals/journal.js';
 import { hasMessageFor } from '../../../model/records/journals/mailbox.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { predatesFinalReturns } from './pass-messages-on.js';
 import { hasUniqueKey } from '../../../model/tables/jobs/unique-keys.js';
+import { receiveAgain } from '../../../life-cycle/suspend.js';
+import { isStopping } from '../../../model/records/jobs/phase.js';
 
-/** Whether the job has a unique key and unread messages, and is not being cancelled. */
-export function isConsumerWithUnread({ journal, terms, cancelRequested }: JobEntry): boolean {
-  return journal?.mailbox !== undefined && hasUniqueKey(terms) && !cancelRequested && journal.cleanUp === undefined;
+/** Whether the job has a unique key and unread messages, and is not stopping. */
+export function isConsumerWithUnread(job: JobEntry): boolean {
+  return job.journal?.mailbox !== undefined && hasUniqueKey(job.terms) && !isStopping(job);
 }
 
 /**
@@ -44,20 +43,4 @@ export function resumeForMissedMessage(
 
 function hasFoundNothing({ state, messages }: JournalEntry): boolean {
   return state === 'succeeded' && messages === undefined;
-}
-
-/** Reopens the `receive`, so that it takes the message in the next attempt. No step has depended on its empty result. */
-function receiveAgain(
-  state: JobsState,
-  entry: EntryContext,
-  job: JobEntry,
-  { finishedAtMs: _finishedAtMs, ...receive }: JournalEntry,
-  { resultRef: _resultRef, ...end }: AttemptEnd,
-  { finishedAtMs = entry.timeMs }: AttemptReport,
-): void {
-  const message = `continues at "${receive.name}", because a message came while the handler was returning`;
-  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message, result: '' }, finishedAtMs);
-  job.snoozedAttempts += 1;
-  replaceJournal(state, job, withEntry(job.journal, { ...receive, state: 'waiting' }));
-  endWait(state, entry, job);
 }

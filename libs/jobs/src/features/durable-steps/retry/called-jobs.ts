@@ -8,6 +8,7 @@ import { reopeningGrowth } from '../../backlog/limits.js';
 import { withOutcome } from '../calls/outcomes.js';
 import { cutJournal, isCleanedUp } from './cut-journal.js';
 import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
+import { isCancelledOrCleaningUp } from '../../../model/records/jobs/phase.js';
 
 // These limits bound the work of one command, so changing one needs a new feature level.
 export const MAX_RETRIED_CALLED_JOBS = 10_000;
@@ -58,7 +59,7 @@ export function* findCalledJobs(
     }
     bytes += reopeningGrowth(job);
     if (!FINAL_JOB_STATES.has(job.state)) {
-      if (job.cancelRequested) stopping.push(jobId);
+      if (isCancelledOrCleaningUp(job)) stopping.push(jobId);
     } else if (job.state !== 'succeeded') {
       retried.push(job);
       const journal = cutJournal(journalForRetry(job, featureLevel), false, {});

@@ -2,7 +2,6 @@ import { assert } from '@synod/base';
 import { resumeCleanUp } from '../../../life-cycle/cancel.js';
 import { replaceJournal } from '../../../life-cycle/replace-journal.js';
 import { joinKey, openKeyForRetry } from '../../../life-cycle/shared-keys.js';
-import { reopenJob } from '../../../life-cycle/transitions.js';
 import type { EntryContext } from '../../../model/entry-context.js';
 import type { JobsState } from '../../../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../../../model/records/feature-levels.js';
@@ -17,6 +16,7 @@ import type { JournalRetry } from './carry-journals.js';
 import { cutJournal, keepsScope } from './cut-journal.js';
 import { hasHandlers } from './has-handlers.js';
 import type { PreparedRetry } from './prepare-retry.js';
+import { reopenJob } from '../../../life-cycle/reopen-job.js';
 
 /**
  * Returns a text that is unique to this log entry, or undefined if the cluster keeps no journals. It includes the time,

@@ -14,6 +14,7 @@ import { hasItems } from '../../../model/storage/children-entry.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { hasChildren } from '../../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../../model/tables/jobs/parents.js';
+import { isCleaningUp, isStopping } from '../../../model/records/jobs/phase.js';
 
 /** A step of a workflow, or a task of an array. */
 interface Place {
@@ -51,7 +52,7 @@ function mayWait({ task, mode }: Pick<JobSpec, 'task' | 'mode'>): boolean {
 
 /** Whether the handler may still wait for a signal. */
 export function takesSignals({ job, place }: Recipient): boolean {
-  if (job !== undefined) return !FINAL_JOB_STATES.has(job.state) && (!job.cancelRequested || job.isCleaningUp);
+  if (job !== undefined) return !FINAL_JOB_STATES.has(job.state) && (!isStopping(job) || isCleaningUp(job));
   return !FINAL_JOB_STATES.has(place.parent.state) && place.parent.parts.states.get(place.index) === 'waiting';
 }
 

@@ -14,6 +14,7 @@ import { resultOfWait } from '../../records/schedules/awaited-run.js';
 import { RESULT_COPIES_LEVEL } from '../../records/feature-levels.js';
 import { onlyOutputs, valuesOfChild } from './child-values.js';
 import { storedInputsOf } from './stored-inputs.js';
+import { isStopping } from '../../records/jobs/phase.js';
 
 export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
 
@@ -21,11 +22,6 @@ const MAX_REASON_CHARACTERS = 200;
 
 export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
-}
-
-/** Whether the workflow or array was cancelled or has failed, so that it cancels its remaining child jobs. */
-export function isStopping({ cancelRequested, parts }: ParentEntry): boolean {
-  return cancelRequested || parts.failure !== '';
 }
 
 /**

@@ -6,6 +6,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobStore } from '../../storage/job-store.js';
 import { UnsortedJobs } from '../../storage/unsorted-jobs.js';
+import { isCancelledOrCleaningUp } from '../../records/jobs/phase.js';
 
 /** A unique key, and the queue in which it applies. */
 export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey' | 'onDuplicate'>;
@@ -99,19 +100,23 @@ export class UniqueKeys {
   /** Returns the key's newest started job that is not being cancelled. */
   newestStarted(key: KeyInQueue): JobEntry | undefined {
     const oldest = this.started(key);
-    if (!oldest?.journal?.sharesKey) return oldest?.cancelRequested ? undefined : oldest;
+    if (!oldest?.journal?.sharesKey) return oldest && isCancelledOrCleaningUp(oldest) ? undefined : oldest;
     const hash = this.hashes.get(oldest.handle);
     for (const handle of this.startedJobs.descending({ rank: hash, slot: Infinity, index: 0 })) {
       if (this.hashes.get(handle) !== hash) break;
       const job = this.store.load(handle);
-      if (hasKey(job, key) && !job.cancelRequested) return job;
+      if (hasKey(job, key) && !isCancelledOrCleaningUp(job)) return job;
     }
     return undefined;
   }
 
   /** Returns the oldest other started job with this job's key that is not being cancelled, or else the pending job. */
   successorOf({ terms, handle }: JobEntry): JobEntry | undefined {
-    const started = this.find(this.startedJobs, terms, (other) => other.handle !== handle && !other.cancelRequested);
+    const started = this.find(
+      this.startedJobs,
+      terms,
+      (other) => other.handle !== handle && !isCancelledOrCleaningUp(other),
+    );
     return started ?? this.pending(terms);
   }
 
