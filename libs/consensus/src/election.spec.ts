@@ -181,6 +181,16 @@ describe('election, stability', () => {
     expectServes(cluster, leader.nodeId);
   });
 
+  it('a leader stays while its entries are accepted, although no poll arrives', () => {
+    const { cluster, leader } = started(3);
+    cluster.drop = ({ body }) => body.type === 'poll';
+    for (let index = 0; index < 40; index += 1) {
+      cluster.propose(leader.nodeId, `v${index}`);
+      cluster.run(50);
+    }
+    expect(leader.status).toMatchObject({ role: 'leader', happy: true });
+  });
+
   it.each([30, 60, 90, 120])(
     'a leader that hangs after %i ms of writes is replaced as soon as an idle one',
     (busyMs) => {

@@ -61,7 +61,7 @@ export class Election {
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
   private readonly replies = new Map<NodeId, PollReplyBody>();
-  /** For each peer, the last election round in which the peer reported this node as its working leader. */
+  /** For each peer, the last election round in which the peer supported this node as its leader. */
   private readonly supportedInRound = new Map<NodeId, number>();
   private askedAll = true;
   /** The peers whose connection broke during the current election round. The round doesn't wait for their replies. */
@@ -261,6 +261,14 @@ export class Election {
     this.leaderWorkedAtMs = Math.max(this.leaderWorkedAtMs, this.roundStartedMs);
   }
 
+  /**
+   * Counts a follower's `accepted` for this leader's ballot as support. During a burst of large entries, the leader's
+   * polls wait behind those entries, and the follower's own polls become rare because its rounds grow.
+   */
+  onAccepted(from: NodeId): void {
+    this.supportedInRound.set(from, this.pollRound);
+  }
+
   private awaited({ ownBallot, quorum }: Standing): Awaited {
     const leader = ownBallot === undefined ? ballotOwner(this.followedBallot) : undefined;
     return { leader, peers: leader !== undefined && this.happyNow ? undefined : quorum - 1 };
@@ -293,8 +301,8 @@ export class Election {
 
   /**
    * True if `peer` supports this node as leader. Either of two facts proves that. (1) In this election round or the
-   * previous one, the peer sent a poll that named this node as its working leader. (2) In this round, the peer replied
-   * that it follows no ballot higher than `ownBallot`.
+   * previous one, the peer accepted an entry, or sent a poll that named this node as its working leader. (2) In this
+   * round, the peer replied that it follows no ballot higher than `ownBallot`.
    */
   private isSupportedBy(peer: NodeId, ownBallot: Ballot): boolean {
     if ((this.supportedInRound.get(peer) ?? -1) >= this.pollRound - 1) return true;

@@ -179,8 +179,9 @@ export class PaxosReplica implements Replica {
       case 'accepted':
         // Count a follower's acknowledgement only if it is for this leader's current ballot (pitfall P5 in
         // docs/internals/mutants.md).
-        if (this.leads(body.ballot)) this.leading?.phase2.onAccepted(from, body);
-        return;
+        if (!this.leads(body.ballot)) return;
+        this.election.onAccepted(from);
+        return this.leading?.phase2.onAccepted(from, body);
       case 'chosen':
         return this.onChosen(from, body);
       case 'fetch':

@@ -79,13 +79,7 @@ export const RECOVERY_MUTANTS = [
     id: 'p5-votes-of-any-ballot',
     title: 'a leader counts votes that were given to an earlier ballot of its own',
     quietBecause: 'a node has to lose leadership and win it again while a vote for its old ballot is in flight',
-    edits: [
-      edit(
-        consensus('paxos-replica.ts'),
-        'if (this.leads(body.ballot)) this.leading?.phase2.onAccepted(from, body);',
-        'this.leading?.phase2.onAccepted(from, body);',
-      ),
-    ],
+    edits: [edit(consensus('paxos-replica.ts'), 'if (!this.leads(body.ballot)) return;\n', '')],
     dies: CORE_TESTS_FIRST,
   }),
   mutant({
