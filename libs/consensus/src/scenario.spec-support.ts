@@ -1,3 +1,4 @@
+import type { ScenarioCommand } from '@synod/testkit';
 import { formatBallot } from './ballot.js';
 import { ballot, CLUSTER_ID, commands, TestCluster, TestNode, text } from './cluster.spec-support.js';
 import { NO_CHECKPOINT } from './disk.spec-support.js';
@@ -8,51 +9,14 @@ import { TEST_OPTIONS } from './options.spec-support.js';
 import type { ReplicaOptions } from './options.js';
 import { createReplica } from './replica.js';
 
-export interface Scenario {
-  readonly commands: readonly { readonly line: string; readonly expected: string }[];
-  /** Renders the file with the actual output in place of the expected output. */
-  render(found: readonly string[]): string;
-}
-
-/** Parses a scenario file. Each command is followed by `----` and its expected output, up to an empty line. */
-export function parseScenario(source: string): Scenario {
-  const blocks = source.trimEnd().split(/\n\n+/);
-  const parsed = blocks.map((block) => {
-    const lines = block.split('\n');
-    const comments = lines.filter((line) => line.startsWith('#'));
-    const rest = lines.filter((line) => !line.startsWith('#'));
-    const separator = rest.indexOf('----');
-    const line = rest[0] ?? '';
-    return { comments, line, expected: separator < 0 ? '' : rest.slice(separator + 1).join('\n') };
-  });
-  const runnable = parsed.filter(({ line }) => line !== '');
-  return {
-    commands: runnable,
-    render: (found) => {
-      const left = [...found];
-      const rendered = parsed.map(({ comments, line }) => {
-        const output = line === '' ? undefined : (left.shift() ?? '');
-        const body = output === undefined ? [] : output === '' ? [line, '----'] : [line, '----', output];
-        return [...comments, ...body].join('\n');
-      });
-      return `${rendered.join('\n\n')}\n`;
-    },
-  };
-}
-
 /** Runs the commands of a scenario file on an in-memory cluster, and prints what happens. */
 export class ScenarioRunner {
   private cluster = new TestCluster();
   private output: string[] = [];
   private quiet = new Set<string>(['poll', 'pollReply']);
 
-  run(line: string): string {
+  run({ name, words, named }: ScenarioCommand): string {
     this.output = [];
-    const [name = '', ...rest] = line.trim().split(/\s+/);
-    const named = new Map(
-      rest.filter((word) => word.includes('=')).map((word) => word.split('=', 2) as [string, string]),
-    );
-    const words = rest.filter((word) => !word.includes('='));
     this.perform(name, words, named);
     return this.output.join('\n');
   }

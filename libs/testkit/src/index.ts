@@ -3,6 +3,8 @@ export { HANG_LIMIT_MS } from './hang-limit.js';
 export { LAST_RELEASE } from './last-release.js';
 export { checkLinearizable } from './linearizability.js';
 export type { Operation, SequentialModel } from './linearizability.js';
+export { playScenarioFile } from './scenario-file.js';
+export type { ScenarioCommand } from './scenario-file.js';
 export { SeededRandom } from './seeded-random.js';
 export { PERFECT_DISK, SimulatedDisk } from './simulated-disk.js';
 export type { DiskFaults, FlushFailure } from './simulated-disk.js';
