@@ -1,7 +1,6 @@
 // A job's whole life. `docs/internals/life-cycle.md` is generated from this file, with `node tools/configuration.mjs`.
 // Tests, the simulator and the fuzzer assert every transition against it, and a transcript has to reach every row.
 import type { Cause, Phase } from '../model/records/jobs/phase.js';
-import type { Parents } from '../model/tables/jobs/parents.js';
 
 /** A job in one of the phases `from` may move to the phase `to`, by one of the causes `on`. */
 export interface TransitionRow {
@@ -22,8 +21,18 @@ const ANY_CANCEL: readonly Cause[] = ['cancel', 'forceCancel'];
 const ABORT: readonly Cause[] = ['forceCancel', 'cleanUpTimedOut'];
 
 const WAITING: readonly TransitionRow[] = [
-  { from: ['new'], on: ['begin'], to: 'cleaningUpAfterCancel', when: 'a retried step goes on with such a clean-up' },
-  { from: ['new'], on: ['begin'], to: 'cleaningUpAfterFailure', when: 'a retried step goes on with such a clean-up' },
+  {
+    from: ['new'],
+    on: ['begin'],
+    to: 'cleaningUpAfterCancel',
+    when: 'it is a retried child job that resumes its clean-up after a cancellation',
+  },
+  {
+    from: ['new'],
+    on: ['begin'],
+    to: 'cleaningUpAfterFailure',
+    when: 'it is a retried child job that resumes its clean-up after a failure',
+  },
   {
     from: ['new'],
     on: ['begin'],
@@ -56,7 +65,7 @@ const ATTEMPTS: readonly TransitionRow[] = [
   { from: ['assigned'], on: ['start'], to: 'running' },
   { from: ['assigned'], on: ['givenBack'], to: 'ready' },
   {
-    from: [...ON_WORKER, 'cancelling', 'interrupting', 'cleaningUpAfterCancel'],
+    from: [...ON_WORKER, 'cancelling', 'interrupting', 'cleaningUpAfterCancel', 'abortingCleanUp'],
     on: ['attemptSucceeded'],
     to: 'failed',
     when: 'it would succeed, but its workflow needs its result and cannot keep it',
@@ -96,10 +105,10 @@ const CANCELLATION: readonly TransitionRow[] = [
     from: ['cancelling'],
     on: ['attemptSucceeded'],
     to: 'cancelled',
-    when: 'its clean-up was aborted, and its handler has seen the cancellation',
+    when: 'it had work to undo when it was cancelled, and its handler has seen the cancellation',
   },
   { from: ['cancelling'], on: ['attemptSucceeded'], to: 'succeeded' },
-  { from: ['cancelling'], on: ['attemptFailed'], to: 'cancelled', when: 'its clean-up was aborted' },
+  { from: ['cancelling'], on: ['attemptFailed'], to: 'cancelled', when: 'it had work to undo when it was cancelled' },
   { from: ['cancelling'], on: ['attemptFailed'], to: 'failed' },
   { from: ['cancelling'], on: ['attemptCancelled', 'attemptLost', 'givenBack'], to: 'cancelled' },
 ];
@@ -148,7 +157,7 @@ const PARENTS: readonly TransitionRow[] = [
     from: ['parentRunning', 'parentFailing', 'parentCancelling'],
     on: ['childrenEnded'],
     to: 'succeeded',
-    when: 'no child job has failed or was cancelled, apart from allowed failures',
+    when: 'it has child jobs, and none has failed or was cancelled, apart from allowed failures',
   },
   { from: ['parentRunning', 'parentFailing'], on: ['childrenEnded'], to: 'failed' },
   {
@@ -167,8 +176,18 @@ const PARENTS: readonly TransitionRow[] = [
 ];
 
 const RETRIES: readonly TransitionRow[] = [
-  { from: ['cancelled'], on: ['retry'], to: 'cleaningUpAfterCancel', when: 'its handler had begun to undo its work' },
-  { from: ['failed'], on: ['retry'], to: 'cleaningUpAfterFailure', when: 'its handler had begun to undo its work' },
+  {
+    from: ['cancelled'],
+    on: ['retry'],
+    to: 'cleaningUpAfterCancel',
+    when: 'it resumes an unfinished clean-up that had begun to undo its work',
+  },
+  {
+    from: ['failed'],
+    on: ['retry'],
+    to: 'cleaningUpAfterFailure',
+    when: 'it resumes an unfinished clean-up that had begun to undo its work',
+  },
   { from: FINISHED, on: ['retry'], to: 'waiting', when: 'it awaits its turn, or a unique key that it shares' },
   { from: FINISHED, on: ['retry'], to: 'parentRunning', when: 'it is a parent' },
   { from: FINISHED, on: ['retry'], to: 'ready' },
