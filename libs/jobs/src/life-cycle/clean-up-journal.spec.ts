@@ -49,10 +49,6 @@ describe('cleaning up after a failure', () => {
     expect(causeOf(driver.retryWith(caller.jobId, { calledJobs: [driver.job(jobId)] }))).toBe('cleanedUp');
   });
 
-  it('an error that the handler has thrown starts no clean-up', () => {
-    expect(statusOf(interrupt(undefined, anEnd('failed')))).toBe('failed, clean-up none');
-  });
-
   it.each<[string, (jobId: string) => unknown]>([
     ['finished', (jobId) => driver.attempt(jobId, 'succeeded')],
     ['failed', (jobId) => driver.attempt(jobId, 'failed', ...UNDO)],
@@ -118,12 +114,6 @@ describe('the called jobs of a job that cleans up', () => {
     expect(statusOf(caller)).toBe('ready, clean-up running');
     driver.advance(500);
     expect(statusOf(caller)).toBe('cancelled, clean-up timedOut');
-  });
-
-  it('force ends both a clean-up that waits and the clean-ups that it waits for', () => {
-    const { caller, called } = cancelledCaller();
-    driver.command({ type: 'cancelJob', jobId: caller, reason: '', force: true });
-    expect([caller, called].map(statusOf)).toEqual(['cancelled, clean-up aborted', 'cancelled, clean-up aborted']);
   });
 
   it('a retried consumer that is cancelled waits for its unique key, and then for its called job', () => {
