@@ -39,14 +39,14 @@ ${table(['Cause', 'What has happened'], causes)}
 
 ## Transitions
 
-Find the rows with the job's phase and the cause. **The first row whose condition holds counts. If there is none, the job stays in its phase.** So a second
-cancellation changes nothing, and a clean-up goes through its attempts and waits within one phase. The conditions use these terms:
+Find the rows with the job's phase and the cause, in all sections. **The first row whose condition holds counts. If there is none, the job stays in its phase.** So cancelling
+a job that cleans up changes nothing without \`force\`, and a clean-up goes through its attempts and waits within one phase. The conditions use these terms:
 
 - A job **gets another attempt** after a failure if its retry policy allows that, and after a loss until it reaches \`maxLostAttempts\`. In mode \`atMostOnce\`, it gets
   none unless the lost attempt certainly never started. A clean-up has its own tries, and gets no other attempt once it has succeeded or was aborted.
-- A job has **work to undo** if it is a handler with \`cleanUpTimeoutMs\`, is not \`atMostOnce\`, and may have run a durable step. Undoing that work is its **clean-up**.
-- A handler **cannot catch** a timeout, a crash, the loss of its worker or a misuse of durable steps. It can catch an error that it throws.
-- **Open calls** are jobs that the handler has called, and that have not ended. The start of a clean-up cancels them.
+- A job has **work to undo** if it is a [handler](../using/concepts.md#jobs) with \`cleanUpTimeoutMs\`, is not \`atMostOnce\`, and may have run a [durable step](../using/durable-steps.md). Undoing that work is its **clean-up**.
+- A handler **cannot catch** a timeout, a crash, the loss of its worker or a misuse of durable steps. It can catch an error that it throws. It **sees** a cancellation when one of its steps or waits throws \`JobCancelled\`.
+- **Open calls** are jobs that the handler has called, and that have not ended. They are cancelled with the job, or when it fails.
 - A **parent** is a workflow, an array or a broadcast. Each of its child jobs has a life cycle of its own.
 
 ${Object.entries(TRANSITIONS).map(section).join('\n\n')}
@@ -54,7 +54,8 @@ ${Object.entries(TRANSITIONS).map(section).join('\n\n')}
 ## Becoming ready
 
 \`makeReady\` is the only way to become ready. It makes these checks from left to right, and the first that applies makes the job wait. The assignment checks for
-stopped handlers again. A new or retried run of a schedule first waits for its turn.
+[stopped handlers](../reference/stopped-handlers.md) again. A new or retried run of a schedule first waits for its **turn** among that schedule's runs. A job holds its
+unique key from its start to its end, and a manual retry is refused while another job holds the key, unless the two are consumers that take turns with it.
 
 ${table(['Why', 'Its delay', 'Its unique key is taken', 'Its clean-up has open calls', 'It follows a stopped handler'], checks)}
 `;

@@ -38,7 +38,7 @@ export const PHASES: Readonly<Record<Phase, PhaseDescription>> = {
   },
   cleaningUpAfterFailure: {
     states: UNFINISHED,
-    meaning: 'It has failed, and its handler undoes its work. Nobody has cancelled it',
+    meaning: 'It has failed, and its handler undoes its work. It stays failed, even if somebody cancels it now',
   },
   abortingCleanUp: {
     states: ['assigned', 'running'],
@@ -66,8 +66,8 @@ export const CAUSES: Readonly<Record<Cause, string>> = {
   begin: 'A submission, a schedule, a parent or a caller has created the job',
   waitOver: 'What the job has waited for is there, or a manual retry has cut the wait short',
   reschedule: 'A user has changed its delay, or a duplicate has replaced it',
-  blocked: 'A retried job has taken its unique key, or it turns out to follow a stopped handler',
-  expire: 'Its deadline for starting has passed. A job that has ever started or was retried by hand has none',
+  blocked: 'A manually retried job has taken its unique key, or it turns out to follow a stopped handler',
+  expire: 'Its deadline for starting has passed',
   cannotRun: 'It lacks a named secret, the worker of a broadcast is gone, or it may have run before a restore',
   waitStepOver: 'A `wait` step has got its signal or its day, or can wait no longer',
   assign: 'The leader has given it to a worker',
@@ -75,7 +75,7 @@ export const CAUSES: Readonly<Record<Cause, string>> = {
   givenBack:
     'The worker has returned its first attempt, which was prefetched and never started. The attempt is forgotten',
   attemptSucceeded: 'Its attempt has succeeded',
-  attemptFailed: 'Its attempt has failed or timed out',
+  attemptFailed: 'Its attempt has exited with an error, thrown or timed out',
   attemptCancelled:
     'Its attempt has stopped on request. An attempt that has to stop and asks to snooze ends like this too',
   attemptLost: 'The worker of its attempt is gone, was drained, or never got the attempt',

@@ -56,7 +56,7 @@ const WAITING: readonly TransitionRow[] = [
     when: 'it was rejected or timed out, or its day cannot come',
   },
   { from: ['new', 'waiting'], on: ['waitStepOver'], to: 'succeeded' },
-  { from: BEFORE_ATTEMPT, on: ['expire'], to: 'expired' },
+  { from: BEFORE_ATTEMPT, on: ['expire'], to: 'expired', when: 'it has never started, and was never retried by hand' },
   { from: BEFORE_ATTEMPT, on: ['cannotRun'], to: 'failed' },
 ];
 
@@ -129,9 +129,19 @@ const CLEAN_UPS: readonly TransitionRow[] = [
   { from: ['interrupting'], on: ANY_END, to: 'awaitingCalledJobs', when: 'its called jobs have not all ended' },
   { from: ['interrupting'], on: ANY_END, to: 'cleaningUpAfterCancel' },
   { from: ['interrupting'], on: ABORT, to: 'cancelling' },
-  { from: ['awaitingCalledJobs'], on: ['calledJobsEnded'], to: 'cleaningUpAfterFailure', when: 'it has failed' },
+  {
+    from: ['awaitingCalledJobs'],
+    on: ['calledJobsEnded'],
+    to: 'cleaningUpAfterFailure',
+    when: 'a failure has started its clean-up',
+  },
   { from: ['awaitingCalledJobs'], on: ['calledJobsEnded'], to: 'cleaningUpAfterCancel' },
-  { from: ['awaitingCalledJobs'], on: ['forceCancel', 'cannotRun'], to: 'failed', when: 'it has failed' },
+  {
+    from: ['awaitingCalledJobs'],
+    on: ['forceCancel', 'cannotRun'],
+    to: 'failed',
+    when: 'a failure has started its clean-up',
+  },
   { from: ['awaitingCalledJobs'], on: ['forceCancel', 'cannotRun'], to: 'cancelled' },
   { from: CLEANING_UP, on: ABORT, to: 'abortingCleanUp', when: 'it has an attempt' },
   {
@@ -146,7 +156,7 @@ const CLEAN_UPS: readonly TransitionRow[] = [
     to: 'failed',
     when: 'it gets no other attempt',
   },
-  { from: ['abortingCleanUp'], on: ANY_END, to: 'failed', when: 'it has failed' },
+  { from: ['abortingCleanUp'], on: ANY_END, to: 'failed', when: 'a failure has started its clean-up' },
   { from: ['abortingCleanUp'], on: ANY_END, to: 'cancelled' },
 ];
 
