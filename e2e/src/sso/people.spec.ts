@@ -263,8 +263,9 @@ describeWithChromium('people who sign in through oidc-provider (3 coordinators w
     await see(page, 'You are signed in to Synod');
     expect(await finished).toMatchObject({ status: 0, output: expect.stringContaining(ANN) as string });
 
-    const { stdout } = await terminal.run('submit', '--queue', 'reports', '--output', 'json', '--', 'true');
-    const { jobId } = JSON.parse(stdout) as { jobId: string };
+    const submitted = await terminal.run('submit', '--queue', 'reports', '--output', 'json', '--', 'true');
+    if (submitted.status !== 0) throw new Error(submitted.stderr);
+    const { jobId } = JSON.parse(submitted.stdout) as { jobId: string };
     expect(await cluster.client.get(jobId)).toMatchObject({ principal: ANN });
 
     const token = terminal.savedToken();

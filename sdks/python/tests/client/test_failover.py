@@ -94,7 +94,7 @@ def test_an_unanswered_recall_is_waited_for_on_the_same_coordinator_and_has_no_e
     lossy_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     waits: list[str] = []
-    monkeypatch.setattr(Stamps, "fresh", lambda _: NO_STAMP)
+    monkeypatch.setattr(Stamps, "take", lambda _: NO_STAMP)
 
     class Coordinator(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
