@@ -29,7 +29,7 @@ export const WRITE_ACTIONS: ActionTypes = {
     weight: 5,
     draw: someWrite,
     run(cluster, write) {
-      cluster.writes.push(write);
+      cluster.writes.push({ ...write, principal: cluster.principal });
       return callRpc(cluster.writeRpcs, write.rpc, write.request, write.identity);
     },
   }),
@@ -38,9 +38,11 @@ export const WRITE_ACTIONS: ActionTypes = {
   repeatWrite: action({
     weight: 5,
     draw: ({ dice }) => ({ age: dice.pick([0, 0, 0, 1, 2, 10]), tryNumber: dice.pick(TRY_NUMBERS) }),
-    async run({ writes, writeRpcs }, { age, tryNumber }) {
+    async run({ writes, writeRpcs, principal }, { age, tryNumber }) {
       const write = writes.at(-1 - age);
-      if (write !== undefined) await callRpc(writeRpcs, write.rpc, write.request, { ...write.identity, tryNumber });
+      // Another caller's copy is another write, and the checks of messages need each message to have its own data.
+      if (write === undefined || (write.rpc === 'sendMessage' && write.principal !== principal)) return;
+      await callRpc(writeRpcs, write.rpc, write.request, { ...write.identity, tryNumber });
     },
   }),
 };

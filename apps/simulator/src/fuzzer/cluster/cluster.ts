@@ -80,7 +80,7 @@ export class Cluster {
   readonly rpcs: Rpcs;
   readonly writeRpcs: Rpcs;
   /** The writes that have been sent, oldest first. */
-  readonly writes: Write[] = [];
+  readonly writes: (Write & { readonly principal: string })[] = [];
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
   private lastSlotWithoutFinalReturns = 0;
@@ -192,7 +192,7 @@ export class Cluster {
     return { ...command, proposedWorker: proposalFor(worker, command.specs[0]?.placement) };
   }
 
-  private get principal(): string {
+  get principal(): string {
     return this.step.tokenId ?? 'operator';
   }
 
