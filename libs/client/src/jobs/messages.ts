@@ -57,8 +57,7 @@ export function outgoingMessage(topic: string, data: unknown, options: SendOptio
   if (!isTopic(topic)) throw invalid('topic', `must have 1 to ${TOPIC_MAX_CHARACTERS} printable characters`);
   if (data !== undefined && dataText !== undefined) throw invalid('data', 'excludes `dataText`: give one of them');
   const text = data === undefined ? (dataText ?? '') : jsonText(data, { name: 'data', owner: 'a message' });
-  // Without a key, the library's own resend could add the message twice, so an empty key counts as not given.
-  const message = { topic, data: text, ...keyOf(idempotencyKey || undefined, idempotencyKeyLifetimeMs) };
+  const message = { topic, data: text, ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs) };
   checked('SendMessageRequest', message);
   return message;
 }

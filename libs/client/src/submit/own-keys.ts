@@ -7,12 +7,15 @@ export function generateKey(): string {
   return GENERATED_KEY_PREFIX + randomUUID();
 }
 
-/** Returns the idempotency fields of a request: the caller's key, or else a generated key. */
+/**
+ * Returns the idempotency fields of a request: the caller's key, or else a generated key. An empty key counts as not
+ * given, because the library's own resend of a request without a key could take effect twice.
+ */
 export function keyOf(
   idempotencyKey: string | undefined,
   lifetimeMs?: number,
 ): { readonly idempotencyKey: string; readonly idempotencyKeyLifetimeMs: number } {
-  if (isUnset(idempotencyKey)) {
+  if (isUnset(idempotencyKey) || idempotencyKey === '') {
     return { idempotencyKey: generateKey(), idempotencyKeyLifetimeMs: GENERATED_KEY_LIFETIME_MS };
   }
   // With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
