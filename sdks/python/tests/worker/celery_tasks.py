@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 from typing import Any
 
+import django.db  # noqa: F401 (Sentry imports it too, and nothing sets Django up)
 from billiard.process import current_process
 from celery import Celery, signals
 from celery.exceptions import Reject, SoftTimeLimitExceeded

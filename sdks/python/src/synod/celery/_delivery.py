@@ -113,10 +113,16 @@ class Delivery:
 
     def _stored_state(self) -> str | None:
         # Celery renews Django's database connections only around a task, and the backend may use one of them.
-        if django_db := sys.modules.get("django.db"):
-            django_db.close_old_connections()
+        _close_old_django_connections()
         backend = self._task.backend
         return None if isinstance(backend, DisabledBackend) else backend.get_state(self._request.id)
+
+
+def _close_old_django_connections() -> None:
+    """Packages such as Sentry import Django wherever it is installed, so only its settings show that it is in use."""
+    conf, db = sys.modules.get("django.conf"), sys.modules.get("django.db")
+    if conf and db and conf.settings.configured:
+        db.close_old_connections()
 
 
 def _call_back(callback: Callable[..., object], *args: object, **kwargs: object) -> None:
