@@ -59,6 +59,10 @@ export const PYTHON = [
         bytes(`${SOURCE}/celery/_batches.py`, '_MAX_PAYLOAD_BYTES'),
       ],
       [
+        'Scheduled tasks of a queue, or revoked ids, that `celery inspect` lists',
+        count(`${SOURCE}/celery/_inspection.py`, 'MAX_LISTED'),
+      ],
+      [
         'Duration of a Celery task whose start is recorded in advance',
         duration(`${CORE}/early_starts.py`, '_MAX_SHORT_TASK_MS'),
       ],

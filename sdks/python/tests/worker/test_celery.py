@@ -67,8 +67,30 @@ def test_health_checks_see_the_worker_which_is_ready_once(project: Project) -> N
     assert app.control.ping(["celery@elsewhere"], timeout=0.01) == []
     get(tasks.echo.delay(1))
     assert (project.directory / "ready").read_text() == "ready\n"
-    with pytest.raises(NotImplementedError, match="pool_restart"):
-        app.control.pool_restart()
+
+
+def test_an_unsupported_remote_command_names_its_counterpart() -> None:
+    with pytest.raises(NotImplementedError, match="synod worker cordon"):
+        app.control.cancel_consumer("celery")
+
+
+def test_inspect_finds_running_scheduled_and_revoked_tasks(project: Project) -> None:
+    node = f"celery@{socket.gethostname()}"
+    inspect = app.control.inspect([node])
+    eta = datetime(2100, 1, 2, tzinfo=timezone.utc)
+    running, later = tasks.hold.delay(), tasks.echo.apply_async([7], eta=eta)
+    until(lambda: project.notes(running))
+
+    (scheduled,) = (task for task in inspect.scheduled()[node] if task["request"]["id"] == later.id)
+    assert (scheduled["eta"], scheduled["request"]["args"]) == (eta.isoformat(), [7])
+    found = inspect.query_task(running.id, later.id, "unknown", "")[node]
+    assert {task_id: state for task_id, (state, _) in found.items()} == {running.id: "active", later.id: "scheduled"}
+
+    later.revoke()
+    app.control.broadcast("terminate", arguments={"signal": "TERM", "task_id": [running.id]})
+    assert inspect.revoked()[node][-2:] == [later.id, running.id]
+    assert project.finished_job(running).state == "cancelled"
+    assert inspect.query_task(running.id, later.id) == {node: {}}
 
 
 def test_each_process_has_its_own_index_when_it_starts(project: Project) -> None:

@@ -2,38 +2,88 @@
 
 from __future__ import annotations
 
-import re
 import signal
-from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from billiard.common import TERM_SIGNAME
 from celery import platforms
 from celery.utils.functional import maybe_list
 
-import synod
-from synod.celery._messages import QUEUE_LABEL_PREFIX, TASK_LABELS, TaskMessage
+from synod.celery._inspection import active_tasks, find_tasks, reserved_tasks, revoked_ids, scheduled_tasks
+from synod.celery._nodes import online_nodes, queues_of, sole_workers
 from synod.celery._revocations import revoke
-from synod.worker.core.node_names import NODE_NAME_LABEL
 
 if TYPE_CHECKING:
-    from synod.models import Job, JobState, Worker
+    from synod.models import Worker
+
+
+@dataclass
+class _Command:
+    """A command's arguments, and what the replies of all its workers share."""
+
+    arguments: dict[str, Any]
+    nodes: dict[str, Worker]
+
+    @cached_property
+    def revoked(self) -> list[str]:
+        return revoked_ids()
+
+
+_REPLIES: dict[str, Callable[[Worker, _Command], object]] = {
+    "ping": lambda *_: {"ok": "pong"},
+    "revoke": lambda *_: {"ok": "tasks flagged as revoked"},
+    "terminate": lambda *_: {"ok": "tasks flagged as revoked"},
+    "active": lambda worker, _: active_tasks(worker),
+    "reserved": lambda worker, _: reserved_tasks(worker),
+    "scheduled": lambda worker, command: scheduled_tasks(worker, command.nodes),
+    "query_task": lambda worker, command: find_tasks(worker, command.nodes, _task_ids(command.arguments["ids"])),
+    "revoked": lambda _, command: command.revoked,
+    "active_queues": lambda worker, _: [{"name": queue} for queue in queues_of(worker)],
+    "registered": lambda worker, _: [name for name in worker.handlers if not name.startswith("celery.")],
+    "stats": lambda worker, _: {"pool": {"max-concurrency": worker.capacity}},
+}
+
+_RESIZE = "start the worker again with another -c, or limit its queue with `synod queue set QUEUE --max-running N`"
+_COUNTERPARTS = {
+    "add_consumer": "start the worker again with another -Q. After a cordon, use `synod worker undrain WORKER`",
+    "cancel_consumer": "use `synod worker cordon WORKER`, or `synod queue pause QUEUE` for all workers",
+    "shutdown": "send the worker SIGTERM. `synod worker drain WORKER` empties it, and leaves it running",
+    "pool_restart": "send the worker SIGHUP",
+    "pool_grow": _RESIZE,
+    "pool_shrink": _RESIZE,
+    "autoscale": _RESIZE,
+    "rate_limit": "use `synod queue set QUEUE --rate 10/1m`, which counts across all workers",
+    "time_limit": "pass time_limit to apply_async, or start the worker again with --time-limit",
+    "revoke_by_stamped_headers": "revoke the tasks by their ids",
+    "conf": "`celery -A proj report` prints the application's settings",
+    "report": "`celery -A proj report` prints the application's settings",
+}
 
 
 def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
     """Returns each worker's reply under its node name, if the command asks for replies."""
     method, arguments = command["method"], command["arguments"]
     if method not in _REPLIES:
-        raise NotImplementedError(f"Synod has no remote command {method}, but only {', '.join(_REPLIES)}")
-    if method == "revoke":
-        terminate_with = _signal_number(arguments.get("signal") or TERM_SIGNAME) if arguments.get("terminate") else None
-        for task_id in filter(None, maybe_list(arguments["task_id"]) or []):
-            revoke(str(task_id), terminate_with=terminate_with)
-    nodes = _nodes() if "reply_to" in command else {}
-    reachable = _sole_workers(nodes) | nodes
-    return [{name: _REPLIES[method](reachable[name])} for name in command["destination"] or nodes if name in reachable]
+        advice = _COUNTERPARTS.get(method, "`synod worker show WORKER` has what the cluster knows of a worker")
+        raise NotImplementedError(f"Synod has no remote command {method}: {advice}")
+    if method in ("revoke", "terminate"):
+        terminates = method == "terminate" or arguments.get("terminate")
+        terminate_with = _signal_number(arguments.get("signal") or TERM_SIGNAME) if terminates else None
+        for task_id in _task_ids(arguments["task_id"]):
+            revoke(task_id, terminate_with=terminate_with)
+    nodes = online_nodes() if "reply_to" in command else {}
+    reachable = sole_workers(nodes) | nodes
+    reply, shared = _REPLIES[method], _Command(arguments, nodes)
+    return [{name: reply(reachable[name], shared)} for name in command["destination"] or nodes if name in reachable]
+
+
+def _task_ids(argument: object) -> list[str]:
+    """An empty id is left out, because it would select the jobs of all tasks."""
+    return [str(task_id) for task_id in maybe_list(argument) or [] if task_id]
 
 
 def _signal_number(name: str | int) -> int:
@@ -44,85 +94,3 @@ def _signal_number(name: str | int) -> int:
         if (number := platforms.signals.signum(name)) in signal.valid_signals():
             return number
     raise ValueError(f"There is no signal {name!r}: give a number, or a name such as SIGTERM")
-
-
-def _nodes() -> dict[str, Worker]:
-    """Among workers with the same node name, the newest has it, and any other is named after its id."""
-    nodes: dict[str, Worker] = {}
-    for worker in sorted(synod.default_client().workers(), key=lambda worker: -worker.incarnation):
-        if worker.state == "online" and _queues(worker):
-            name = _node_name(worker)
-            nodes[f"{worker.worker_id}@{worker.host}" if name in nodes else name] = worker
-    return nodes
-
-
-def _node_name(worker: Worker) -> str:
-    """A worker before version 0.7 has no such label, and always has Celery's default name."""
-    return worker.labels.get(NODE_NAME_LABEL, f"celery@{worker.host}")
-
-
-def _sole_workers(nodes: dict[str, Worker]) -> dict[str, Worker]:
-    """A host's only worker answers to celery@HOST, even if it got a number because its predecessor still ran."""
-    counts = Counter(worker.host for worker in nodes.values())
-    return {
-        f"celery@{worker.host}": worker
-        for name, worker in nodes.items()
-        if counts[worker.host] == 1 and re.fullmatch(rf"celery\d+@{re.escape(worker.host)}", name)
-    }
-
-
-def _queues(worker: Worker) -> list[dict[str, str]]:
-    return [{"name": queue} for label, queue in worker.labels.items() if label.startswith(QUEUE_LABEL_PREFIX)]
-
-
-def _held_jobs(worker: Worker, states: list[JobState]) -> list[Job]:
-    """Returns the jobs in the order in which the worker starts them, so those beyond its capacity are prefetched.
-
-    Their states can't tell, because a worker reports the start of a short task only with its end.
-    """
-    jobs = synod.default_client().list(worker=worker.worker_id, labels=TASK_LABELS, states=states)
-    held = (
-        job
-        for job in jobs
-        if job.attempts and job.attempts[-1].worker_id == worker.worker_id and not job.attempts[-1].finished_at
-    )
-    return sorted(held, key=lambda job: job.attempts[-1].fencing_token)
-
-
-def _active_tasks(worker: Worker) -> list[dict[str, object]]:
-    return [_task_info(job, worker) for job in _held_jobs(worker, ["assigned", "running"])[: worker.capacity]]
-
-
-def _reserved_tasks(worker: Worker) -> list[dict[str, object]]:
-    """From feature level 17, the cluster shows a job that waits for a slot as ready, with its assigned attempt."""
-    jobs = _held_jobs(worker, ["ready", "assigned", "running"])
-    return [_task_info(job, worker) | {"time_start": None} for job in jobs[worker.capacity :]]
-
-
-def _task_info(job: Job, worker: Worker) -> dict[str, object]:
-    message = TaskMessage.of_job(job)
-    # Decoding another format, such as pickle, could run the sender's code in this process.
-    if message.content_type == "application/json":
-        args, kwargs, _ = message.to_kombu({message.content_type}).payload
-    else:
-        args, kwargs = message.headers["argsrepr"], message.headers["kwargsrepr"]
-    return {
-        "id": message.task_id,
-        "name": message.headers["task"],
-        "type": message.headers["task"],
-        "hostname": _node_name(worker),
-        "args": args,
-        "kwargs": kwargs,
-        "time_start": job.attempts[-1].assigned_at.timestamp(),
-    }
-
-
-_REPLIES: dict[str, Callable[[Worker], object]] = {
-    "ping": lambda _: {"ok": "pong"},
-    "revoke": lambda _: {"ok": "tasks flagged as revoked"},
-    "active": _active_tasks,
-    "reserved": _reserved_tasks,
-    "active_queues": _queues,
-    "registered": lambda worker: [name for name in worker.handlers if not name.startswith("celery.")],
-    "stats": lambda worker: {"pool": {"max-concurrency": worker.capacity}},
-}
