@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DelayedError, FlowProducer, Queue, QueueEvents, Worker } from 'bullmq';
+import { DelayedError, FlowProducer, MetricsTime, Queue, QueueEvents, Worker } from 'bullmq';
 import type { FlowJob, JobsOptions, Processor, WorkerOptions } from 'bullmq';
 import { ROOT, runToEnd, untilPasses, type LocalCluster } from '../index.js';
 import { documentedMessages } from './bullmq-surface.js';
@@ -27,6 +27,7 @@ const NOT_PROVOKED = [
   "a scheduler's jobs run one after another",
   'a jobId together with deduplication',
   'progress events may be missing',
+  'may be missing from getMetrics',
 ];
 const connection = {};
 const fail = () => Promise.reject(new Error('broken'));
@@ -87,6 +88,40 @@ export function testDifferences(suite: Suite): void {
             process.on('warning', ({ message }) => message.includes('pinned') && setImmediate(process.exit));
           });`;
         await run(program, { NODE_PATH: dirname(installed) });
+      },
+    ],
+    [
+      'a probe that asks for the Redis client',
+      ['there is no Redis client'],
+      () => expect(queue.getBackend().client).toBeUndefined(),
+    ],
+    [
+      'a worker that asks for a week of metrics',
+      ['only the last 24 hours'],
+      () => work(null, { metrics: { maxDataPoints: MetricsTime.ONE_WEEK } }).waitUntilReady(),
+    ],
+    [
+      'output for a job that runs in another process',
+      ['processor was dropped', 'processor is dropped', 'leaves the rows of an attempt'],
+      async () => {
+        await add({ jobId: 'busy' });
+        work(never);
+        await untilCounts({ active: 1 });
+        await run(`
+          useSynod();
+          const queue = new Queue(name, { connection: {} });
+          queue
+            .getJob('busy')
+            .then((job) => Promise.all([job.log('row'), job.updateProgress(1), job.clearLogs()]))
+            .then(() => queue.close());`);
+      },
+    ],
+    [
+      'a job that logs more than its worker keeps',
+      ['that its worker keeps'],
+      () => {
+        work((job) => Promise.all(Array.from({ length: 1_000 }, () => job.log('x'.repeat(500)))));
+        return add();
       },
     ],
     ['a read of a Redis key', ['so a Redis command with that key finds nothing'], () => queue.keys['repeat']],

@@ -769,6 +769,56 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['first 1', 'last'], count: 2 });
   });
 
+  test("a failed listener's rows are stored in order, and the job keeps its back-off, progress and stack", async () => {
+    const worker = work(async (job) => {
+      await job.log('x'.repeat(5_000));
+      await job.updateProgress(40);
+      throw new RangeError('broken');
+    });
+    await queue.add('job', {}, { attempts: 2, backoff: HOUR_MS });
+    const [job] = (await once(worker, 'failed')) as [Job];
+    const answers = await Promise.all([job.log('gave\nup'), job.log('for now'), job.updateProgress(100)]);
+    expect(answers).toEqual([2, 3, undefined]);
+    expect((await queue.getJobLogs(job.id ?? '')).logs).toEqual(['x'.repeat(5_000), 'gave\nup', 'for now']);
+    const stacktrace = [expect.stringMatching(/^RangeError: broken/)];
+    expect(await read(job)).toMatchObject({ delay: HOUR_MS, progress: 40, attemptsMade: 1, stacktrace });
+  });
+
+  test('a callback that runs just after its processor has returned can log and change the data', async () => {
+    const late = new Promise<Job>((resolve) => work(async (job) => void setImmediate(resolve, job)));
+    const { id = '' } = await queue.add('job', {});
+    const job = await late;
+    await Promise.all([job.log('late'), job.updateData('changed')]);
+    expect(await queue.getJobLogs(id)).toEqual({ logs: ['late'], count: 1 });
+    expect(await read(job)).toMatchObject({ data: 'changed' });
+  });
+
+  test("a late row is dropped if it is too long or the token can't store it, and rejects for a removed job", async () => {
+    useRole('worker');
+    const worker = work(async () => undefined);
+    const [job, [completed]] = await Promise.all([queue.add('job', {}), once(worker, 'completed') as Promise<[Job]>]);
+    expect(await completed.log('denied')).toBe(0);
+    await completed.updateProgress(1);
+    expect(await job.log('x'.repeat(70_000))).toBe(0);
+    await job.remove();
+    await expect(job.log('gone')).rejects.toMatchObject({ code: -1 });
+  });
+
+  test("getMetrics counts removed jobs and a flow's jobs, and no attempt that is retried", async () => {
+    const node = { name: 'good', queueName: queue.name };
+    await open(new FlowProducer({ connection })).add({ ...node, children: [node] });
+    await queue.add('good', {}, { removeOnComplete: true });
+    await queue.add('bad', {}, { attempts: 2 });
+    const processor: Processor = ({ name }) => (name === 'bad' ? Promise.reject(new Error(name)) : Promise.resolve());
+    work(processor, { metrics: { maxDataPoints: 60 } });
+    await untilCounts({ completed: 2, failed: 1, waiting: 0, active: 0 });
+    const totalOf = async (type: 'completed' | 'failed') => {
+      const { meta, data } = await queue.getMetrics(type);
+      return data.reduce((sum, count) => sum + count, meta.count - meta.prevCount);
+    };
+    expect([await totalOf('completed'), await totalOf('failed')]).toEqual([3, 1]);
+  });
+
   describe('with more log rows than a record holds', () => {
     const rows = Array.from({ length: 100 }, (_, index) => `private ${index} `.padEnd(100, '.'));
     const logRows = (job: Job) => Promise.all(rows.map((row) => job.log(row)));
@@ -979,7 +1029,6 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const backend = queue.getBackend() as unknown as Record<string, (() => unknown) | undefined>;
     const samples: Record<string, unknown> = {
       parent: { id: 'a', queue: 'bull:other' },
-      metrics: { maxDataPoints: 5 },
     };
     const option = (name: string) => ({ [name]: samples[name] ?? true });
     const sections: [heading: string, types: string[], use: (name: string) => unknown][] = [
@@ -1022,6 +1071,7 @@ describe('BullMQ on a cluster that requires tokens', () => {
     const run = (runtime = process.execPath) => runToEnd(runtime, ['mail.mjs'], { cwd, env });
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
     expect(await run(installBun())).toMatchObject({ status: 0, stdout: 'sent to anna\n' });
+    expect(await runToEnd(process.execPath, ['probe.mjs'], { cwd, env })).toMatchObject({ status: 0, stderr: '' });
     writeFileSync(join(cwd, 'synod.cjs'), "require('@synod/client/bullmq').useSynod();");
     writeFileSync(join(cwd, 'synod.mjs'), "import './synod.cjs';");
     expect(await run()).toMatchObject({ status: 0, stdout: 'sent to anna\n' });

@@ -11,8 +11,10 @@ import { listMethods } from './jobs/list.js';
 import { outputMethods } from './jobs/output.js';
 import { readMethods } from './jobs/read.js';
 import { removeMethods } from './jobs/remove.js';
+import { metricsMethods } from './metrics.js';
 import { DEFAULT_PREFIX, queueNameOf } from './names.js';
 import { settingsMethods } from './queue-settings.js';
+import { MISSING_CLIENT } from './redis/client.js';
 import { REDIS_KEYS } from './redis/keys.js';
 import { checkLocation, locationOf, type RedisLocation } from './redis/servers.js';
 import { checkSettings, refusedMethods } from './refusals.js';
@@ -33,7 +35,6 @@ const idleMethods = {
   removeOrphanedJobs: async () => 0,
   removeDeprecatedPriorityKey: async () => 0,
   trimEvents: async () => 0,
-  getMetrics: async () => [[], [], 0],
 } satisfies Partial<IQueueBackend>;
 
 /** Creates the backend of one `Queue`, `Worker`, `QueueEvents` or `FlowProducer`. */
@@ -58,7 +59,7 @@ function wrapped<Methods extends Record<string, Request>>(
   return Object.fromEntries(Object.entries(methods).map(([name, method]) => [name, wrap(method)])) as Methods;
 }
 
-/** The life cycle of a backend. It must have no property `client`, which bull-board would take for Redis. */
+/** The life cycle of a backend. */
 export class SynodBackend extends EventEmitter {
   readonly keys = REDIS_KEYS;
   readonly minimumBlockTimeout = 0.001;
@@ -86,7 +87,7 @@ export class SynodBackend extends EventEmitter {
     const report = (error: unknown) => void (this.closing ?? this.emit('error', error));
     if (role?.withBlockingConnection) this.intake = new Intake(this.#scope, connection.options, options, report);
     if (role?.blocking) this.feed = new EventFeed(this.#scope, options.lastEventId, report);
-    Object.defineProperties(this, { intake: { enumerable: false }, feed: { enumerable: false } });
+    Object.defineProperties(this, { intake: { enumerable: false }, feed: { enumerable: false }, ...MISSING_CLIENT });
   }
 
   /** Returns the part of BullMQ's interface that refers to a queue. */
@@ -113,6 +114,7 @@ export class SynodBackend extends EventEmitter {
         ...dependencyMethods(scope, qualifiedName),
         ...schedulerMethods(scope),
         ...settingsMethods(scope),
+        ...metricsMethods(scope),
       }),
     };
   }

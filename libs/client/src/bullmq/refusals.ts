@@ -1,6 +1,7 @@
 // What this backend refuses outright. The manual's reference page on BullMQ has the same list, and a test compares them.
 import type { IQueueBackend, JobsOptions, QueueOptions, RateLimiterOptions, WorkerOptions } from 'bullmq';
-import { refuse } from './errors.js';
+import { refuse, warn } from './errors.js';
+import { MAX_DATA_POINTS } from './metrics.js';
 
 export const FIXED_FLOWS =
   'add the whole flow at once with FlowProducer, or use a native handler that calls other jobs';
@@ -32,7 +33,8 @@ export function checkRateLimit({ max, duration }: RateLimiterOptions): void {
 }
 
 export function checkSettings({ metrics, settings, limiter }: Partial<QueueOptions & WorkerOptions>): void {
-  if (metrics?.maxDataPoints) refuse('The option metrics', "use the console, or the coordinators' /metrics");
+  if ((metrics?.maxDataPoints ?? 0) > MAX_DATA_POINTS)
+    warn("On Synod, getMetrics has only the last 24 hours. For a longer history, collect the coordinators' /metrics.");
   if (limiter) checkRateLimit(limiter);
   if (settings?.repeatStrategy) refuse('The option repeatStrategy', 'use a cron pattern or every');
 }

@@ -18,6 +18,7 @@ const MAX_ASSIGNMENT_CHECKS = 40;
 
 /** Reads a job once its worker has started it or given it back, as a worker does that has just become full. */
 async function requireSettledJob(scope: Scope, id: string, command: string): Promise<Job> {
+  await scope.activeJobs.awaitOutcome(scope.queue, id);
   for (let checks = 1; ; checks += 1) {
     const job = await requireJob(scope, id, command);
     if (job.state !== 'assigned' || checks === MAX_ASSIGNMENT_CHECKS) return job;

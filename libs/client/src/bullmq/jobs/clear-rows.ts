@@ -4,7 +4,7 @@ import { textOf } from './envelope.js';
 import { isInRecord, isJobState, lacksAttempts, readRowLines, recordedLines } from './log-lines.js';
 
 /**
- * Has the cluster remove all but the last `keepLogs` rows of a job that is not active. The job's stacks, and the lines
+ * Has the cluster remove all but the last `keepLogs` rows of a job's finished attempts. The job's stacks, and the lines
  * that are no rows, stay. Rejects with `aborted` if the job has changed since it was read.
  */
 export async function clearRows(client: SynodClient, job: Job, keepLogs: number): Promise<void> {

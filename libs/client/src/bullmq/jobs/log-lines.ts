@@ -19,7 +19,7 @@ const BACK_OFF = /(?<=^|\n)\[bullmq\] The next attempt follows in ([\d.]+) ms\.\
 /** How much of an attempt's log its record keeps. */
 const TAIL_BYTES = 4_096;
 /** How much of an attempt's log its worker keeps. */
-const MAX_LINE_BYTES = 256 * 1024;
+export const WORKER_LOG_BYTES = 256 * 1024;
 /** This many characters fit into a line however they are quoted. */
 const CUT_ROW_CHARACTERS = 40_000;
 
@@ -41,7 +41,7 @@ export function requestedDelayMs({ snoozeMs, stdoutTail }: Attempt): number | un
 /** A row is quoted if it has several lines, or could be mistaken for another kind of line. */
 export function lineOfRow(row: string): string {
   const line = /^("|\[progress |\[bullmq\] )|\n/.test(row) ? JSON.stringify(row) : String(row);
-  if (Buffer.byteLength(line) < MAX_LINE_BYTES) return line;
+  if (Buffer.byteLength(line) < WORKER_LOG_BYTES) return line;
   warn('On Synod, a log row of 256 KiB or more is cut to its first 40,000 characters. Log a summary instead.');
   return lineOfRow(String(row).slice(0, CUT_ROW_CHARACTERS));
 }

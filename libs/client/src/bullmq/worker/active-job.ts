@@ -24,6 +24,8 @@ export class ActiveJob {
   /** True while the processor runs, which it may do after it has moved its job. */
   isProcessing = false;
   logRows: Promise<number> | undefined;
+  /** The size of the rows that this attempt has logged. */
+  logBytes = 0;
   /** A line for the end of the attempt's log, which is the part that its record keeps. */
   closingNote: string | undefined;
   onRecorded!: (recorded: Recorded) => void;
@@ -76,6 +78,11 @@ export class ActiveJobs {
   /** Returns the job that is locked with `token`. Without a token, which BullMQ writes as "0", returns the newest. */
   find(queue: string, id: string, token = '0'): ActiveJob | undefined {
     return this.byId.get(`${queue} ${id}`)?.find((job) => (token === '0' ? !job.hasEnded : job.token === token));
+  }
+
+  /** Waits for the outcome of a job that has just ended here. Until it is recorded, the cluster shows the job as active. */
+  async awaitOutcome(queue: string, id: string): Promise<void> {
+    await this.byId.get(`${queue} ${id}`)?.find(({ hasEnded }) => hasEnded)?.recorded;
   }
 
   /**
