@@ -71,8 +71,9 @@ SENT_SIGNALS = """
     after_setup_* after_task_publish beat_init before_task_publish celeryd_* import_modules setup_logging task_failure
     task_internal_error task_postrun task_prerun task_received task_retry task_revoked task_sent task_success
     heartbeat_sent worker_before_create_process worker_init worker_process_* worker_ready worker_shut*
+    beat_embedded_init user_preload_options
 """
-MEANINGLESS_SIGNALS = "beat_embedded_init eventlet_* user_preload_options"
+MEANINGLESS_SIGNALS = "eventlet_*"
 
 
 def unaccounted(names: list[str], *patterns: str) -> list[str]:

@@ -3,7 +3,7 @@
     broker_url = "synod://"
     broker_transport = "synod.celery:Transport"
 
-Then start `python -m synod worker --celery proj.celery:app` in place of `celery worker`.
+Then start `celery -A proj synod-worker` in place of `celery -A proj worker`.
 """
 
 from synod.celery._transport import Transport

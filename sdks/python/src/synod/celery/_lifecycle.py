@@ -9,6 +9,7 @@ from typing import Any
 from celery import bootsteps, signals
 from celery.worker.components import Pool
 
+from synod.celery._beat import Beat
 from synod.worker.core.messages import Signalled
 
 _logger = logging.getLogger("synod.celery")
@@ -19,9 +20,11 @@ _HEARTBEAT_SECONDS = 2
 class Lifecycle:
     def __init__(self, worker: Any, on_start: Callable[[], None]) -> None:
         self.is_cold = False
+        self._is_stopping = False
         self._worker = worker
         self._consumer = worker.consumer
         self._on_start = on_start
+        self._beat: Beat | None = None
         before_pool = list(takewhile(lambda step: not isinstance(step, Pool), worker.steps))
         self._early_steps = _startable(before_pool)
         self._late_steps = _startable(worker.steps[len(before_pool) :])
@@ -35,6 +38,9 @@ class Lifecycle:
 
     def start_after_pool(self) -> None:
         worker, consumer = self._worker, self._consumer
+        # Beat comes before any new thread, whose locks would stay held in the fork.
+        if worker.beat and not self._is_stopping:
+            self._beat = Beat(worker)
         self._on_start()
         for step in self._late_steps:
             _start(step, worker)
@@ -53,6 +59,9 @@ class Lifecycle:
 
     def signalled(self, message: Signalled) -> None:
         if message.how:
+            self._is_stopping = True
+            if self._beat:
+                self._beat.request_stop()
             self.is_cold |= message.how == "Cold"
             name = signal.Signals(message.number).name
             exit_code = 0 if (name, message.how) == ("SIGTERM", "Warm") else 1
@@ -61,6 +70,8 @@ class Lifecycle:
 
     def stop(self) -> None:
         worker, consumer = self._worker, self._consumer
+        if self._beat:
+            self._beat.stop()
         worker.on_close()
         for parent in (worker, consumer):
             parent.blueprint.send_all(parent, "close", reverse=False, propagate=False)

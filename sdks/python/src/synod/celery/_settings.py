@@ -79,10 +79,10 @@ def version_warning() -> str | None:
     )
 
 
-def differences_from_celery(app: Any, *, has_threads: bool) -> Iterator[str]:
+def differences_from_celery(app: Any, *, has_threads: bool, has_celery_flags: bool = False) -> Iterator[str]:
     conf = app.conf
     for name, advice in ADVICE_BY_SETTING.items():
-        if conf.get(name) != DEFAULTS.get(name):
+        if conf.get(name) != DEFAULTS.get(name) and not (has_celery_flags and name == "worker_pool"):
             yield f"Celery's setting {name} has no effect: {advice}"
     for name in sorted(conf.broker_transport_options.keys() - _TRANSPORT_OPTIONS):
         yield f"{name} in broker_transport_options has no effect"

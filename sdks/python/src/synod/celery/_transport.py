@@ -30,7 +30,7 @@ _RECONNECTION = Request(
     "GET", "/v1/jobs:count", query={"states": ["assigned"]}, is_one_round=True, min_try_seconds=PATIENT_TRY_SECONDS
 )
 _ONLY_TASKS = (
-    "Synod carries only Celery's tasks, in protocol 2. Start `python -m synod worker --celery` in place of "
+    "Synod carries only Celery's tasks, in protocol 2. Start `celery synod-worker` in place of "
     "`celery worker`, use another result backend than rpc://, and the console in place of Flower."
 )
 

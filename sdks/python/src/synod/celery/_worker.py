@@ -9,6 +9,7 @@ from billiard.common import TERM_SIGNAL
 from billiard.pool import EX_RECYCLE
 from billiard.process import current_process
 from celery import signals
+from celery._state import get_current_app
 from celery.app.utils import find_app
 from celery.exceptions import ImproperlyConfigured
 from celery.utils.imports import symbol_by_name
@@ -17,6 +18,7 @@ from kombu.utils import json
 
 import synod
 from synod.celery._cancellations import Cancellations
+from synod.celery._command_line import DEFAULT_APP, CommandLine, copy_flags_to_settings
 from synod.celery._lifecycle import Lifecycle
 from synod.celery._logging import complete_logging
 from synod.celery._main_process import MainProcess
@@ -56,32 +58,42 @@ def _node_name(hostname: str | None) -> str:
 
 class CeleryApplication(Application):
     def __init__(self, load: Load, process: Process) -> None:
+        line = CommandLine.parse(load.celery_command) if load.celery_command else None
         # Applications tell a worker from a web server by these arguments.
-        sys.argv[:] = ["celery", "-A", str(load.celery), "worker"]
+        sys.argv[:] = ["celery", "-A", str(load.celery), "worker", *(line.arguments if line else [])]
         process.keeps_context = True
         synod.set_default_client(
             lambda: Client(**load.connection, deadline=_CALL_DEADLINE, connect_deadline=_CALL_DEADLINE)
         )
-        self._app = app = find_app(load.celery)
+        self._app = app = get_current_app() if load.celery == DEFAULT_APP else find_app(load.celery)
         self._has_threads = load.concurrency > 1
         self._state = WorkerState(load.worker_file_fd)
+        options: dict[str, Any] = line.worker_options(app) if line else {"loglevel": load.log_level}
         check_settings(app)
-        self._processes = load.processes
-        if load.has_default_processes and not self._has_threads:
-            self._processes = configured_processes(app) or load.processes
+        has_fixed_size = self._has_threads or not load.has_default_processes
+        if has_fixed_size:
+            options["concurrency"] = load.processes * load.concurrency
+        elif not line:
+            options["concurrency"] = configured_processes(app) or load.processes
+        pool = "threads" if self._has_threads else "prefork"
+        options |= {
+            "hostname": _node_name(load.hostname),
+            "queues": [*(options.get("queues") or []), *load.queues],
+            "pool": pool,
+            "pool_cls": pool,
+            "use_eventloop": load.preload,
+            "statedb": "",
+        }
         # Creating Celery's worker imports the tasks, sets up logging and sends the signals on which other packages
         # install themselves. That worker is never started.
-        self._worker = app.Worker(
-            hostname=_node_name(load.hostname),
-            queues=load.queues,
-            loglevel=load.log_level,
-            pool_cls="threads" if self._has_threads else "prefork",
-            concurrency=self._processes * load.concurrency,
-            use_eventloop=load.preload,
-            statedb="",
-        )
+        self._worker = app.Worker(**options)
+        self._processes = load.processes if has_fixed_size else self._worker.concurrency
+        if line:
+            copy_flags_to_settings(self._worker)
         signals.celeryd_after_setup.send(sender=self._worker.hostname, instance=self._worker, conf=app.conf)
         complete_logging(self._worker, process.output)
+        if self._worker.purge:
+            self._purge_once()
 
         self.labels: dict[str, str] = {}
         for queue in app.amqp.queues.consume_from:
@@ -135,6 +147,13 @@ class CeleryApplication(Application):
 
         return _TaskHandler(handler_name(task.name), run_task, {"retry_for": ()})
 
+    def _purge_once(self) -> None:
+        """Without a main process, each process of the pool comes here, including those that replace others."""
+        with self._state.locked() as values:
+            if not values.get("has purged"):
+                self._worker.purge_messages()
+                values["has purged"] = True
+
     def _import_for_children(self) -> None:
         """Each child would otherwise import its own copy of what these objects need."""
         synod.default_client()
@@ -145,8 +164,10 @@ class CeleryApplication(Application):
     def _worker_started(self) -> None:
         threading.Thread(target=self._cancellations.watch, name="synod-worker-cancellations", daemon=True).start()
         stderr = self._process.output.stderr
-        print(f"Celery's queues: {', '.join(self.labels.values())}", file=stderr)
-        for difference in differences_from_celery(self._app, has_threads=self._has_threads):
+        if not self._worker.quiet:
+            print(f"Celery's queues: {', '.join(self.labels.values())}", file=stderr)
+        has_flags = bool(self._load.celery_command)
+        for difference in differences_from_celery(self._app, has_threads=self._has_threads, has_celery_flags=has_flags):
             print(f"warning: {difference}", file=stderr)
         if warning := version_warning():
             print(f"warning: {warning}", file=stderr)

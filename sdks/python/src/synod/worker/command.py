@@ -53,6 +53,7 @@ def run(options: WorkerOptions) -> int:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     from synod.worker.supervisor import supervise
 
+    restarts = False
     try:
         restarts = asyncio.run(supervise(options, child_environment, output))
     except WorkerError as error:
@@ -63,6 +64,9 @@ def run(options: WorkerOptions) -> int:
         output.write_last_words(traceback.format_exc().rstrip())
         return 1
     finally:
+        if options.remove_at_exit and not restarts:
+            with suppress(OSError):
+                os.unlink(options.remove_at_exit)
         output.finish()
     if restarts:
         os.execve(sys.executable, [sys.executable, *sys.orig_argv[1:]], child_environment)

@@ -27,6 +27,12 @@ _SAFEGUARDS_THAT_OVERRULE_CELERY = (
     "log-records",
     "process-state",
 )
+_CELERY_FLAG = re.compile(
+    r"-[ABCDEIOPQSXbcflqs]|--(app|autoscale|beat|broker|config|detach|disable-prefetch|discard|events|exclude-queues"
+    r"|executable|gid|heartbeat-interval|include|loader|logfile|loglevel|max-\w+-per-child|no-color|optimization"
+    r"|pidfile|pool|prefetch-multiplier|purge|quiet|result-backend|schedule|skip-checks|soft-time-limit|statedb"
+    r"|task-events|time-limit|uid|umask|without|workdir)[\w-]*"
+)
 _CREDENTIALS = (("token", "identity_token_file"), ("submit_token", "submit_identity_token_file"))
 _SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _AMOUNT_PER_UNIT = {"": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
@@ -57,7 +63,13 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
         help="the node name with --celery, such as mail@%%h (default: celery@%%h, or celery2@%%h and so on for the "
         "further workers of a host)",
     )
+    # Only `celery synod-worker` gives these two flags.
+    worker.add_argument("--celery-command", help=argparse.SUPPRESS)
+    worker.add_argument("--remove-at-exit", help=argparse.SUPPRESS)
     add_flags(worker, environment)
+    for argument in arguments:
+        if flag := _CELERY_FLAG.match(argument):
+            worker.error(f"{flag[0]} is a flag of Celery: `celery -A APP synod-worker` takes those of `celery worker`")
     parsed = parser.parse_args(arguments)
     if bool(parsed.modules) == bool(parsed.celery):
         worker.error("give either a MODULE or --celery APP")

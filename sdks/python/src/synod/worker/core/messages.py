@@ -25,6 +25,7 @@ class Load(NamedTuple):
     preload: bool
     disabled_safeguards: list[str]
     celery: str | None
+    celery_command: str | None
     hostname: str | None
     queues: list[str]
     worker_file_fd: int

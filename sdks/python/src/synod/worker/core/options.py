@@ -9,6 +9,10 @@ from typing import Any
 class WorkerOptions:
     modules: list[str]
     celery: str | None
+    celery_command: str | None
+    """The command line of `celery synod-worker`, if that has started the worker."""
+    remove_at_exit: str | None
+    """The file of that command's `--pidfile`."""
     hostname: str | None
     """Celery's node name, whose defaults and placeholders Celery fills in."""
     processes: int

@@ -280,6 +280,7 @@ class Supervisor:
             options.preload,
             options.disabled_safeguards,
             options.celery,
+            options.celery_command,
             options.hostname,
             options.queues,
             self._worker_file_fd,

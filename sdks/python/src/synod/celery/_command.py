@@ -1,0 +1,58 @@
+"""Runs `celery synod-worker`, which checks its flags and then becomes `python -m synod worker`.
+
+Celery has imported the application by now, and the supervisor must not hold it. So the command line is passed on as
+text, and Celery's main process reads it again. The other global options are passed on as the variables and the working
+directory that Celery has set.
+"""
+
+import logging
+import os
+import shlex
+import sys
+from typing import NoReturn
+
+import click
+from celery.exceptions import SecurityError
+from celery.platforms import create_pidlock, maybe_drop_privileges
+from celery.utils.nodenames import node_format
+
+from synod.celery._command_line import DEFAULT_APP, CommandLine
+from synod.celery._flags import WorkerFlags
+
+
+def start_worker(context: click.Context) -> NoReturn:
+    root = context.find_root()
+    flags = WorkerFlags(root, context.args)
+    app = root.params["app"] or DEFAULT_APP
+    if not isinstance(app, str):
+        context.fail("The worker's processes import the application by its name: give that name with -A.")
+    line = CommandLine(app, context.args, is_quiet=root.obj.quiet, has_no_color=root.obj.no_color)
+    for warning in flags.warnings():
+        click.echo(f"warning: {warning}", err=True)
+    try:
+        arguments = [*worker_arguments(flags, line), *shlex.split(os.environ.get("SYNOD_WORKER_FLAGS", ""))]
+    except ValueError as error:
+        context.fail(f"SYNOD_WORKER_FLAGS is invalid: {error}")
+    try:
+        maybe_drop_privileges(uid=flags.values["uid"], gid=flags.values["gid"])
+    except (KeyError, OSError, SecurityError) as error:
+        context.fail(f"Can't change to the user of --uid or the group of --gid: {error}")
+    if pid_file := flags.values["pidfile"]:
+        lock = create_pidlock(node_format(pid_file, flags.values["hostname"]))
+        arguments.append(f"--remove-at-exit={lock.path}")
+    sys.stdout.flush()
+    os.execv(sys.executable, [sys.executable, "-m", "synod", *arguments])
+
+
+def worker_arguments(flags: WorkerFlags, line: CommandLine) -> list[str]:
+    """Translates what the supervisor has to know. Celery's main process tells it the size of a prefork pool."""
+    level = logging.getLevelName(min(flags.values["loglevel"], logging.ERROR))
+    arguments = ["worker", f"--celery={line.app}", f"--celery-command={line}", f"--log-level={level}"]
+    if flags.is_given("hostname"):
+        # Celery's parser has already filled in the placeholders.
+        arguments.append(f"--hostname={flags.values['hostname'].replace('%', '%%')}")
+    if flags.pool != "prefork":
+        arguments += ["--processes=1", f"--concurrency={flags.thread_count}", "--no-preload"]
+    elif flags.values.get("pool_start_method") == "spawn":
+        arguments.append("--no-preload")
+    return arguments

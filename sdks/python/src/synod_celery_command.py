@@ -1,0 +1,26 @@
+"""Adds `synod-worker` and the broker `synod://` to the `celery` command.
+
+Every `celery` command loads this module, whatever its broker. It lies outside the package `synod`, whose import would
+slow them all down, and it imports only what Celery has already imported.
+"""
+
+import click
+from kombu.transport import TRANSPORT_ALIASES
+
+# A probe such as `celery -b synod:// inspect ping` has no application that could name the transport.
+TRANSPORT_ALIASES.setdefault("synod", "synod.celery:Transport")
+
+
+class _WorkerCommand(click.Command):
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Keeps the arguments as they are, for the parser of `celery worker`."""
+        ctx.args = args
+        return args
+
+    def invoke(self, ctx: click.Context) -> None:
+        from synod.celery._command import start_worker
+
+        start_worker(ctx)
+
+
+command = _WorkerCommand("synod-worker", help="Start a worker for Synod.")

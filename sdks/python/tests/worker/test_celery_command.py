@@ -1,0 +1,130 @@
+"""`celery synod-worker` on a cluster. tests/test_celery_flags.py has what needs no worker."""
+
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import pytest
+from celery import Celery
+
+import synod
+from synod.testing.cluster import LocalCluster
+from synod.worker.core.system import host
+
+from .harness import HANG_LIMIT, Harness, exit_status, until
+
+CELERY = [sys.executable, "-m", "celery"]
+
+
+class Project(Harness):
+    def __init__(self, cluster: LocalCluster, directory: Path) -> None:
+        super().__init__(cluster, directory)
+        shutil.copy(Path(__file__).with_name("celery_command_tasks.py"), directory)
+        self.queue = directory.name
+        self.app = Celery(broker="synod://", backend=f"file://{directory}", set_as_current=False)
+        self.app.conf.update(broker_transport="synod.celery:Transport", task_default_queue=self.queue)
+
+    def start_worker(self, flags: str, app: str = "-A celery_command_tasks") -> subprocess.Popen[bytes]:
+        worker_id = f"python-{os.urandom(4).hex()}"
+        options = f"--workdir {self.queue} {app} -b synod:// --result-backend file://{self.directory}"
+        self._workers[worker_id] = subprocess.Popen(
+            [*CELERY, *options.split(), "synod-worker", *flags.split()],
+            cwd=self.directory.parent,
+            env=self._environment | {"SYNOD_WORKER_FLAGS": f"--id {worker_id}", "CELERY_WORKER_QUEUES": self.queue},
+        )
+        return self.await_registration(self._workers[worker_id])
+
+    def call(self, name: str) -> Any:
+        return self.app.send_task(name).get(timeout=HANG_LIMIT.total_seconds(), interval=0.02)
+
+    def celery(self, arguments: str) -> subprocess.CompletedProcess[str]:
+        command = [*CELERY, *arguments.split()]
+        return subprocess.run(command, cwd=self.directory, env=self._environment, capture_output=True, text=True)
+
+    def await_beat(self) -> int:
+        """Returns the id of beat's process, once a worker has run a task of its schedule."""
+        until((self.directory / "ticked").exists)
+        return int((self.directory / "beat.pid").read_text())
+
+
+@pytest.fixture
+def project(worker_cluster: LocalCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Project]:
+    with closing(Project(worker_cluster, tmp_path_factory.mktemp("command"))) as project:
+        previous = synod.set_default_client(project.client)
+        yield project
+        synod.set_default_client(previous)
+
+
+def is_running(pid: int) -> bool:
+    return any(it.pid == pid and not it.is_zombie for children in host.children_by_parent().values() for it in children)
+
+
+def test_a_prefork_worker_obeys_its_flags_and_answers_a_probe_without_an_application(project: Project) -> None:
+    (project.directory / "extra.py").write_text("import celery\n@celery.shared_task(name='extra')\ndef f(): return 7")
+    purged = project.app.send_task("describe")
+    worker = project.start_worker(
+        f"-c 3 -n flags@%h -Q {project.queue},excluded -X excluded -I extra -l info -f %n.log --pidfile %n.pid --purge "
+        "--max-tasks-per-child 1 --soft-time-limit 2 --prefetch-multiplier 1 --region /north --profile fast -E -Ofair"
+    )
+    name = f"flags@{socket.gethostname()}"
+    assert project.app.control.inspect([name]).stats()[name]["pool"]["max-concurrency"] == 3
+    assert [queue["name"] for queue in project.app.control.inspect([name]).active_queues()[name]] == [project.queue]
+    assert [job.state for job in project.client.list(unique_key=purged.id)] == ["cancelled"]
+    runs = [project.call("describe") for _ in range(4)]
+    assert len({run["pid"] for run in runs}) == 4
+    assert (runs[0]["region"], runs[0]["profile"], runs[0]["prefetch"]) == ("north", "fast", 1)
+    assert runs[0]["importer"] != worker.pid
+    assert (project.call("extra"), project.call("outlast")) == (7, "interrupted")
+    assert "Task describe[" in (project.directory / "flags.log").read_text()
+
+    probe = project.celery(f"-b synod:// inspect ping -d {name}")
+    assert (probe.returncode, "pong" in probe.stdout) == (0, True)
+
+    assert int((project.directory / "flags.pid").read_text()) == worker.pid
+    worker.terminate()
+    assert exit_status(worker) == 0
+    assert not (project.directory / "flags.pid").exists()
+
+
+@pytest.mark.parametrize(
+    ("pool", "number"),
+    [("prefork -c 1", signal.SIGQUIT), ("prefork -c 1", signal.SIGKILL), ("threads -c 2", signal.SIGTERM)],
+)
+def test_beat_sends_tasks_and_ends_with_its_worker(project: Project, pool: str, number: signal.Signals) -> None:
+    worker = project.start_worker(f"-P {pool} -B --scheduler celery.beat:Scheduler")
+    beat = project.await_beat()
+    assert not list(project.directory.glob("celerybeat-schedule*"))
+    worker.send_signal(number)
+    if number == signal.SIGKILL:
+        until(lambda: not is_running(beat))
+    else:
+        assert (exit_status(worker), is_running(beat)) == (0, False)
+
+
+def test_a_restart_keeps_the_flags_and_replaces_beat(project: Project) -> None:
+    settings = "broker_transport = 'synod.celery:Transport'\nimports = ['shared']\n"
+    schedule = f"beat_schedule = {{'tick': dict(task='tick', schedule=0.1, options=dict(queue='{project.queue}'))}}"
+    (project.directory / "settings.py").write_text(settings + schedule)
+    (project.directory / "shared.py").write_text("import celery_command_tasks")
+    worker = project.start_worker("-P solo -B -s plan --pidfile pid", app="--config settings")
+    first = project.await_beat()
+    worker.send_signal(signal.SIGHUP)
+    until(lambda: (project.directory / "beat.pid").read_text() not in ("", str(first)))
+    assert not is_running(first)
+    run = project.call("describe")
+    assert run["pid"] == run["importer"]
+    assert list(project.directory.glob("plan*"))
+    assert int((project.directory / "pid").read_text()) == worker.pid
+
+
+def test_celerys_own_worker_names_the_command(project: Project) -> None:
+    outcome = project.celery("-A celery_command_tasks -b synod:// worker -P solo")
+    assert outcome.returncode != 0
+    assert "synod-worker" in outcome.stdout + outcome.stderr
