@@ -15,6 +15,7 @@ import click
 from celery.exceptions import SecurityError
 from celery.platforms import create_pidlock, maybe_drop_privileges
 from celery.utils.nodenames import node_format
+from click.core import ParameterSource
 
 from synod.celery._command_line import DEFAULT_APP, CommandLine
 from synod.celery._flags import WorkerFlags
@@ -23,8 +24,8 @@ from synod.celery._flags import WorkerFlags
 def start_worker(context: click.Context) -> NoReturn:
     root = context.find_root()
     flags = WorkerFlags(root, context.args)
-    app = root.params["app"] or DEFAULT_APP
-    if not isinstance(app, str):
+    app = _app_name(root)
+    if app is None:
         context.fail("The worker's processes import the application by its name: give that name with -A.")
     line = CommandLine(app, context.args, is_quiet=root.obj.quiet, has_no_color=root.obj.no_color)
     for warning in flags.warnings():
@@ -41,7 +42,11 @@ def start_worker(context: click.Context) -> NoReturn:
         lock = create_pidlock(node_format(pid_file, flags.values["hostname"]))
         arguments.append(f"--remove-at-exit={lock.path}")
     sys.stdout.flush()
-    os.execv(sys.executable, [sys.executable, "-m", "synod", *arguments])
+    try:
+        os.execv(sys.executable, [sys.executable, "-m", "synod", *arguments])
+    except PermissionError:
+        # click would have to import more modules to print the error, which that user can't read either.
+        sys.exit(f"The worker's user may not run {sys.executable}: install Python where that user can read it.")
 
 
 def worker_arguments(flags: WorkerFlags, line: CommandLine) -> list[str]:
@@ -56,3 +61,16 @@ def worker_arguments(flags: WorkerFlags, line: CommandLine) -> list[str]:
     elif flags.values.get("pool_start_method") == "spawn":
         arguments.append("--no-preload")
     return arguments
+
+
+def _app_name(root: click.Context) -> str | None:
+    """Returns None if a program has started the command with an application's object, as `app.start` does."""
+    app = root.params["app"] or DEFAULT_APP
+    if isinstance(app, str):
+        return app
+    # The parser of Celery 5.3 replaces the name with the application.
+    option = next(it for it in root.command.params if it.name == "app")
+    if root.get_parameter_source("app") == ParameterSource.COMMANDLINE:
+        texts, *_ = root.command.make_parser(root).parse_args(sys.argv[1:])
+        return texts.get("app")
+    return option.resolve_envvar_value(root)
