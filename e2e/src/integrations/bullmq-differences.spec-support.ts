@@ -166,10 +166,14 @@ export function testDifferences(suite: Suite): void {
         await add();
         const frozen = run(`
           useSynod();
+          const { SynodClient } = require('@synod/client');
           const freeze = async (job) => {
             await job.updateData(process.pid);
             await job.updateProgress(1);
-            while ((await job.getState()) !== 'active');
+            // A job is active as soon as it is assigned, but the warning needs a recorded start.
+            const client = new SynodClient();
+            while ((await client.get(job.id)).state !== 'running');
+            client.close();
             process.kill(process.pid, 'SIGSTOP');
           };
           const worker = new Worker(name, freeze, { connection: {} }).on('error', () => worker.close(true));`);
