@@ -152,6 +152,8 @@ class Context:
         self._has_handler_ended = False
         self._has_value_store = True
         """The worker clears this if its cluster has no value store."""
+        self._last_progress_value: str | None = None
+        """JSON text that an integration wants as the attempt's `progress_value`, without a line in the log."""
         self._lock = threading.RLock()
 
     @cached_property

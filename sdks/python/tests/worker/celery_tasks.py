@@ -11,7 +11,7 @@ from typing import Any
 import django.db  # noqa: F401 (Sentry imports it too, and nothing sets Django up)
 from billiard.process import current_process
 from celery import Celery, signals
-from celery.exceptions import Reject, SoftTimeLimitExceeded
+from celery.exceptions import Ignore, Reject, SoftTimeLimitExceeded
 from kombu import Exchange, Queue
 
 app = Celery("shop", broker="synod://", set_as_current=False)
@@ -123,3 +123,25 @@ def hold_gil() -> None:
 @app.task(name="limited", rate_limit="1/h")
 def limited() -> None:
     pass
+
+
+@app.task(name="ignore")
+def ignore() -> None:
+    raise Ignore
+
+
+@app.task(name="retry_with_less", bind=True)
+def retry_with_less(self: Any, left: int) -> None:
+    """The old job waits for its release, so that the new job can overtake it."""
+    if left == 0:
+        note(self.request.id, "done")
+        return
+    retry = self.retry(args=[left - 1], exc=KeyError("busy"), countdown=0, throw=False)
+    while not Path(f"release-{self.request.id}").exists():
+        time.sleep(0.02)
+    raise retry
+
+
+@app.task(name="fail_at_length")
+def fail_at_length() -> None:
+    raise ValueError("\N{COLLISION SYMBOL}" * 10_000)

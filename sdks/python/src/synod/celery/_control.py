@@ -37,6 +37,9 @@ _REPLIES: dict[str, Callable[[Worker, _Command], object]] = {
     "ping": lambda *_: {"ok": "pong"},
     "revoke": lambda *_: {"ok": "tasks flagged as revoked"},
     "terminate": lambda *_: {"ok": "tasks flagged as revoked"},
+    # Listeners make the events themselves, so events are always on, and heartbeats need no request.
+    "enable_events": lambda *_: {"ok": "task events already enabled"},
+    "heartbeat": lambda *_: None,
     "active": lambda worker, _: active_tasks(worker),
     "reserved": lambda worker, _: reserved_tasks(worker),
     "scheduled": lambda worker, command: scheduled_tasks(worker, command.nodes),
@@ -44,7 +47,7 @@ _REPLIES: dict[str, Callable[[Worker, _Command], object]] = {
     "revoked": lambda _, command: command.revoked,
     "active_queues": lambda worker, _: [{"name": queue} for queue in queues_of(worker)],
     "registered": lambda worker, _: [name for name in worker.handlers if not name.startswith("celery.")],
-    "stats": lambda worker, _: {"pool": {"max-concurrency": worker.capacity}},
+    "stats": lambda worker, _: _stats(worker),
 }
 
 _RESIZE = "start the worker again with another -c, or limit its queue with `synod queue set QUEUE --max-running N`"
@@ -59,6 +62,7 @@ _COUNTERPARTS = {
     "rate_limit": "use `synod queue set QUEUE --rate 10/1m`, which counts across all workers",
     "time_limit": "pass time_limit to apply_async, or start the worker again with --time-limit",
     "revoke_by_stamped_headers": "revoke the tasks by their ids",
+    "disable_events": "workers send no events, so there is nothing to turn off",
     "conf": "`celery -A proj report` prints the application's settings",
     "report": "`celery -A proj report` prints the application's settings",
 }
@@ -79,6 +83,11 @@ def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
     reachable = sole_workers(nodes) | nodes
     reply, shared = _REPLIES[method], _Command(arguments, nodes)
     return [{name: reply(reachable[name], shared)} for name in command["destination"] or nodes if name in reachable]
+
+
+def _stats(worker: Worker) -> dict[str, object]:
+    """Flower's page of a worker fails without `broker` and `total`. The cluster keeps no totals for a worker."""
+    return {"pool": {"max-concurrency": worker.capacity}, "broker": {"transport": "synod"}, "total": {}}
 
 
 def _task_ids(argument: object) -> list[str]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
-from billiard.einfo import ExceptionInfo
+from billiard.einfo import ExceptionInfo, ExceptionWithTraceback
 from celery import signals, states
 from celery.app import trace
 from celery.app.task import Context
@@ -20,6 +20,7 @@ from celery.worker.state import revoked
 from kombu.serialization import prepare_accept_content
 
 import synod
+from synod.celery._event_record import EventRecord
 from synod.celery._limits import hard_limit_seconds, time_limits
 from synod.celery._messages import TaskMessage
 from synod.celery._transport import publisher
@@ -30,7 +31,7 @@ _logger = logging.getLogger("synod.celery")
 class Delivery:
     """`run` and the reports of a crash or a loss return the error that the job shows, or None for a success."""
 
-    def __init__(self, worker: Any, task: Any, message: TaskMessage) -> None:
+    def __init__(self, worker: Any, task: Any, message: TaskMessage, events: EventRecord | None = None) -> None:
         self._worker = worker
         self._task = task
         self._message = message
@@ -42,6 +43,8 @@ class Delivery:
         except Exception as error:
             task.backend.mark_as_failure(message.task_id, error)
             raise
+        if events is not None:
+            self._request.send_event = events.add
 
     def run(self) -> BaseException | None:
         request = self._request
@@ -62,11 +65,12 @@ class Delivery:
             if isinstance(error, SystemExit | KeyboardInterrupt) or not self._can_store(error):
                 return self.report_crash(f"the task raised {error!r}", 0)
             return self._report_failure(error)
-        _call_back(request.on_success, (True, value, runtime) if info else (False, text, runtime))
+        _call_back(request.on_success, (True, _unwrapped(value), runtime) if info else (False, text, runtime))
         return None if info is None or info.state == states.IGNORED else info.retval
 
     def report_crash(self, cause: str, ran_seconds: float) -> BaseException | None:
         if (state := self._stored_state()) == states.SUCCESS:
+            self._request.send_event("task-succeeded")
             return None
         limit = hard_limit_seconds(self._request)
         if 0 < limit <= ran_seconds:
@@ -104,7 +108,7 @@ class Delivery:
         try:
             raise error
         except BaseException:
-            _call_back(self._request.on_failure, ExceptionInfo())
+            _call_back(self._request.on_failure, _unwrapped(ExceptionInfo()))
         return error
 
     def _rejected(self, _logger: object, _connection_errors: object, requeue: bool) -> None:
@@ -123,6 +127,13 @@ def _close_old_django_connections() -> None:
     conf, db = sys.modules.get("django.conf"), sys.modules.get("django.db")
     if conf and db and conf.settings.configured:
         db.close_old_connections()
+
+
+def _unwrapped(info: Any) -> Any:
+    """Celery's pool pickles a failure, which leaves the error itself in place of its wrapper."""
+    if isinstance(info, ExceptionInfo) and isinstance(info.exception, ExceptionWithTraceback):
+        info.exception = info.exception.exc
+    return info
 
 
 def _call_back(callback: Callable[..., object], *args: object, **kwargs: object) -> None:

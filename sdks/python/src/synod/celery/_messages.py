@@ -22,6 +22,10 @@ if TYPE_CHECKING:
 TASK_LABELS = {"celery": "task"}
 """Tells the jobs of Celery's tasks from other jobs in their queues."""
 QUEUE_LABEL_PREFIX = "celery.queue/"
+CONTINUES_LABEL = "celery.continues"
+"""On the job with which a task continues, the id of the task's previous job."""
+SENT_EVENT_PROPERTY = "send_sent_event"
+"""Set in a message's properties if its sender has `task_send_sent_event`."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -89,6 +93,10 @@ class TaskMessage:
 
     def submit(self) -> str:
         return submit_jobs([self.job_spec()])[0]
+
+    def submit_after(self, job_id: str) -> str:
+        """Submits the job with which the task of `job_id` continues."""
+        return submit_jobs([{**self.job_spec(), "labels": TASK_LABELS | {CONTINUES_LABEL: job_id}}])[0]
 
     def job_spec(self) -> JobSpec:
         spec: JobSpec = {

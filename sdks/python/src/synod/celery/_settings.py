@@ -17,7 +17,6 @@ from synod.celery._transport import Transport
 
 NEWEST_TESTED_CELERY = (5, 7)
 
-_NO_EVENTS = "Synod's console shows the tasks"
 _NO_CONSUMER = "Celery's consumer doesn't run"
 
 _TRANSPORT_OPTIONS = {
@@ -35,7 +34,6 @@ _TRANSPORT_OPTIONS = {
 ADVICE_BY_SETTING = {
     "broker_use_ssl": "set SYNOD_TLS_CA",
     "broker_vhost": "give each application queues with names of their own",
-    "task_send_sent_event": _NO_EVENTS,
     "worker_agent": _NO_CONSUMER,
     "worker_autoscaler": "use --processes",
     "worker_cancel_long_running_tasks_on_connection_loss": "tasks run on while the cluster is unreachable",
@@ -44,7 +42,6 @@ ADVICE_BY_SETTING = {
     "worker_pool": "use --processes, and --concurrency for threads",
     "worker_pool_restarts": "use --reload",
     "worker_pool_start_method": "use --no-preload",
-    "worker_send_task_events": _NO_EVENTS,
 }
 
 UNSENT_SIGNALS = ("task_rejected", "task_unknown")

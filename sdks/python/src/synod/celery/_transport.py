@@ -1,4 +1,4 @@
-"""The kombu transport. It only publishes: a consumer would see acknowledgements, and never how a task has ended."""
+"""The kombu transport. It only publishes tasks: a consumer would see acknowledgements, and never how they end."""
 
 from collections import defaultdict, deque
 from collections.abc import Callable
@@ -16,9 +16,10 @@ import synod
 from synod.celery._batches import batch_groups, batches_by_connection
 from synod.celery._control import run_command
 from synod.celery._errors import ClusterUnavailable, as_broker_errors
-from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name
+from synod.celery._event_channel import EventChannel, drop_published_event, is_event_exchange, is_event_queue
+from synod.celery._messages import SENT_EVENT_PROPERTY, TASK_LABELS, TaskMessage, queue_name
 from synod.celery._revocations import UNSTARTED, purge
-from synod.celery._routing import CONTROL_SUFFIX, RoutingChannel, applications
+from synod.celery._routing import CONTROL_SUFFIX, applications
 from synod.celery._submission import submit_jobs
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 
@@ -31,7 +32,7 @@ _RECONNECTION = Request(
 )
 _ONLY_TASKS = (
     "Synod carries only Celery's tasks, in protocol 2. Start `celery synod-worker` in place of "
-    "`celery worker`, use another result backend than rpc://, and the console in place of Flower."
+    "`celery worker`, and use another result backend than rpc://."
 )
 
 # Celery sends a remote command on one connection, and reads the replies from another.
@@ -43,7 +44,7 @@ _failed_connections: WeakSet[object] = WeakSet()
 batch_groups()
 
 
-class Channel(RoutingChannel):
+class Channel(EventChannel):
     _is_publishing = False
     """A producer prepares a message, declares its queue and publishes it. It has no use for the queue's length."""
 
@@ -59,7 +60,9 @@ class Channel(RoutingChannel):
                 self._send(self._copies_for_queues(message, exchange, routing_key))
             elif exchange.endswith(CONTROL_SUFFIX):
                 self._run_command(message)
-            elif all(exchange != app.conf.event_exchange for app in applications()):
+            elif is_event_exchange(exchange):
+                drop_published_event(routing_key)
+            else:
                 raise NotImplementedError(_ONLY_TASKS)
         except ClusterUnavailable:
             _failed_connections.add(self.connection.client)
@@ -68,7 +71,7 @@ class Channel(RoutingChannel):
             self._is_publishing = False
 
     def basic_consume(self, queue: str, *args: Any, **kwargs: Any) -> None:
-        if not queue.endswith(CONTROL_SUFFIX):
+        if not queue.endswith(CONTROL_SUFFIX) and queue not in self.event_patterns:
             raise NotImplementedError(_ONLY_TASKS)
         super().basic_consume(queue, *args, **kwargs)
 
@@ -77,7 +80,7 @@ class Channel(RoutingChannel):
 
     @as_broker_errors(is_repeatable=True)
     def _size(self, queue: str) -> int:
-        if self._is_publishing or queue.endswith(CONTROL_SUFFIX):
+        if self._is_publishing or queue.endswith(CONTROL_SUFFIX) or is_event_queue(queue):
             return 0
         return synod.default_client().count(queue=queue_name(queue), labels=TASK_LABELS, states=UNSTARTED).total
 
@@ -86,6 +89,8 @@ class Channel(RoutingChannel):
         return purge(queue)
 
     def _get(self, queue: str, timeout: float | None = None) -> dict[str, Any]:
+        if queue in self._listeners:
+            return self.next_event(queue)
         if not queue.endswith(CONTROL_SUFFIX):
             raise NotImplementedError(_ONLY_TASKS)
         if not _replies[queue]:
@@ -94,6 +99,8 @@ class Channel(RoutingChannel):
 
     def _copies_for_queues(self, message: dict[str, Any], exchange: str, routing_key: str) -> list[TaskMessage]:
         priority = self.connection.priority_sign * int(message["properties"].get("priority") or 0)
+        if any(app.conf.task_send_sent_event for app in applications()):
+            message["properties"][SENT_EVENT_PROPERTY] = True
         if not exchange:
             return [TaskMessage.of_published(message, routing_key, priority)]
         route = {"exchange": exchange, "routing_key": routing_key}

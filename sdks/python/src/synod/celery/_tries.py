@@ -18,6 +18,7 @@ from kombu.utils import json
 
 import synod
 from synod.celery._delivery import Delivery
+from synod.celery._event_record import EventRecord
 from synod.celery._limits import has_rate_limit, wait_for_rate_limit
 from synod.celery._messages import TaskMessage, handler_name
 from synod.celery._revocations import REVOCATIONS_QUEUE, is_revoked
@@ -71,6 +72,7 @@ class Tries:
         self._is_start_recorded = store.is_start_recorded
         self._is_cleared = store.key_is_free
         """Whether the cluster has just shown that the attempt is current, and that the task is not revoked."""
+        self._events = EventRecord()
         self._message = self._first_message(payload)
         self._number = 1
         self._is_revoked = False
@@ -88,6 +90,8 @@ class Tries:
             error = ended.error
         else:
             self._context.retry(_delay_of(self._message), self._error)
+        finally:
+            self._context._last_progress_value = self._events.encode()
         if error is not None:
             raise error
 
@@ -99,6 +103,7 @@ class Tries:
                 # The job comes from a schedule, or from another of Synod's own interfaces.
                 amqp, name = self._worker.app.amqp, self._task.name
                 task_id = self._context.step("task id", lambda: str(uuid.uuid4()))
+                self._events.name_task(task_id, is_new="task id" not in self._recorded)
                 # Nobody can have revoked a new id. The job's unique key says nothing about an older one.
                 self._is_cleared = "task id" not in self._recorded
                 sent = amqp.as_task_v2(task_id, name, ignore_result=self._task.ignore_result, **call)
@@ -158,7 +163,7 @@ class Tries:
         self._is_cleared = False
         publisher.set(self._publish)
         try:
-            delivery = Delivery(self._worker, self._task, self._message)
+            delivery = Delivery(self._worker, self._task, self._message, self._events)
         except Exception as undecodable:
             raise _JobEnded(undecodable) from None
         error = action(delivery)
@@ -168,6 +173,8 @@ class Tries:
         if error is None and not self._next_message.is_redelivered:
             # The task has returned after `retry(throw=False)`.
             error = Retry()
+        headers = self._next_message.headers
+        self._events.add("task-received", retries=headers["retries"], eta=headers.get("eta"))
         self._error = (error.exc or error) if isinstance(error, Retry) else error
         return self._changes_to(self._next_message)
 
@@ -200,7 +207,7 @@ class Tries:
         elif self._can_be_next_try(message):
             self._next_message = message
         else:
-            self._context.log(f"The task continues as job {message.submit()}.")
+            self._context.log(f"The task continues as job {message.submit_after(self._context.job_id)}.")
 
     def _can_be_next_try(self, message: TaskMessage) -> bool:
         current, context = self._message, self._context

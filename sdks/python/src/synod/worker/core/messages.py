@@ -260,6 +260,8 @@ class Finished(NamedTuple):
     """Why the attempt couldn't start or go on without the value store. `snooze_ms` is set too."""
     large_value: tuple[int, str] | None = None
     """The number and the hash of a result or restart payload that has come as chunks. Its own field is empty."""
+    progress_value: str | None = None
+    """Takes the place of the last value in the attempt's log."""
 
 
 class Cleared(NamedTuple):

@@ -70,8 +70,11 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
             error_type=finished.error_type,
             message=finished.error_message,
             retry_advice=None if finished.retry_advice is None else wire.RetryAdvice.FromString(finished.retry_advice),
+            progress_value=finished.progress_value,
         )
-    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
+    return wire.AttemptEnd(
+        outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result, progress_value=finished.progress_value
+    )
 
 
 def is_snooze(end: wire.AttemptEnd) -> bool:

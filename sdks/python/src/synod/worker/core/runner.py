@@ -416,7 +416,7 @@ class Runner:
         log.close()
         report.end.stdout_tail = log.stdout.tail()
         report.end.stderr_tail = log.stderr.tail()
-        if log.stdout.progress_value is not None:
+        if log.stdout.progress_value is not None and not report.end.progress_value:
             report.end.progress_value = log.stdout.progress_value
         self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
 

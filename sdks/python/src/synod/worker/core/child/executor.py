@@ -288,6 +288,8 @@ class Executor:
             finished = Finished(key, result, may_have_background_work=call.has_background_work)
         else:
             finished = self._outcome_of(call, result, error)._replace(saw_stop=is_stopped, loss=call.loss)
+        if call.context._last_progress_value is not None:
+            finished = finished._replace(progress_value=call.context._last_progress_value)
         self._output.flush()
         # The error's traceback leads back to the call, and the cycle would keep the handler's variables alive.
         call.error = call.input_error = None
