@@ -102,7 +102,7 @@ export function testDifferences(suite: Suite): void {
     ],
     [
       'output for a job that runs in another process',
-      ['processor was dropped', 'processor is dropped', 'leaves the rows of an attempt'],
+      ['a log row from outside', 'progress from outside', 'leaves the rows of an attempt'],
       async () => {
         await add({ jobId: 'busy' });
         work(never);

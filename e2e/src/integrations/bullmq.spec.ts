@@ -769,39 +769,25 @@ describe('BullMQ on a cluster that requires tokens', () => {
     expect(await queue.getJobLogs(job.id ?? '')).toEqual({ logs: ['first 1', 'last'], count: 2 });
   });
 
-  test("a failed listener's rows are stored in order, and the job keeps its back-off, progress and stack", async () => {
-    const worker = work(async (job) => {
-      await job.log('x'.repeat(5_000));
-      await job.updateProgress(40);
-      throw new RangeError('broken');
-    });
-    await queue.add('job', {}, { attempts: 2, backoff: HOUR_MS });
-    const [job] = (await once(worker, 'failed')) as [Job];
-    const answers = await Promise.all([job.log('gave\nup'), job.log('for now'), job.updateProgress(100)]);
-    expect(answers).toEqual([2, 3, undefined]);
-    expect((await queue.getJobLogs(job.id ?? '')).logs).toEqual(['x'.repeat(5_000), 'gave\nup', 'for now']);
-    const stacktrace = [expect.stringMatching(/^RangeError: broken/)];
-    expect(await read(job)).toMatchObject({ delay: HOUR_MS, progress: 40, attemptsMade: 1, stacktrace });
-  });
-
-  test('a callback that runs just after its processor has returned can log and change the data', async () => {
-    const late = new Promise<Job>((resolve) => work(async (job) => void setImmediate(resolve, job)));
-    const { id = '' } = await queue.add('job', {});
-    const job = await late;
-    await Promise.all([job.log('late'), job.updateData('changed')]);
-    expect(await queue.getJobLogs(id)).toEqual({ logs: ['late'], count: 1 });
-    expect(await read(job)).toMatchObject({ data: 'changed' });
-  });
-
-  test("a late row is dropped if it is too long or the token can't store it, and rejects for a removed job", async () => {
-    useRole('worker');
+  test("a listener's row and progress are dropped without an error, even if the job has been removed", async () => {
     const worker = work(async () => undefined);
-    const [job, [completed]] = await Promise.all([queue.add('job', {}), once(worker, 'completed') as Promise<[Job]>]);
-    expect(await completed.log('denied')).toBe(0);
-    await completed.updateProgress(1);
-    expect(await job.log('x'.repeat(70_000))).toBe(0);
-    await job.remove();
-    await expect(job.log('gone')).rejects.toMatchObject({ code: -1 });
+    await queue.add('job', {}, { removeOnComplete: true });
+    const [job] = (await once(worker, 'completed')) as [Job];
+    expect(await Promise.all([job.log('late'), job.updateProgress(100)])).toEqual([0, undefined]);
+  });
+
+  test('an error that a processor logs is stored as its text', async () => {
+    const worker = work((job) => job.log(new Error('two\nlines') as unknown as string));
+    const [{ id = '' }] = await Promise.all([queue.add('job', {}), once(worker, 'completed')]);
+    expect((await queue.getJobLogs(id)).logs).toEqual(['Error: two\nlines']);
+  });
+
+  test('a callback that runs just after its processor has returned can change the data', async () => {
+    const late = new Promise<Job>((resolve) => work(async (job) => void setImmediate(resolve, job)));
+    await queue.add('job', {});
+    const job = await late;
+    await job.updateData('changed');
+    expect(await read(job)).toMatchObject({ data: 'changed' });
   });
 
   test("getMetrics counts removed jobs and a flow's jobs, and no attempt that is retried", async () => {

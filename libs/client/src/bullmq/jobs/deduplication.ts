@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import type { DeduplicationOptions } from 'bullmq';
 import type { HandlerJob, Job } from '../../index.js';
 import { hasCode, ignoring, refuse, retryOnConflict, warn } from '../errors.js';
-import { inTurn } from '../in-turn.js';
 import { collect } from '../lists.js';
 import { keyOf } from '../names.js';
 import type { Scope } from '../scope.js';
@@ -14,6 +13,9 @@ import { checkForeignTtl, findThrottling, hasStartedTtl, isThrottling, submitThr
 
 /** The longest lifetime of an idempotency key. */
 const MAX_TTL_MS = 7 * 86_400_000;
+
+/** The latest call of this process that may update the job of a deduplication id, by queue and id. */
+const latestUpdates = new Map<string, Promise<string>>();
 
 export function deduplicationOf(scope: Scope, job: Addition, options: DeduplicationOptions, delayMs = 0): Addition {
   const { id, ttl = 0, extend, replace, reschedule, keepLastIfActive } = options;
@@ -30,6 +32,17 @@ export function deduplicationOf(scope: Scope, job: Addition, options: Deduplicat
   if (!hasStartedTtl(scope)) void checkForeignTtl(scope, id);
   if (!replace && !reschedule && !keepLastIfActive && !hasStartedTtl(scope)) return addition;
   return { ...addition, submit: () => inTurn(`${scope.queue} ${id}`, () => submitOrUpdate(scope, addition, options)) };
+}
+
+/** Runs the updates of one job in the order of their calls, so that the last call wins even if none is awaited. */
+async function inTurn(key: string, update: () => Promise<string>): Promise<string> {
+  const result = latestUpdates.get(key)?.then(update, update) ?? update();
+  latestUpdates.set(key, result);
+  try {
+    return await result;
+  } finally {
+    if (latestUpdates.get(key) === result) latestUpdates.delete(key);
+  }
 }
 
 /**

@@ -40,10 +40,12 @@ export function requestedDelayMs({ snoozeMs, stdoutTail }: Attempt): number | un
 
 /** A row is quoted if it has several lines, or could be mistaken for another kind of line. */
 export function lineOfRow(row: string): string {
-  const line = /^("|\[progress |\[bullmq\] )|\n/.test(row) ? JSON.stringify(row) : String(row);
+  // Programs also pass errors and numbers, which Redis stores as text.
+  const text = String(row);
+  const line = /^("|\[progress |\[bullmq\] )|\n/.test(text) ? JSON.stringify(text) : text;
   if (Buffer.byteLength(line) < WORKER_LOG_BYTES) return line;
   warn('On Synod, a log row of 256 KiB or more is cut to its first 40,000 characters. Log a summary instead.');
-  return lineOfRow(String(row).slice(0, CUT_ROW_CHARACTERS));
+  return lineOfRow(text.slice(0, CUT_ROW_CHARACTERS));
 }
 
 /** Whether a line is a progress update or a note that the job's counters are read from. */

@@ -1,15 +1,12 @@
 // Writes a job's progress and log rows.
 import type { IQueueBackend } from 'bullmq';
 import type { Job } from '../../index.js';
-import { hasCode, ignoring, missingJob, retryOnConflict, warn } from '../errors.js';
-import { inTurn } from '../in-turn.js';
-import { isNextRun } from '../schedulers/ids.js';
+import { retryOnConflict, warn } from '../errors.js';
 import type { Scope } from '../scope.js';
 import type { ActiveJob } from '../worker/active-job.js';
 import { clearRows } from './clear-rows.js';
 import { findJob, getRecord } from './find.js';
 import { stateOf } from './json.js';
-import { addLateRow } from './late-rows.js';
 import { WORKER_LOG_BYTES, clearedNote, isUnreported, lineOfRow, readRows } from './log-lines.js';
 
 const MAX_LOGGED_JOBS = 10_000;
@@ -20,44 +17,24 @@ function warnOfLongLog(job: ActiveJob, line: string, keepLogs: number | undefine
   job.logBytes += bytes;
   if (Math.min(job.logBytes, bytes * (keepLogs || Infinity)) > WORKER_LOG_BYTES) {
     warn(
-      'A job has logged more than the 256 KiB that its worker keeps, so Synod loses the rows that it cannot copy in time. ' +
+      'A job has logged more than the 256 KiB that its worker keeps, so Synod may lose its first rows. ' +
         'Log less, set keepLogs, or keep rows that you need in your database.',
     );
   }
+}
+
+/** Only a running attempt has a log and a progress. Rejecting instead would end the process from a listener. */
+function warnOfDrop(what: string): void {
+  warn(
+    `On Synod, ${what} from outside its job's processor is dropped. ` +
+      'Report it in the processor, before that returns, throws or moves the job.',
+  );
 }
 
 export function outputMethods(scope: Scope) {
   const { client, activeJobs, queue } = scope;
   /** Synod's ids of the latest jobs that have logged here. Only that id finds a removed job, whose rows stay for a while. */
   const loggedJobs = new Map<string, string>();
-
-  /** Throws BullMQ's error if the job is missing. Returns undefined if it has no record that this process may read. */
-  async function findElsewhere(id: string, command: string): Promise<Job | undefined> {
-    await activeJobs.awaitOutcome(queue, id);
-    try {
-      const job = await findJob(scope, id);
-      if (job || (await isNextRun(scope, id))) return job;
-    } catch (error) {
-      if (hasCode(error, 'permissionDenied', 'unauthenticated')) return undefined;
-      throw error;
-    }
-    throw missingJob(id, command);
-  }
-
-  /** Drops a row that it can't store, because a rejection in a listener would end the process. */
-  async function addRowElsewhere(id: string, row: string): Promise<number> {
-    const rows = await retryOnConflict(async () => {
-      const job = await findElsewhere(id, 'addLog');
-      return job && addLateRow(client, job, row);
-    }).catch(ignoring('aborted', 'notFound', 'permissionDenied', 'failedPrecondition', 'resourceExhausted'));
-    if (rows === undefined) {
-      warn(
-        "A log row from outside its job's processor was dropped. Synod stores such a row only with a submitter's token, " +
-          'if an attempt has ended and the whole log is kept and within 64 KiB. Log in the processor, before it returns.',
-      );
-    }
-    return rows ?? 0;
-  }
 
   /** Updates the number of a job's log rows. The first call reads the rows of the earlier attempts. */
   function countRows(job: ActiveJob, keepLogs: number | undefined, change: (rows: number) => number): Promise<number> {
@@ -86,11 +63,7 @@ export function outputMethods(scope: Scope) {
   return {
     async updateProgress(id, progress) {
       const job = activeJobs.find(queue, id);
-      if (!job) {
-        await findElsewhere(id, 'updateProgress');
-        warn("On Synod, progress from outside its job's processor is dropped. Report it before the processor returns.");
-        return;
-      }
+      if (!job) return warnOfDrop('progress');
       if (job.earlierAttempts.some(isUnreported)) {
         warn(
           'On Synod, the progress that a job has reported on a worker that died is lost, so its next attempt starts ' +
@@ -106,8 +79,8 @@ export function outputMethods(scope: Scope) {
     async addLog(id, row, keepLogs) {
       const job = activeJobs.find(queue, id);
       if (!job) {
-        const rows = await inTurn(`log ${queue} ${id}`, () => addRowElsewhere(id, row));
-        return Math.min(rows, keepLogs || Infinity);
+        warnOfDrop('a log row');
+        return 0;
       }
       const line = lineOfRow(row);
       job.context.log(line);
@@ -122,11 +95,14 @@ export function outputMethods(scope: Scope) {
       const active = activeJobs.find(queue, id);
       if (active) {
         active.context.log(clearedNote(keptRows));
-        if (keptRows === 0) active.logRows = Promise.resolve(0);
+        if (keptRows === 0) {
+          active.logRows = Promise.resolve(0);
+          active.logBytes = 0;
+        }
         await countRows(active, keptRows, (rows) => Math.min(rows, keptRows));
         return;
       }
-      await inTurn(`log ${queue} ${id}`, () => retryOnConflict(() => clearRowsElsewhere(id, keptRows)));
+      await retryOnConflict(() => clearRowsElsewhere(id, keptRows));
     },
   } satisfies Partial<IQueueBackend>;
 }

@@ -24,7 +24,7 @@ export class ActiveJob {
   /** True while the processor runs, which it may do after it has moved its job. */
   isProcessing = false;
   logRows: Promise<number> | undefined;
-  /** The size of the rows that this attempt has logged. */
+  /** The size of the rows that this attempt has logged, and not cleared. */
   logBytes = 0;
   /** A line for the end of the attempt's log, which is the part that its record keeps. */
   closingNote: string | undefined;
