@@ -200,6 +200,17 @@ def test_an_event_of_the_application_warns_once() -> None:
     assert len(caught) == 1
 
 
+def test_a_worker_answers_with_the_fields_that_flowers_page_reads(project: Project, monitor: Monitor) -> None:
+    held, inspect = send("hold"), app.control.inspect([NODE])
+    monitor.wait_for(type="task-started", uuid=held.id)
+    assert {"acknowledged", "worker_pid"} <= inspect.active(safe=True)[NODE][0].keys()
+    project.release_task(held)
+    assert {"broker", "total"} <= inspect.stats()[NODE].keys()
+    flags = {"exclusive", "durable", "no_ack", "auto_delete"}
+    binding = {"exchange", "routing_key", "alias", "queue_arguments", "binding_arguments"}
+    assert flags | binding <= inspect.active_queues()[NODE][0].keys()
+
+
 def test_workers_come_and_go(project: Project, monitor: Monitor) -> None:
     monitor.wait_for(type="worker-heartbeat", hostname=NODE)
     assert app.control.broadcast("enable_events", reply=True, limit=1)[0][NODE]["ok"]

@@ -91,7 +91,8 @@ def test_tasks_and_remote_commands_see_the_same_name_for_each_worker_of_a_host(p
     assert len(set(names)) == 3
     assert names[2] == f"mail@{socket.gethostname()}"
     for name, it in zip(names, projects, strict=True):
-        assert it.app.control.inspect([name]).active_queues() == {name: [{"name": it.directory.name}]}
+        (queue,) = it.app.control.inspect([name]).active_queues()[name]
+        assert queue["name"] == it.directory.name
 
 
 def test_a_worker_warns_if_its_hostname_is_taken(

@@ -45,7 +45,7 @@ _REPLIES: dict[str, Callable[[Worker, _Command], object]] = {
     "scheduled": lambda worker, command: scheduled_tasks(worker, command.nodes),
     "query_task": lambda worker, command: find_tasks(worker, command.nodes, _task_ids(command.arguments["ids"])),
     "revoked": lambda _, command: command.revoked,
-    "active_queues": lambda worker, _: [{"name": queue} for queue in queues_of(worker)],
+    "active_queues": lambda worker, _: [_queue_info(queue) for queue in queues_of(worker)],
     "registered": lambda worker, _: [name for name in worker.handlers if not name.startswith("celery.")],
     "stats": lambda worker, _: _stats(worker),
 }
@@ -83,6 +83,12 @@ def run_command(command: dict[str, Any]) -> list[dict[str, object]]:
     reachable = sole_workers(nodes) | nodes
     reply, shared = _REPLIES[method], _Command(arguments, nodes)
     return [{name: reply(reachable[name], shared)} for name in command["destination"] or nodes if name in reachable]
+
+
+def _queue_info(name: str) -> dict[str, object]:
+    """Flower's page of a worker fails without these fields. The cluster knows no bindings."""
+    unknown = dict.fromkeys(["exchange", "routing_key", "alias", "queue_arguments", "binding_arguments"])
+    return {"name": name, "durable": True, "exclusive": False, "auto_delete": False, "no_ack": False} | unknown
 
 
 def _stats(worker: Worker) -> dict[str, object]:

@@ -107,5 +107,8 @@ def _task_info(job: Job, worker: Worker, *, is_active: bool = False) -> TaskInfo
         "args": args,
         "kwargs": kwargs,
         "time_start": job.attempts[-1].assigned_at.timestamp() if is_active else None,
+        # Flower's page of a worker fails without these two fields, which only the worker knows.
+        "acknowledged": None,
+        "worker_pid": None,
         "delivery_info": received.delivery_info | {"priority": message.properties.get("priority")},
     }
