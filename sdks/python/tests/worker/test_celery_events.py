@@ -15,6 +15,7 @@ from celery.events.state import State
 
 import synod
 from synod.celery._messages import TASK_LABELS
+from synod.celery._transport import publisher
 from synod.testing.cluster import LocalCluster
 
 from .harness import await_leader, exit_status, until
@@ -147,6 +148,16 @@ def test_a_retry_with_other_arguments_comes_before_the_job_that_overtakes_it(
     assert monitor.types_of(result.id) == ["received", "started", "retried", "received", "started", "succeeded"]
     task = monitor.state.tasks[result.id]
     assert (task.state, task.retries, task.exception) == ("SUCCESS", 1, "KeyError('busy')")
+
+
+def test_a_new_job_is_reported_even_if_the_old_one_never_ends(
+    monitor: Monitor, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("synod.celery._continuations._MAX_HOLD_SECONDS", 0)
+    previous = publisher.set(lambda message: message.submit_after("ended-long-ago"))
+    result = send("echo", 1)
+    publisher.reset(previous)
+    monitor.wait_for(type="task-succeeded", uuid=result.id)
 
 
 def test_a_task_is_revoked_once_whether_it_waits_runs_or_expires(project: Project, monitor: Monitor) -> None:

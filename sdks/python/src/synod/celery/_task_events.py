@@ -188,8 +188,9 @@ def _attempt(job: Job, number: int) -> Attempt | None:
     return next((attempt for attempt in job.attempts if attempt.attempt == number), None)
 
 
-def _runtime(attempt: Attempt | None) -> float | None:
+def _runtime(attempt: Attempt | None) -> float:
     if attempt is None or attempt.started_at is None or attempt.finished_at is None:
-        return None
+        # celery-exporter exits on a run time of None.
+        return 0.0
     # The cluster counts in milliseconds, and Flower leaves a run time of 0 out of its histogram.
     return max((attempt.finished_at - attempt.started_at).total_seconds(), 0.001)
