@@ -93,6 +93,18 @@ def test_inspect_finds_running_scheduled_and_revoked_tasks(project: Project) -> 
     assert inspect.query_task(running.id, later.id) == {node: {}}
 
 
+def test_active_hides_masked_arguments_if_asked_and_lists_a_task_that_celery_has_not_sent(project: Project) -> None:
+    masked = tasks.hold.apply_async(kwargs={"retries": 0}, kwargsrepr="{hidden}")
+    job_id = project.client.submit({"handler": {"handler": "hold", "payload": b"{}"}})
+    until(lambda: project.notes(masked) and project.client.get(job_id).state == "running")
+
+    (active,) = app.control.inspect(limit=1).active(safe=True).values()
+    assert {task["id"]: task["kwargs"] for task in active} == {masked.id: "{hidden}", job_id: "(not shown)"}
+    project.release_task(masked)
+    project.client.cancel(job_id)
+    assert (project.finished_job(masked).state, project.wait(job_id).state) == ("succeeded", "cancelled")
+
+
 def test_each_process_has_its_own_index_when_it_starts(project: Project) -> None:
     until(lambda: sorted((project.directory / "indexes").read_text().split()[:2]) == ["0", "1"])
 

@@ -40,7 +40,7 @@ _REPLIES: dict[str, Callable[[Worker, _Command], object]] = {
     # Listeners make the events themselves, so events are always on, and heartbeats need no request.
     "enable_events": lambda *_: {"ok": "task events already enabled"},
     "heartbeat": lambda *_: None,
-    "active": lambda worker, _: active_tasks(worker),
+    "active": lambda worker, command: active_tasks(worker, safe=bool(command.arguments.get("safe"))),
     "reserved": lambda worker, _: reserved_tasks(worker),
     "scheduled": lambda worker, command: scheduled_tasks(worker, command.nodes),
     "query_task": lambda worker, command: find_tasks(worker, command.nodes, _task_ids(command.arguments["ids"])),

@@ -11,6 +11,7 @@ from synod._warnings import warn_once
 from synod.celery._messages import TASK_LABELS, TaskMessage, queue_name
 from synod.celery._nodes import node_name, queues_of
 from synod.celery._revocations import REVOCATIONS_QUEUE
+from synod.celery._task_description import describe_task, inline_payload
 
 if TYPE_CHECKING:
     from synod.models import Job, Worker
@@ -22,19 +23,19 @@ TaskInfo = dict[str, object]
 Item = TypeVar("Item")
 
 
-def active_tasks(worker: Worker) -> list[TaskInfo]:
-    return [_task_info(job, worker, is_active=True) for job in _held_jobs(worker)[: worker.capacity]]
+def active_tasks(worker: Worker, *, safe: bool) -> list[TaskInfo]:
+    jobs = _held_jobs(worker)[: worker.capacity]
+    return [_task_info(job, worker, is_active=True, safe=safe) for job in jobs if _is_task(job)]
 
 
 def reserved_tasks(worker: Worker) -> list[TaskInfo]:
-    return [_task_info(job, worker) for job in _held_jobs(worker)[worker.capacity :]]
+    return [_task_info(job, worker) for job in _held_jobs(worker)[worker.capacity :] if _is_task(job)]
 
 
 def scheduled_tasks(worker: Worker, nodes: dict[str, Worker]) -> list[dict[str, object]]:
     scheduled: list[dict[str, object]] = []
     for queue in _represented_queues(worker, nodes):
-        jobs = synod.default_client().list(queue=queue, labels=TASK_LABELS, states=["waiting"])
-        for job in _newest(jobs, f"scheduled tasks of the queue {queue}"):
+        for job in _waiting_jobs(queue):
             eta = job.waits_until and job.waits_until.isoformat()
             # Celery reports the priority of its own timer here, which is the same for all tasks.
             scheduled.append({"eta": eta, "priority": 6, "request": _task_info(job, worker)})
@@ -62,6 +63,15 @@ def revoked_ids() -> list[str]:
     return [job.spec["unique_key"] for job in reversed(_newest(jobs, "revoked ids"))]
 
 
+def _waiting_jobs(queue: str) -> list[Job]:
+    """A token sees the tasks of its own queues, although their workers may consume others too."""
+    try:
+        jobs = synod.default_client().list(queue=queue, labels=TASK_LABELS, states=["waiting"])
+        return _newest(jobs, f"scheduled tasks of the queue {queue}")
+    except synod.PermissionDeniedError:
+        return []
+
+
 def _represented_queues(worker: Worker, nodes: dict[str, Worker]) -> list[str]:
     """No worker holds a scheduled task. So that it is listed once, its queue's first consumer by name lists it."""
     first_consumers = {queue: node for _, node in sorted(nodes.items(), reverse=True) for queue in queues_of(node)}
@@ -81,8 +91,7 @@ def _held_jobs(worker: Worker) -> list[Job]:
     Their states can't tell, because a worker reports the start of a short task only with its end. Until then, the
     cluster shows a prefetched job as ready, with its assigned attempt.
     """
-    client = synod.default_client()
-    jobs = client.list(worker=worker.worker_id, labels=TASK_LABELS, states=["ready", "assigned", "running"])
+    jobs = synod.default_client().list(worker=worker.worker_id, states=["ready", "assigned", "running"])
     held = (
         job
         for job in jobs
@@ -91,18 +100,20 @@ def _held_jobs(worker: Worker) -> list[Job]:
     return sorted(held, key=lambda job: job.attempts[-1].fencing_token)
 
 
-def _task_info(job: Job, worker: Worker, *, is_active: bool = False) -> TaskInfo:
-    message = TaskMessage.of_job(job)
-    received = message.to_kombu({"application/json"})
-    # Decoding another format, such as pickle, could run the sender's code in this process.
-    if message.content_type == "application/json":
-        args, kwargs, _ = received.payload
-    else:
-        args, kwargs = message.headers["argsrepr"], message.headers["kwargsrepr"]
+def _is_task(job: Job) -> bool:
+    """A worker also runs jobs of its own for revocations. Any other job is a task, even if Celery has not sent it."""
+    return job.spec["queue"] != REVOCATIONS_QUEUE
+
+
+def _task_info(job: Job, worker: Worker, *, is_active: bool = False, safe: bool = False) -> TaskInfo:
+    """With `safe`, the arguments are the sender's `argsrepr` and `kwargsrepr`, as in Celery."""
+    task = describe_task(job)
+    args, kwargs = (None if safe else _arguments(job)) or (task["args"], task["kwargs"])
     return {
-        "id": message.task_id,
-        "name": message.headers["task"],
-        "type": message.headers["task"],
+        # A task that Celery has not sent gets its id only from its worker.
+        "id": str(task["uuid"] or job.job_id),
+        "name": task["name"],
+        "type": task["name"],
         "hostname": node_name(worker),
         "args": args,
         "kwargs": kwargs,
@@ -110,5 +121,18 @@ def _task_info(job: Job, worker: Worker, *, is_active: bool = False) -> TaskInfo
         # Flower's page of a worker fails without these two fields, which only the worker knows.
         "acknowledged": None,
         "worker_pid": None,
-        "delivery_info": received.delivery_info | {"priority": message.properties.get("priority")},
+        "delivery_info": {"exchange": task["exchange"], "routing_key": task["routing_key"]},
     }
+
+
+def _arguments(job: Job) -> tuple[object, object] | None:
+    """Returns None for a format such as pickle, because decoding it could run the sender's code in this process."""
+    # Thousands of tasks may be scheduled, so only the payloads of a worker's few tasks are downloaded.
+    is_downloaded = "payload_ref" in job.spec["handler"] and job.state != "waiting" and "unique_key" in job.spec
+    if not is_downloaded and "body" not in inline_payload(job):
+        return None
+    message = TaskMessage.of_job(job)
+    if message.content_type != "application/json":
+        return None
+    args, kwargs, _ = message.to_kombu({message.content_type}).payload
+    return args, kwargs

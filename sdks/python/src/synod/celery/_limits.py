@@ -18,7 +18,9 @@ import synod
 from synod.celery._pool_process import announce_exit
 from synod.celery._worker_state import WorkerState
 
-NO_LIMITS_IN_THREADS = "time_limit and soft_time_limit need --processes: as in Celery, they don't apply to threads"
+NO_LIMITS_IN_THREADS = (
+    "time_limit and soft_time_limit need a pool of processes: as in Celery, they don't apply to threads"
+)
 
 # A task whose turn comes this soon waits in its process. Any other gives its process to other tasks.
 _LONGEST_SLEEP_SECONDS = 0.25

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import queue
 import threading
+import time
 from collections.abc import Iterable
 from contextlib import closing, suppress
 
@@ -22,6 +23,7 @@ _logger = logging.getLogger("synod.celery")
 # When this many events wait for the consumer, the listener stops reading, and the cluster keeps the rest.
 _MAX_WAITING_EVENTS = 2_000
 _RETRY_SECONDS = 5
+_WARNING_INTERVAL_SECONDS = 60
 
 
 class Listener:
@@ -34,7 +36,7 @@ class Listener:
         self._workers = WorkerEvents()
         self._continuations = Continuations()
         self._cursor = ""
-        self._missed_job_id = ""
+        self._next_warning_at = 0.0
         stream = self._open_stream()
         threading.Thread(target=self._follow_jobs, args=(stream,), name="synod-task-events", daemon=True).start()
         threading.Thread(target=self._poll_workers, name="synod-worker-events", daemon=True).start()
@@ -78,9 +80,7 @@ class Listener:
 
     def _translate(self, event: JobEvent) -> None:
         if event.job is None and event.type != "attemptFinished":
-            if event.job_id != self._missed_job_id:
-                _logger.warning("Job %s is no longer kept. If it was a task, its events are lost.", event.job_id)
-            self._missed_job_id = event.job_id
+            self._warn_of_missing(event.job_id)
             self._tasks.forget(event.job_id)
             return
         node = self._workers.name_of(event.worker_id) if event.worker_id else PLACEHOLDER
@@ -90,6 +90,12 @@ class Listener:
             _logger.exception("The event %s of job %s is lost, because it can't be read.", event.type, event.job_id)
         else:
             self._put(self._continuations.in_order(event, events))
+
+    def _warn_of_missing(self, job_id: str) -> None:
+        """Jobs are often deleted in bulk, and the event doesn't say whether its job was a task."""
+        if time.monotonic() >= self._next_warning_at:
+            self._next_warning_at = time.monotonic() + _WARNING_INTERVAL_SECONDS
+            _logger.warning("Job %s is no longer kept, like perhaps others. The events of such tasks are lost.", job_id)
 
     def _poll_workers(self) -> None:
         while not self._closed.is_set():

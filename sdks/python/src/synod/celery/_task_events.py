@@ -6,14 +6,11 @@ the event, and the job supplies only what no longer changes: the task's message,
 
 from __future__ import annotations
 
-import json
-from contextlib import suppress
-from typing import TYPE_CHECKING, Any
-
-from celery.utils.saferepr import saferepr
+from typing import TYPE_CHECKING
 
 from synod.celery._event_record import Event, read_record
 from synod.celery._messages import SENT_EVENT_PROPERTY, TASK_LABELS
+from synod.celery._task_description import describe_task, inline_payload
 from synod.worker.core.termination import signal_in
 
 if TYPE_CHECKING:
@@ -25,7 +22,6 @@ PLACEHOLDER = "waiting@synod"
 """Receives each task, because no worker has it yet."""
 
 _FINAL_TYPES = {"task-succeeded", "task-failed", "task-revoked", "task-rejected"}
-_HIDDEN = "(not shown)"
 
 
 class TaskEvents:
@@ -55,7 +51,7 @@ class TaskEvents:
         if not events:
             return []
         # Each event names its task, because the listener may have started after the task was sent.
-        shared = {"hostname": PLACEHOLDER, "timestamp": event.time.timestamp()} | _describe(event.job)
+        shared = {"hostname": PLACEHOLDER, "timestamp": event.time.timestamp()} | describe_task(event.job)
         return [shared | fields for fields in events]
 
     def forget(self, job_id: str) -> None:
@@ -93,7 +89,7 @@ class TaskEvents:
 def _of_submission(job: Job) -> list[Event]:
     if not _was_sent(job):
         return []
-    message = _message(job)
+    message = inline_payload(job)
     headers = message.get("headers", {})
     fields = {"retries": headers.get("retries", 0), "eta": headers.get("eta"), "expires": headers.get("expires")}
     received = {"type": "task-received"} | fields
@@ -150,38 +146,7 @@ def _was_sent(job: Job) -> bool:
     """Whether Celery has sent the job. The task of any other job, such as a schedule's, gets its id from its worker."""
     if "handler" not in job.spec or not TASK_LABELS.items() <= job.spec.get("labels", {}).items():
         return False
-    return "unique_key" in job.spec or "headers" in _message(job)
-
-
-def _describe(job: Job) -> Event:
-    message = _message(job)
-    headers = message.get("headers", {})
-    queue = message.get("queue", job.spec.get("queue"))
-    route = message.get("properties", {}).get("delivery_info") or {}
-    return {
-        "uuid": headers.get("id") or job.spec.get("unique_key"),
-        "name": headers.get("shadow") or headers.get("task") or job.spec["handler"]["handler"],
-        "args": headers.get("argsrepr") or _repr_of(message, "args"),
-        "kwargs": headers.get("kwargsrepr") or _repr_of(message, "kwargs"),
-        "root_id": headers.get("root_id"),
-        "parent_id": headers.get("parent_id"),
-        "queue": queue,
-        "exchange": route.get("exchange", ""),
-        "routing_key": route.get("routing_key", queue),
-    }
-
-
-def _repr_of(call: dict[str, Any], field: str) -> str:
-    return str(saferepr(call[field], maxlen=1024)) if field in call else _HIDDEN
-
-
-def _message(job: Job) -> dict[str, Any]:
-    """Returns a message or a schedule's call, or nothing if the payload is stored or secret."""
-    with suppress(ValueError):
-        match json.loads(job.spec["handler"].get("payload", b"")):
-            case dict(message):
-                return message
-    return {}
+    return "unique_key" in job.spec or "headers" in inline_payload(job)
 
 
 def _attempt(job: Job, number: int) -> Attempt | None:
