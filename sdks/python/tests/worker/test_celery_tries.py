@@ -116,9 +116,7 @@ def count_prefetched(jobs: list[Job]) -> int:
 
 
 @pytest.mark.parametrize(("name", "writes"), [("early", 1), ("late", 0)])
-def test_a_task_costs_no_request_and_a_prefetched_one_no_entry_for_its_start(
-    project: Project, name: str, writes: int
-) -> None:
+def test_a_task_costs_no_request_and_at_most_one_entry_for_its_start(project: Project, name: str, writes: int) -> None:
     project.start_worker()
     project.send(name, gate="release")
     project.await_notes(1)
@@ -142,7 +140,8 @@ def test_a_task_costs_no_request_and_a_prefetched_one_no_entry_for_its_start(
     assert requests < 0.1 * BACKLOG
     # As for native jobs, each sweep may report starts, and the leader sometimes assigns in an entry of its own.
     overhead = sweeps + 2 * given_back + 0.2 * BACKLOG
-    assert entries < BACKLOG + writes * (BACKLOG - prefetched) + overhead
+    # How many starts share an entry with an end depends on the machine's speed. test_early_starts.py checks that.
+    assert entries < BACKLOG + writes * BACKLOG + overhead
 
 
 def test_a_prefetch_multiplier_of_1_turns_prefetching_off(project: Project) -> None:
