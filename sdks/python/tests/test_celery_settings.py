@@ -36,7 +36,7 @@ WORKING_SETTINGS = """
     task_store_eager_result task_store_errors_even_if_ignored task_time_limit task_track_started
     worker_deduplicate_successful_tasks worker_direct worker_disable_rate_limits worker_hijack_root_logger
     worker_log_* worker_max_*_per_child worker_redirect_stdouts* worker_soft_shutdown_timeout worker_task_log_*
-    worker_concurrency worker_disable_prefetch worker_prefetch_multiplier
+    worker_concurrency worker_disable_prefetch worker_prefetch_multiplier task_send_sent_event
 """
 #: These tune a broker's connections and queues, or what Celery's worker holds in its memory.
 MEANINGLESS_SETTINGS = """
@@ -45,7 +45,7 @@ MEANINGLESS_SETTINGS = """
     broker_user control_* event_* task_create_missing_queue_type task_default_delivery_mode task_default_queue_type
     worker_detect_quorum_queues worker_enable_prefetch_count_reduction
     worker_enable_soft_shutdown_on_idle worker_eta_task_limit worker_lost_wait worker_pool_putlocks
-    worker_proc_alive_timeout
+    worker_proc_alive_timeout worker_send_task_events
     worker_state_db worker_timer worker_timer_precision
 """
 NAMED_VALUES = {
