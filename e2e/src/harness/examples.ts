@@ -41,7 +41,9 @@ export class Examples {
   /** Returns the lines that jobs have written to a file in $OUT. */
   lines(name: string): readonly string[] {
     const path = join(this.out, name);
-    return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
+    // A shell creates the file before it writes the first line.
+    const text = existsSync(path) ? readFileSync(path, 'utf8').trim() : '';
+    return text === '' ? [] : text.split('\n');
   }
 
   show(jobId = ''): Promise<Job> {
