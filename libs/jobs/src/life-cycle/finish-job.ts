@@ -75,7 +75,7 @@ function moveToFinished(state: JobsState, entry: EntryContext, job: JobEntry, fi
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder(), mustStay);
 }
 
-/** Decides how long the job's bundles, keys and stored values are kept, and the job itself. */
+/** Decides how long the finished job is kept, and how long its bundles, keys and stored values are. */
 function startRetention(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.part === undefined) state.bundles.release(job.spec);
   if (job.terms.uniqueKey !== undefined) startExpiryOfKeys(state, job);
@@ -84,7 +84,10 @@ function startRetention(state: JobsState, entry: EntryContext, job: JobEntry): v
   if (job.terms.keep !== undefined || state.queues.limitsKeptJobs) keepFinishedJob(state, entry, job);
 }
 
-/** Lists the job for `advanceCalls` if it has a caller or called jobs, and wakes what has waited for a called job. */
+/**
+ * Lists the job for `advanceCalls` if it has a caller or called jobs. If its caller had ended first, wakes the jobs that
+ * were waiting for this job to stop.
+ */
 function settleCalls(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
@@ -100,7 +103,7 @@ function announceEnd(state: JobsState, entry: EntryContext, job: JobEntry): void
   if (job.part === undefined && job.calledBy === undefined) noteJobEnd(state, job);
 }
 
-/** Lets the next run of the job's schedule start, and the next job with its unique key. */
+/** Starts the next run of the job's schedule, and ends the wait of the next job with the same unique key. */
 function passTurnOn(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.firing !== undefined) {
     recordFinishedRun(state, entry, job, job.firing);

@@ -17,7 +17,7 @@ import { isExcusedByDisruption, withInterruption } from './pod-interruptions.js'
 /** The error type of a prefetched attempt that was lost without a recorded start, and so may or may not have run. */
 export const START_UNKNOWN = 'startUnknown';
 
-/** What is known about a lost attempt. */
+/** A lost attempt's outcome, and the circumstances that decide whether its job runs again. */
 export interface Loss {
   readonly end: AttemptEnd;
   /** When the attempt ended, if its worker has reported that. */

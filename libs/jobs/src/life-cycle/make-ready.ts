@@ -12,7 +12,7 @@ import { openCleanUp, suspendOnStoppingCall } from './clean-up-journal.js';
 import { resumeStartDeadlines, waitForStoppedHandlers } from './stopped-handlers.js';
 import { restartStartTimeout } from './turns.js';
 
-/** Why a job is about to become ready. */
+/** The reason for making a job ready. It selects the job's row in {@link READY_CHECKS}. */
 export type ReadyCause = 'begin' | 'resume' | 'nextAttempt' | 'givenBack' | 'retry';
 
 /** What may keep a job from becoming ready. The first check that applies makes the job wait. */

@@ -64,7 +64,7 @@ def revoked_ids() -> list[str]:
 
 
 def _waiting_jobs(queue: str) -> list[Job]:
-    """A token sees the tasks of its own queues, although their workers may consume others too."""
+    """Returns no jobs for a queue that the token can't read, because a worker may consume such queues too."""
     try:
         jobs = synod.default_client().list(queue=queue, labels=TASK_LABELS, states=["waiting"])
         return _newest(jobs, f"scheduled tasks of the queue {queue}")
@@ -73,7 +73,7 @@ def _waiting_jobs(queue: str) -> list[Job]:
 
 
 def _represented_queues(worker: Worker, nodes: dict[str, Worker]) -> list[str]:
-    """No worker holds a scheduled task. So that it is listed once, its queue's first consumer by name lists it."""
+    """Returns the queues whose scheduled tasks this worker lists: those whose first consumer by name it is."""
     first_consumers = {queue: node for _, node in sorted(nodes.items(), reverse=True) for queue in queues_of(node)}
     return [queue_name(queue) for queue, node in first_consumers.items() if node is worker]
 
@@ -127,8 +127,9 @@ def _task_info(job: Job, worker: Worker, *, is_active: bool = False, safe: bool 
 
 def _arguments(job: Job) -> tuple[object, object] | None:
     """Returns None for a format such as pickle, because decoding it could run the sender's code in this process."""
+    is_sent_by_celery = TASK_LABELS.items() <= job.spec.get("labels", {}).items()
     # Thousands of tasks may be scheduled, so only the payloads of a worker's few tasks are downloaded.
-    is_downloaded = "payload_ref" in job.spec["handler"] and job.state != "waiting" and "unique_key" in job.spec
+    is_downloaded = is_sent_by_celery and "payload_ref" in job.spec["handler"] and job.state != "waiting"
     if not is_downloaded and "body" not in inline_payload(job):
         return None
     message = TaskMessage.of_job(job)
