@@ -14,8 +14,8 @@ export interface FeatureLevel {
  * behaviour for logs that were written at lower levels.
  *
  * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, version 0.4 at level 14,
- * version 0.5 at level 15, version 0.6 at level 16, version 0.7 at level 17, and version 0.8 at level 18. "The first 0.2
- * release" is the one at level 9.
+ * version 0.5 at level 15, version 0.6 at level 16, version 0.7 at level 17, version 0.8 at level 18, and version 0.9
+ * at level 19. "The first 0.2 release" is the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: ['jobs, workers, queues, schedules and the embedded node store'] },
@@ -219,6 +219,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       "a run's wait for a stopped handler ends with that handler, even if older runs are active",
     ],
   },
+  { level: 19, starts: ['nothing yet: the state machine decides as at level 18'] },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -480,4 +481,4 @@ export const REDRIVE_RELEASES_USES_LEVEL = 18;
 export const ALL_RUNS_WAKE_LEVEL = 18;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 18;
+export const MAX_FEATURE_LEVEL = 19;

@@ -19,7 +19,7 @@ from synod.client._surplus_payloads import MAX_REQUEST_BYTES, Specs, detach_surp
 from synod.errors import InvalidArgumentError
 from synod.models import ValueRef
 
-_USER_AGENT = "synod-python/0.8"
+_USER_AGENT = "synod-python/0.9"
 """Tells coordinators which fields this library knows, so that an edit drops no others. `npm run sync` sets it."""
 
 _MAX_SENT_DATA_BYTES = 2 * 1024 * 1024
