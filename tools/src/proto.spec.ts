@@ -29,7 +29,7 @@ class ChangedSchema {
   }
 
   breaking() {
-    return this.buf('breaking', 'proto', '--against', join(ROOT, 'proto/releases/0.7.binpb'));
+    return this.buf('breaking', 'proto', '--against', join(ROOT, 'proto/releases/0.8.binpb'));
   }
 }
 

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { LAST_RELEASE } from '@synod/testkit';
 import { parse } from 'yaml';
 import { earlierApps } from '../harness/earlier.js';
 import { busyboxImage } from '../harness/kubernetes/bare-images.js';
@@ -15,7 +14,8 @@ const NAMESPACE = 'billing';
 const YEARLY = '0 3 1 1 *';
 const NEVER = '0 0 31 2 *';
 
-const released = earlierApps(LAST_RELEASE.commit);
+/** Version 0.7 is the last whose import writes a CronJob with a deadline as a plain job, and not as a workflow. */
+const released = earlierApps('d3a5709135f5eb3df7ed876cb468921adbbdfe4d');
 
 function aCronJob(name: string, schedule: string, activeDeadlineSeconds: number, nodeSelector = {}): object {
   const container = {
@@ -105,7 +105,7 @@ export function describeImportedSchedules(clusterOf: () => PodCluster): void {
       expect(await jobs.stdoutOf(`${jobId}.main`)).toBe('2 south own\n');
     });
 
-    (released === undefined ? it.skip : it)("the files that the last release's import wrote still run", async () => {
+    (released === undefined ? it.skip : it)('the files that the import of version 0.7 wrote still run', async () => {
       pods.node.labels.set('pool', 'billing');
       await apply(earlier?.jobFile ?? '');
       const job = await jobs.ended(await trigger('invoice'));

@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000;
 const WAIT = { timeoutMs: HANG_LIMIT_MS };
 const OPTIONS = { lostAfterMs: HANG_LIMIT_MS };
 
-type Handler = Parameters<Client.HandlerDefinition<unknown, unknown>['handler']>[0];
+export type Handler = Parameters<Client.HandlerDefinition<unknown, unknown>['handler']>[0];
 
 /** A job that no worker runs. */
 const PACKING = currentLibrary.defineHandler<null>('never-packed').job(null);
@@ -22,7 +22,7 @@ const NEW_METHODS: Readonly<Record<string, Handler>> = {
 };
 
 /** Runs `action` while a worker of this library serves the handler `name`. */
-async function withWorker<Result>(
+export async function withWorker<Result>(
   { addresses }: LocalCluster,
   library: typeof Client,
   name: string,
@@ -42,7 +42,12 @@ async function withWorker<Result>(
 }
 
 /** Submits a job, and returns its id once it waits for this reason. */
-async function submitUntilWaiting({ client }: LocalCluster, handler: string, reason: string, options = {}) {
+export async function submitUntilWaiting(
+  { client }: LocalCluster,
+  handler: string,
+  reason: string,
+  options = {},
+): Promise<string> {
   const { jobId } = await client.submit({ handler: { handler }, ...OPTIONS, ...options });
   await until(`${handler} to wait`, async () => (await client.get(jobId)).waitReason === reason || undefined);
   return jobId;

@@ -1,2 +1,2 @@
 /** The latest release, which the fuzzer compares with and the tests on real hosts upgrade from. */
-export const LAST_RELEASE = { commit: 'd3a5709135f5eb3df7ed876cb468921adbbdfe4d', version: '0.7.0' } as const;
+export const LAST_RELEASE = { commit: 'bb69ad56a041f63f47447208f77b68f04a9c0da0', version: '0.8.0' } as const;

@@ -61,6 +61,9 @@ describe.each([
   ['a log of reserved keys and keep policies at feature level 16', 'recorded-log-level-16.json', 100],
   // Commit d3a57091 computed the hashes of this random log, in which jobs wait after repeated losses.
   ['a log of repeated losses at feature level 17', 'recorded-log-level-17.json', 100],
+  // Commit bb69ad56 computed the hashes of this random log, which has races, nested workflows, settings of limit keys,
+  // and writes with an identity.
+  ['a log of races, nested workflows and limit keys at feature level 18', 'recorded-log-level-18.json', 100],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
