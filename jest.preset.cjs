@@ -41,7 +41,10 @@ module.exports = {
   globalSetup: join(__dirname, 'tools/test/global-setup.cjs'),
   globalTeardown: join(__dirname, 'tools/test/global-teardown.cjs'),
   testEnvironment: join(__dirname, 'tools/test/environment.cjs'),
-  setupFilesAfterEnv: [join(__dirname, 'tools/test/equal-bytes.cjs')],
+  setupFilesAfterEnv: [
+    join(__dirname, 'tools/test/equal-bytes.cjs'),
+    join(__dirname, 'tools/test/seed-properties.cjs'),
+  ],
   resolver: join(__dirname, 'tools/test/resolver.cjs'),
   testSequencer: join(__dirname, 'tools/test/sequencer.cjs'),
   testMatch: ['<rootDir>/src/**/*.spec.ts'],

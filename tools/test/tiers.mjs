@@ -27,6 +27,7 @@ export const TIERS = {
     { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
     { name: 'long simulations', targets: ['test-release', 'simulate-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
+    { name: 'property tests with a new seed', targets: ['properties-release'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },
   ],
 };

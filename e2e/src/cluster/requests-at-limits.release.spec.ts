@@ -1,14 +1,13 @@
 // A property test: whatever a cluster accepts, it reads back unchanged from every place where it is stored.
-// SYNOD_SEED=2 tries other requests.
+// SYNOD_TEST_SEED=2 tries other requests.
 import { createHash } from 'node:crypto';
 import { SynodClient, SynodClientError } from '@synod/client';
 import type { JobSpec } from '@synod/client';
-import { SeededRandom } from '@synod/testkit';
+import { SeededRandom, TEST_SEED } from '@synod/testkit';
 import { SCHEDULED_JOBS, SUBMISSIONS } from '../harness/large-specs.js';
 import type { Sized } from '../harness/large-specs.js';
 import { LocalCluster, until } from '../index.js';
 
-const SEED = Number(process.env['SYNOD_SEED'] ?? 1);
 /** Slightly more than a gRPC message holds. */
 const TOO_MANY_BYTES = 9 * 2 ** 20;
 const DEADLINE_MS = 120_000;
@@ -20,8 +19,8 @@ function hashOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-describe(`requests at several limits at once (seed ${SEED})`, () => {
-  const random = new SeededRandom(SEED);
+describe(`requests at several limits at once (seed ${TEST_SEED})`, () => {
+  const random = new SeededRandom(TEST_SEED);
   let cluster: LocalCluster;
   let client: SynodClient;
   const jobIds: string[] = [];

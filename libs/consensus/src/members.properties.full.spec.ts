@@ -11,7 +11,7 @@ describe('members that come and go', () => {
         schedule.run(all);
         schedule.converge();
       }),
-      { numRuns: 250, seed: 11, endOnFailure: true },
+      { numRuns: 250, endOnFailure: true },
     );
   });
 });

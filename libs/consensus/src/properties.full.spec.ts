@@ -23,7 +23,7 @@ describe('under any schedule', () => {
             schedule.converge();
           },
         ),
-        { numRuns, seed: size },
+        { numRuns },
       );
     },
   );
@@ -41,7 +41,7 @@ describe('under any schedule', () => {
         schedule.converge();
         expect(cluster.leader.texts.slice(0, kept.length)).toEqual(kept);
       }),
-      { numRuns: 25, seed: 7 },
+      { numRuns: 25 },
     );
   });
 });
@@ -71,7 +71,7 @@ describe('step', () => {
         ].map((effect) => JSON.stringify(effect));
         expect(effects.slice(effects.length - seen.length)).toEqual(seen);
       }),
-      { numRuns: 15, seed: 3 },
+      { numRuns: 15 },
     );
   });
 

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type { ReplicaCounters } from './counters.js';
 import { anyStepWithSnapshots, Schedule, tightOptions } from './schedule.spec-support.js';
 
@@ -37,7 +38,7 @@ describe('under any schedule of snapshots, trims, full disks and lost checkpoint
         run.converge();
         note(run);
       }),
-      { numRuns, seed: size + learners, endOnFailure: true },
+      { numRuns, endOnFailure: true },
     );
   });
 
@@ -51,11 +52,11 @@ describe('under any schedule of snapshots, trims, full disks and lost checkpoint
         note(run);
         for (const node of run.cluster.alive) expect(node.disk.peers.size).toBe(2);
       }),
-      { numRuns: 20, seed: 11, endOnFailure: true },
+      { numRuns: 20, endOnFailure: true },
     );
   });
 
   it.each(MUST_REACH)('the schedules above reached %s', (name) => {
-    expect(reached.get(name)).toBeGreaterThan(0);
+    expectCoverage(() => expect(reached.get(name)).toBeGreaterThan(0));
   });
 });

@@ -1,6 +1,7 @@
 import { NO_QUEUE_SETTINGS, offerLabels, parseJobId, restoreJobsStateMachine } from '@synod/jobs';
 import type { Command, CommandEnvelope, JobSpec, JobsStateMachine, ProposedAssignment } from '@synod/jobs';
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { Planner } from './planner.js';
 import { aSpec, Cluster, everyone } from './planner.spec-support.js';
 import { HoldPlanner } from './worker-holds/hold-planner.js';
@@ -174,11 +175,13 @@ describe('a job that is assigned on submission', () => {
       for (const act of actions) act(leader);
       leader.machine.checkInvariants();
     });
-    fc.assert(property, { seed: 1, numRuns: 40, endOnFailure: true });
+    fc.assert(property, { numRuns: 40, endOnFailure: true });
 
-    const total = (kind: keyof Leader['seen']) => leaders.reduce((sum, { seen }) => sum + seen[kind], 0);
-    expect(total('assigned')).toBeGreaterThan(40);
-    expect(total('besideOtherJobs')).toBeGreaterThan(5);
-    expect(total('leftToPlanner')).toBeGreaterThan(40);
+    expectCoverage(() => {
+      const total = (kind: keyof Leader['seen']) => leaders.reduce((sum, { seen }) => sum + seen[kind], 0);
+      expect(total('assigned')).toBeGreaterThan(40);
+      expect(total('besideOtherJobs')).toBeGreaterThan(5);
+      expect(total('leftToPlanner')).toBeGreaterThan(40);
+    });
   });
 });

@@ -1,5 +1,6 @@
 import type { ProposedAssignment } from '@synod/jobs';
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { NAIVE_POLICIES, naivePlan } from './naive-planner.spec-support.js';
 import { Cluster } from './planner.spec-support.js';
 import { Planner } from './planner.js';
@@ -71,10 +72,11 @@ describe('planner against one that looks at everything', () => {
         expect(planner.outstandingCount).toBe(outstanding.flat().length);
         cluster.machine.checkInvariants();
       }),
-      // The seed is fixed, because with other random cases the assertion below could fail by chance.
-      { numRuns: 60, seed: 1 },
+      { numRuns: 60 },
     );
-    expect(planned).toBeGreaterThan(500);
+    expectCoverage(() => {
+      expect(planned).toBeGreaterThan(500);
+    });
   });
 });
 

@@ -1,6 +1,7 @@
 import type { JobSpec, PlacementPolicy, ProposedAssignment } from '@synod/jobs';
 import { PLACEMENT_POLICIES } from '@synod/jobs';
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { Cluster, everyone } from './planner.spec-support.js';
 import { Planner } from './planner.js';
 
@@ -139,9 +140,10 @@ describe('changes of policy and workers', () => {
         cluster.machine.checkInvariants();
         jobs += submitted.length;
       }),
-      // Fix the seed, because the assertion below depends on which random test cases are generated.
-      { numRuns: 60, seed: 1 },
+      { numRuns: 60 },
     );
-    expect(jobs).toBeGreaterThan(500);
+    expectCoverage(() => {
+      expect(jobs).toBeGreaterThan(500);
+    });
   });
 });

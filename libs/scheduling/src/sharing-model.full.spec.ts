@@ -181,6 +181,6 @@ describe('fair share, limits per key, caps, holds, unique jobs and snoozes toget
         cluster.plan();
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 8, endOnFailure: true });
+    fc.assert(property, { numRuns: 8, endOnFailure: true });
   });
 });

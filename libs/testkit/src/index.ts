@@ -13,5 +13,6 @@ export type { LinkFaults, MessageCodec, NetworkCounts } from './simulated-networ
 export { SseParser } from './sse-parser.js';
 export type { ReceivedEvent } from './sse-parser.js';
 export { STEPPED_TIME } from './stepped-time.js';
+export { expectCoverage, TEST_SEED } from './test-seed.js';
 export { NodeClock, VirtualClock } from './virtual-clock.js';
 export type { ClockSkew } from './virtual-clock.js';

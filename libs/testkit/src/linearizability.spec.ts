@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { checkLinearizable } from './linearizability.js';
 import type { Operation, SequentialModel } from './linearizability.js';
 import { SeededRandom } from './seeded-random.js';
+import { expectCoverage } from './test-seed.js';
 
 type Input =
   | { readonly kind: 'read'; readonly key: string }
@@ -224,10 +225,12 @@ describe('the result', () => {
         found[kind] += 1;
         expect(kind).toBe(bruteForce(history) ? 'linearizable' : 'notLinearizable');
       }),
-      { numRuns: 3_000, seed: 7 },
+      { numRuns: 3_000 },
     );
-    expect(Math.min(found.linearizable, found.notLinearizable)).toBeGreaterThan(300);
     expect(found.undecided).toBe(0);
+    expectCoverage(() => {
+      expect(Math.min(found.linearizable, found.notLinearizable)).toBeGreaterThan(300);
+    });
   });
 
   it('is linearizable for whatever one copy really did', () => {

@@ -36,7 +36,7 @@ describe('seeded random', () => {
         const seen = new Set(Array.from({ length: 200 }, () => random.integer(min, min + width)));
         expect([...seen].sort((a, b) => a - b)).toEqual(Array.from({ length: width + 1 }, (_, index) => min + index));
       }),
-      { numRuns: 30, seed: 1 },
+      { numRuns: 30 },
     );
   });
 

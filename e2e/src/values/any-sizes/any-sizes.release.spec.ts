@@ -1,8 +1,9 @@
-// With a value store, values of any sizes pass through any container. SYNOD_E2E_SEED chooses the drawn cases, and
+// With a value store, values of any sizes pass through any container. SYNOD_TEST_SEED chooses the drawn cases, and
 // SYNOD_E2E_DRAWS says how many each library gets.
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { JobSpec } from '@synod/client';
+import { TEST_SEED } from '@synod/testkit';
 import { LocalCluster } from '../../harness/cluster.js';
 import { ROOT, runToEnd } from '../../harness/processes.js';
 import { until } from '../../harness/until.js';
@@ -12,9 +13,8 @@ import { WorkerProcess } from '../../worker-conformance/worker-process.js';
 import { drawCases, FIXED_CASES, uniformSizes } from './cases.js';
 import { CONTAINERS, hash, hashJobs, hashOf, resultsOf, textOf, type Recipe } from './containers.js';
 
-const SEED = Number(process.env['SYNOD_E2E_SEED'] ?? 1);
 const DRAWS = Number(process.env['SYNOD_E2E_DRAWS'] ?? 10);
-const CASES = [...FIXED_CASES, ...drawCases(SEED, DRAWS)];
+const CASES = [...FIXED_CASES, ...drawCases(TEST_SEED, DRAWS)];
 const FOLDER = join(ROOT, 'e2e/src/values/any-sizes');
 const PYTHONPATH = [FOLDER, join(ROOT, 'sdks/python/src')].join(delimiter);
 

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { applyToAll, CheckpointedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { NODES, QUEUES, SCHEDULES, WORKERS } from '../testing/generators/situation.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/random-log.spec-support.js';
@@ -216,9 +217,11 @@ describe('a checkpoint of the state', () => {
         world.finish(false);
         if (world.seen.has('gone c')) runsWithSweeps += 1;
       }),
-      { numRuns: 12, seed: 1 },
+      { numRuns: 12 },
     );
-    expect(runsWithSweeps).toBeGreaterThan(3);
+    expectCoverage(() => {
+      expect(runsWithSweeps).toBeGreaterThan(3);
+    });
   });
 
   it('restores to a state that continues exactly like the original, at any point of any log', () => {
@@ -230,19 +233,20 @@ describe('a checkpoint of the state', () => {
         world.finish(drawn.length % 8 === 0);
         for (const what of world.seen) seen.add(what);
       }),
-      // The seed is fixed, because the assertion below needs the random cases to cover every kind of outcome.
-      { numRuns: 60, seed: 1 },
+      { numRuns: 60 },
     );
     // Check that the random runs covered each kind of outcome. A letter stands for one kind of record.
-    const wanted = [
-      ...Array.from('cdefgijklnopqrstuvwxyz', (kind) => `kept ${kind}`),
-      // The test above covers `gone c`, the end of a sweep.
-      ...Array.from('jknqstw', (kind) => `gone ${kind}`),
-      'reopened',
-      'restored',
-      'restored and replayed',
-      'retired',
-    ];
-    expect(wanted.filter((what) => !seen.has(what))).toEqual([]);
+    expectCoverage(() => {
+      const wanted = [
+        ...Array.from('cdefgijklnopqrstuvwxyz', (kind) => `kept ${kind}`),
+        // The test above covers `gone c`, the end of a sweep.
+        ...Array.from('jknqstw', (kind) => `gone ${kind}`),
+        'reopened',
+        'restored',
+        'restored and replayed',
+        'retired',
+      ];
+      expect(wanted.filter((what) => !seen.has(what))).toEqual([]);
+    });
   });
 });

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type { JobRecord } from '../model/records/jobs/job.js';
 import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import type { StateRecord } from '../model/rows/state-record.js';
@@ -87,9 +88,10 @@ it('stored packs restore to exactly the state that their rows rebuild, at any po
         for (const kind of kindsIn(records)) seen.add(kind);
       }
     }),
-    // The seed is fixed, because the assertion below needs the random cases to cover every kind of job.
-    { numRuns: 10, seed: 1 },
+    { numRuns: 10 },
   );
-  const wanted = ['otherRows', 'payload', 'attempted', 'waitsUntilMs', 'priority', 'limitKey', 'uniqueKey', 'firing'];
-  expect(wanted.filter((kind) => !seen.has(kind))).toEqual([]);
+  expectCoverage(() => {
+    const wanted = ['otherRows', 'payload', 'attempted', 'waitsUntilMs', 'priority', 'limitKey', 'uniqueKey', 'firing'];
+    expect(wanted.filter((kind) => !seen.has(kind))).toEqual([]);
+  });
 });

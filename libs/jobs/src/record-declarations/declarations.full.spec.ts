@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type * as Cells from './cells.js';
 import type * as Records from './records.js';
 import type * as Since from './since.js';
@@ -153,10 +154,11 @@ describe.each(Object.entries(DECLARED))('%s', (_, shape) => {
         // decoded again.
         else expect(readAll(shape, stored(shape, read), read.length)).toEqual(read);
       }),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
-      { ...RUNS, numRuns: 150, seed: 1 },
+      { ...RUNS, numRuns: 150 },
     );
-    expect(found).toBeGreaterThan(20);
+    expectCoverage(() => {
+      expect(found).toBeGreaterThan(20);
+    });
   });
 
   it('is reported as damaged when other data is read in its place', () => {

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type { AttemptRef, Command, CommandEnvelope } from '../model/commands/commands.js';
 import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import type { CommandReply } from '../model/commands/replies.js';
@@ -367,9 +368,6 @@ describe('state machine against the plain model', () => {
       }),
       {
         numRuns: 42,
-        // Use a fixed seed. The assertion below checks which outcomes the random cases covered, and other seeds might
-        // miss some.
-        seed: 1,
         examples: [
           [0, eviction],
           [0, losses],
@@ -378,24 +376,25 @@ describe('state machine against the plain model', () => {
         ],
       },
     );
-    // Check that the random runs covered each kind of outcome.
-    expect([...seen].sort()).toEqual([
-      'attemptAssigned',
-      'attemptFinished',
-      'attemptStarted',
-      'cancelRequested',
-      'evictionRequested',
-      'finished cancelled',
-      'finished failed',
-      'finished succeeded',
-      'jobRetried',
-      'jobSubmitted',
-      'jobWaits',
-      'nodeChanged',
-      'reportRefused',
-      'workerChanged',
-      'workerSchedulingChanged',
-    ]);
+    expectCoverage(() => {
+      expect([...seen].sort()).toEqual([
+        'attemptAssigned',
+        'attemptFinished',
+        'attemptStarted',
+        'cancelRequested',
+        'evictionRequested',
+        'finished cancelled',
+        'finished failed',
+        'finished succeeded',
+        'jobRetried',
+        'jobSubmitted',
+        'jobWaits',
+        'nodeChanged',
+        'reportRefused',
+        'workerChanged',
+        'workerSchedulingChanged',
+      ]);
+    });
   });
 
   it('gives the same state however the same commands lie in entries, but for job ids', () => {

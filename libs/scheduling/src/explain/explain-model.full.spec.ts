@@ -1,5 +1,6 @@
 import type { JobSpec } from '@synod/jobs';
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { Scene } from './scene.spec-support.js';
 
 const QUEUES = ['a', 'b'] as const;
@@ -120,9 +121,10 @@ describe('explanation (any cluster, queues, limits, keys, priorities and workers
         expect([scene.state(jobId), hindrances]).toEqual(['assigned', hindrances]);
         explained += 1;
       }),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
-      { numRuns: 2_000, seed: 1 },
+      { numRuns: 2_000 },
     );
-    expect(explained).toBeGreaterThan(500);
+    expectCoverage(() => {
+      expect(explained).toBeGreaterThan(500);
+    });
   });
 });

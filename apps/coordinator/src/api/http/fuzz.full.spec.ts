@@ -1,7 +1,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { ValidateFunction } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
-import { HANG_LIMIT_MS } from '@synod/testkit';
+import { expectCoverage, HANG_LIMIT_MS } from '@synod/testkit';
 import { HttpBench } from '../../testing/http.spec-support.js';
 import { operationsOf, RequestFuzzer } from '../../testing/http-fuzz.spec-support.js';
 import type { FuzzedRequest, Operation } from '../../testing/http-fuzz.spec-support.js';
@@ -14,16 +14,8 @@ jest.mock('../../features/job-files/checker-program.js', () => ({
   CHECKER_PROGRAM: `${__dirname}/../../../../../dist/apps/coordinator/job-file-checker.cjs`,
 }));
 
-/**
- * How many random requests to send. For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test
- * coordinator -- fuzz`
- */
+/** How many random requests to send. For a longer run: `SYNOD_FUZZ_REQUESTS=5000 npx nx test-full coordinator -- fuzz` */
 const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 1_500);
-/**
- * The seed for generating random requests. The default is fixed, because with an unlucky seed some API operation would
- * get no request and the test would fail.
- */
-const SEED = Number(process.env['SYNOD_FUZZ_SEED'] ?? 1);
 
 /**
  * How long to wait for a streaming API operation to respond. A stream may have nothing to send, so a timeout is not a
@@ -158,10 +150,12 @@ describe('fuzzed HTTP requests', () => {
         await bench.call('PUT', schedulePath, { spec: DAILY_SCHEDULE }, { authorization });
       await send(bench, { ...request, headers: { ...request.headers, authorization } }, checker);
     });
-    await fc.assert(property, { numRuns: REQUESTS, seed: SEED });
+    await fc.assert(property, { numRuns: REQUESTS });
     // Check that the requests got past validation: most operations must have succeeded at least once.
-    const done = [...checker.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
-    expect(checker.seen.size).toBe(operationsOf(document).length);
-    expect(done.length).toBeGreaterThan(checker.seen.size / 2);
+    expectCoverage(() => {
+      const done = [...checker.seen].filter(([, counts]) => [...counts.keys()].some((status) => status < 300));
+      expect(checker.seen.size).toBe(operationsOf(document).length);
+      expect(done.length).toBeGreaterThan(checker.seen.size / 2);
+    });
   });
 });

@@ -3,6 +3,7 @@ import { assignmentsOf, createJobsStateMachine } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandEnvelope, JobSpec, QueueSettings } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { anEnd } from '../../testing/basics.spec-support.js';
 import { assignedIn, RefillingLeader } from './refilling-leader.spec-support.js';
 
@@ -102,8 +103,10 @@ describe('a refill, with other commands in flight', () => {
       seen.accepted += leader.seen.accepted;
       seen.refused += leader.seen.refused;
     });
-    await fc.assert(property, { seed: 1, numRuns: 6, endOnFailure: true });
-    expect(seen.accepted).toBeGreaterThan(30);
-    expect(seen.refused).toBeGreaterThan(0);
+    await fc.assert(property, { numRuns: 6, endOnFailure: true });
+    expectCoverage(() => {
+      expect(seen.accepted).toBeGreaterThan(30);
+      expect(seen.refused).toBeGreaterThan(0);
+    });
   });
 });

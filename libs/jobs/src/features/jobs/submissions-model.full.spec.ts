@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { aSpec, anEnd, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import { FAILED_JOB_LABEL } from '../../life-cycle/on-failure.js';
@@ -186,9 +187,10 @@ describe('submissions against plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
-      { numRuns: 100, seed: 1 },
+      { numRuns: 100 },
     );
-    expect([...seen].sort()).toEqual(['followed', 'forgotten', 'left', 'outdated', 'replayed', 'reused']);
+    expectCoverage(() => {
+      expect([...seen].sort()).toEqual(['followed', 'forgotten', 'left', 'outdated', 'replayed', 'reused']);
+    });
   });
 });

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import { aSpec, anEnd, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
 import type { RetryPolicy } from '../../model/records/jobs/job.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queues/queue.js';
@@ -255,27 +256,27 @@ describe('time and queues against the plain rules', () => {
           for (const it of comparison.seen) seen.add(it);
         },
       ),
-      // The seed is fixed because the assertion below depends on which cases are drawn.
-      { numRuns: 60, seed: 1 },
+      { numRuns: 60 },
     );
-    // Check that the random runs covered each kind of outcome.
-    expect([...seen].sort()).toEqual([
-      'assigned',
-      'cancelled',
-      'expired',
-      'failed',
-      'jobChanged',
-      'jobExpired',
-      'jobUnknown',
-      'keyFull',
-      'left',
-      'queueFull',
-      'queuePaused',
-      'rateLimited',
-      'ready',
-      'running',
-      'succeeded',
-      'waiting',
-    ]);
+    expectCoverage(() => {
+      expect([...seen].sort()).toEqual([
+        'assigned',
+        'cancelled',
+        'expired',
+        'failed',
+        'jobChanged',
+        'jobExpired',
+        'jobUnknown',
+        'keyFull',
+        'left',
+        'queueFull',
+        'queuePaused',
+        'rateLimited',
+        'ready',
+        'running',
+        'succeeded',
+        'waiting',
+      ]);
+    });
   });
 });

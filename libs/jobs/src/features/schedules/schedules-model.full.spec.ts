@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { expectCoverage } from '@synod/testkit';
 import type { DueSchedule } from '../../model/commands/commands.js';
 import type { JobEvent } from '../../model/commands/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
@@ -232,19 +233,20 @@ describe('schedules under leaders that come, go and repeat themselves', () => {
           for (const what of world.seen) seen.add(what);
         },
       ),
-      // Fix the seed, because the assertion below needs certain cases that a random seed might not generate.
-      { numRuns: 150, seed: 1 },
+      { numRuns: 150 },
     );
-    const expected = [
-      'caughtUp',
-      'decided',
-      'fired',
-      'missed',
-      'notDue',
-      'notTaken',
-      'scheduleChanged',
-      'scheduleUnknown',
-    ];
-    expect([...seen].sort()).toEqual([...expected, 'skipped']);
+    expectCoverage(() => {
+      const expected = [
+        'caughtUp',
+        'decided',
+        'fired',
+        'missed',
+        'notDue',
+        'notTaken',
+        'scheduleChanged',
+        'scheduleUnknown',
+      ];
+      expect([...seen].sort()).toEqual([...expected, 'skipped']);
+    });
   });
 });

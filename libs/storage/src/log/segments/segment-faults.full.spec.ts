@@ -1,5 +1,6 @@
-/** Seeded tests of torn writes and damage. SYNOD_LOG_FAULT_SEED chooses other logs, sectors and bits. */
+/** Seeded tests of torn writes and damage. SYNOD_TEST_SEED chooses other logs, sectors and bits. */
 import type { LogWrite, Slot } from '@synod/consensus';
+import { TEST_SEED } from '@synod/testkit';
 import { accept, ballotOf, newDirectory, removeDirectories } from '../../storage.spec-support.js';
 import { batchOf, generator } from '../crash-model.spec-support.js';
 import type { Commit } from './commit-format.js';
@@ -16,13 +17,12 @@ import {
 } from './segments.spec-support.js';
 import type { LogContents } from './segments.spec-support.js';
 
-const SEED = Number(process.env['SYNOD_LOG_FAULT_SEED'] ?? 1);
 const TORN = [expect.stringContaining('torn')];
 
 afterEach(removeDirectories);
 
 function batches(count: number): (readonly LogWrite[])[] {
-  return Array.from({ length: count }, (_, index) => batchOf(SEED, index + 1));
+  return Array.from({ length: count }, (_, index) => batchOf(TEST_SEED, index + 1));
 }
 
 function sectorsOf({ summary, endOffset }: Commit): number[] {
@@ -64,7 +64,7 @@ describe('a power cut during the last write', () => {
     ['a summary of several blocks', Array.from({ length: 230 }, (_, index) => accept(20 + index, '', 99))],
   ])('a commit with %s is dropped whole, if it is cut at any sector, in any order', (_name, writes) =>
     expectDropped([promise, ...writes], (sectors) => {
-      const random = generator(SEED);
+      const random = generator(TEST_SEED);
       const ranks = new Map(sectors.map((offset) => [offset, random(2 ** 30)]));
       const shuffled = sectors.toSorted((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0));
       const orders = [sectors, sectors.toReversed(), shuffled];
@@ -73,7 +73,7 @@ describe('a power cut during the last write', () => {
   );
 
   test('many power cuts in a row never bring back a dropped commit, also where the log moves to another segment', async () => {
-    const random = generator(SEED);
+    const random = generator(TEST_SEED);
     const directory = await crashedLog([]);
     const held = new Map<Slot, string>();
     for (let round = 1; round <= 60; round++) {
@@ -134,7 +134,7 @@ describe('damage', () => {
   }
 
   test('one flipped bit in a stamp, a summary, an entry or padding makes at most one slot unknown', async () => {
-    const random = generator(SEED);
+    const random = generator(TEST_SEED);
     const copy = newDirectory();
     const counts = new Set<number>();
     for (const commit of victims) {
@@ -150,7 +150,7 @@ describe('damage', () => {
   });
 
   test('a sector of garbage in any place of a commit costs no more than slots of that commit', async () => {
-    const random = generator(SEED);
+    const random = generator(TEST_SEED);
     const copy = newDirectory();
     const garbage = Buffer.from(Array.from({ length: SECTOR_BYTES }, () => random(256)));
     for (const commit of victims) {
@@ -169,7 +169,7 @@ describe('damage', () => {
   });
 
   test('a flipped bit or a sector of garbage in preallocated space changes nothing', async () => {
-    const random = generator(SEED);
+    const random = generator(TEST_SEED);
     const copy = newDirectory();
     const last = await lastCommitOf(subject);
     for (const sector of sectorOffsets(last.endOffset, last.endOffset + 2 * BLOCK_BYTES)) {
