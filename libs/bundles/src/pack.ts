@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 
+import { refuseCredentials } from './credentials.js';
 import { BundleError, pathRefused, quotePath } from './errors.js';
 import { environmentOf } from './inspect/inspect-contents.js';
 import { BUNDLE_LIMITS, type BundleLimits, tooLarge } from './limits.js';
@@ -27,7 +28,8 @@ export interface PackedBundle extends Manifest {
 
 /**
  * Packs files and directories, which keep their paths relative to `baseDirectory`. A path that is named is always
- * packed. Inside a named directory, `.gitignore` files are heeded and `.git` is left out. Rejects with a `BundleError`.
+ * packed. Inside a named directory, `.gitignore` files are heeded, `.git` is left out, and credentials are refused.
+ * Rejects with a `BundleError`.
  */
 export async function packBundle(
   baseDirectory: string,
@@ -36,8 +38,10 @@ export async function packBundle(
 ): Promise<PackedBundle> {
   const limits = options.limits ?? BUNDLE_LIMITS;
   try {
-    const { entries, ignored, directories } = await selectFiles(baseDirectory, paths, limits);
+    const selection = await selectFiles(baseDirectory, paths, limits);
+    const { entries, ignored, directories } = selection;
     refuseLinkedEnvironment(entries);
+    await refuseCredentials(baseDirectory, selection);
     const files = entries.filter((entry) => entry.kind === 'file');
     if (files.reduce((sum, file) => sum + file.sizeBytes, 0) > limits.maxUnpackedBytes) {
       throw tooLarge('maxUnpackedBytes', limits, files);

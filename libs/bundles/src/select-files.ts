@@ -25,6 +25,8 @@ export interface Selection {
   readonly ignored: readonly string[];
   /** The directories that were named. The bundle's root is `''`. */
   readonly directories: readonly string[];
+  /** The files that were named, and not only found in a directory. */
+  readonly namedFiles: ReadonlySet<string>;
 }
 
 /** Finds what `paths` stand for in `baseDirectory`, without reading any content. */
@@ -63,6 +65,7 @@ class Selector {
   private readonly entries = new Map<string, SelectedEntry>();
   private readonly ignored = new Set<string>();
   private readonly directories: string[] = [];
+  private readonly namedFiles = new Set<string>();
 
   constructor(
     private readonly root: string,
@@ -80,6 +83,7 @@ class Selector {
     const stats = await stat(join(this.root, normalizePath(realPath)));
     if (stats.isFile()) {
       this.addFile(path, stats);
+      this.namedFiles.add(path);
       return;
     }
     if (!stats.isDirectory()) throw pathRefused(named, 'is not a file or a directory. Leave it out.');
@@ -96,7 +100,8 @@ class Selector {
 
   finish(): Selection {
     const ignored = [...this.ignored].filter((path) => !this.entries.has(path.replace(/\/$/, '')));
-    return { entries: sortByPath([...this.entries.values()]), ignored: ignored.sort(), directories: this.directories };
+    const { directories, namedFiles } = this;
+    return { entries: sortByPath([...this.entries.values()]), ignored: ignored.sort(), directories, namedFiles };
   }
 
   /** A directory that has only ignored contents is left out, because a fresh checkout wouldn't have it. */

@@ -386,8 +386,8 @@ export class SynodClient {
    * Uploads local files and directories, and returns the value for the field `files` of a command or a workflow. Any
    * number of jobs can use that value. The files keep their paths relative to `cwd`, and their executable bits. Inside
    * a directory, `.gitignore` is heeded and `.git` is left out.
-   * @throws SynodClientError `invalidArgument` if a path is missing or leads out of `cwd`, or if the files are too
-   * large
+   * @throws SynodClientError `invalidArgument` if a path is missing or leads out of `cwd`, if the files are too large,
+   * or if a directory has credentials, such as `.env`, that `paths` doesn't name
    */
   async uploadFiles(paths: readonly string[], { cwd, ...options }: UploadFilesOptions = {}): Promise<Bundle[]> {
     const { archive } = await packFiles(paths, cwd);

@@ -4,13 +4,13 @@ import { useProjectFolder, writeFiles } from '../testing/project-folder.spec-sup
 import { startedPrograms } from './started-programs.js';
 
 const cli = useCli();
-useProjectFolder({ 'etl/run.sh': '#!/bin/sh', 'etl/lib/.env': 'PASSWORD=1', 'etl/lib/db.py': '' });
+useProjectFolder({ 'etl/run.sh': '#!/bin/sh', 'etl/lib/start.sh': 'ls\r\n', 'etl/lib/db.py': '' });
 
 describe('the sender of files', () => {
-  it.each(['validate', 'plan', 'submit'])('is told by %s where a job file sends credentials', async (command) => {
+  it.each(['validate', 'plan', 'submit'])('is told by %s where a job file sends a broken script', async (command) => {
     writeFiles({ 'etl/jobs.yaml': 'exec: ls\nfiles: [lib]' });
     expect(await cli.run(command, 'etl/jobs.yaml')).toBe(0);
-    expect(cli.io.stderr.text).toContain('etl/jobs.yaml:2: job 1: files sends what looks like credentials in lib/.env');
+    expect(cli.io.stderr.text).toContain('etl/jobs.yaml:2: job 1: files sends lib/start.sh with Windows line ends');
   });
 
   it.each(['run', 'plan', 'submit'])('is told by %s that --with sends a program that can’t start', async (command) => {

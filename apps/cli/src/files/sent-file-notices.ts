@@ -12,7 +12,7 @@ export interface SentFileNotice {
   readonly text: string;
 }
 
-/** Says what the jobs' local files leave out, what won't work on a worker, and what looks like credentials. */
+/** Says what the jobs' local files leave out, and what won't work on a worker. */
 export async function sentFileNotices(jobs: readonly JobSpec[]): Promise<SentFileNotice[]> {
   const contents = localContentsOf(jobs.flatMap(bundlesOf));
   if (contents.length === 0) return [];

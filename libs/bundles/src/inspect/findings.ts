@@ -1,11 +1,11 @@
+import { listPaths } from '../errors.js';
+
 /** Something about one path of a bundle that its sender probably doesn't intend. */
 export type Finding = { readonly path: string } & (
   | { readonly kind: keyof typeof SENTENCES }
   /** `excludeFile` names the uncommitted list of patterns that hides the file from git. */
   | { readonly kind: 'hidden'; readonly excludeFile: string }
 );
-
-const KEEP_OUT = 'leave that out (inside a folder, with a .gitignore), and pass passwords as secrets';
 
 /** For each kind of finding, the rest of a sentence whose subject is the list of files. */
 const SENTENCES = {
@@ -16,7 +16,6 @@ const SENTENCES = {
   lfsPointer: (paths) => `sends a Git LFS pointer in place of ${paths}: run git lfs pull, or use fetch`,
   environment: (paths) =>
     `sends the virtual environment ${paths}, which works only where it was created: leave it out, and install the packages on the worker or use an image`,
-  credentials: (paths) => `sends what looks like credentials in ${paths}: ${KEEP_OUT}`,
   crlf: (paths) => `sends ${paths} with Windows line ends (CRLF), which break a script: save with LF`,
   byteOrderMark: (paths) =>
     `sends ${paths} with a byte-order mark (BOM), which breaks a script: save as UTF-8 without BOM`,
@@ -25,8 +24,6 @@ const SENTENCES = {
   programIgnored: (paths) => `leaves out ${paths}, which the job starts but a .gitignore matches: name it to send it`,
   danglingLink: (paths) => `sends the link ${paths} without its target: send the target too`,
 } satisfies Record<string, (paths: string) => string>;
-
-const MAX_NAMED_PATHS = 10;
 
 /** Returns one text for each kind of finding. It continues a sentence, as in `--with sends …`, and says what to do. */
 export function describeFindings(findings: readonly Finding[]): string[] {
@@ -37,19 +34,10 @@ export function describeFindings(findings: readonly Finding[]): string[] {
     group.paths.add(finding.path);
     groups.set(key, group);
   }
-  return [...groups.values()].map(({ first, paths }) => describe(first, listed([...paths].sort())));
+  return [...groups.values()].map(({ first, paths }) => describe(first, listPaths([...paths].sort())));
 }
 
 function describe(finding: Finding, paths: string): string {
   if (finding.kind !== 'hidden') return SENTENCES[finding.kind](paths);
-  return `sends ${paths}, which ${finding.excludeFile} hides from git and may hold credentials: ${KEEP_OUT}`;
-}
-
-function listed(paths: readonly string[]): string {
-  // A path from git's index may have any character.
-  const named = paths
-    .slice(0, MAX_NAMED_PATHS)
-    .map((path) => (/[\p{Cc}\s,]/u.test(path) ? JSON.stringify(path) : path));
-  const more = paths.length - named.length;
-  return more === 0 ? named.join(', ') : `${named.join(', ')} and ${more} more`;
+  return `sends ${paths}, which ${finding.excludeFile} hides from git and may hold credentials: leave that out (inside a folder, with a .gitignore), and pass passwords as secrets`;
 }

@@ -6,17 +6,7 @@ const inspect = async (directory: string, paths = ['.']) =>
 const short = (findings: readonly Finding[]) => findings.map(({ kind, path }) => `${kind} ${path}`);
 const findingsIn = async (directory: string, paths?: string[]) => short((await inspect(directory, paths)).findings);
 
-const PRIVATE_KEY = ['-----BEGIN', 'PRIVATE KEY-----'].join(' ');
-
 it.each<[Tree, string[]]>([
-  [
-    { '.env': 'A=1', 'prod.env': 'A=1', '.env.example': 'A=', 'env.py': 'a' },
-    ['credentials .env', 'credentials prod.env'],
-  ],
-  [
-    { 'key.json': `{"key": "${PRIVATE_KEY}\\nMIIE"}`, 'parse.py': `line == "${PRIVATE_KEY}"` },
-    ['credentials key.json'],
-  ],
   [{ 'model.bin': 'version https://git-lfs.github.com/spec/v1\noid sha256:1\n' }, ['lfsPointer model.bin']],
   [{ 'venv/pyvenv.cfg': 'home = /usr', 'venv/a.sh': 'a\r\n' }, ['environment venv/']],
   [

@@ -14,23 +14,13 @@ export interface ContentFindings {
 /** How much of each file is looked at. */
 const HEAD_BYTES = 4096;
 
-const CREDENTIAL_PATHS = [
-  /(^|\/)(\.env\.[^/]+|[^/]*\.env|\.envrc)$/,
-  /(^|\/)(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token|\.aws\/credentials|\.kube\/config)$/,
-  /(^|\/)(credentials|secrets)\.(json|ya?ml|toml)$/,
-  /\.(p12|pfx)$/,
-];
-const TEMPLATE_PATH = /(^|[./_-])(example|sample|template|dist|defaults)(\.env)?$/;
-/** Matches a private key in PEM, also inside JSON, and the token in an `.npmrc`. */
-const CREDENTIAL_TEXT = /-----BEGIN [A-Z ]*PRIVATE KEY-----(\s|\\n)+[\w+/-]|^\S*:_authToken=[^$\s]/m;
-
 const LFS_POINTER = /^version https:\/\/git-lfs\.github\.com\/spec\/v1\r?\n/;
 const SHELL_PATH = /\.(sh|bash|ksh|zsh)$/;
 const SHELL_LINE = /^#!.*[/ ](ba|da|a|k|z)?sh\b/;
 /** Matches the byte-order marks of UTF-8 and UTF-16, in text that was read as Latin-1. */
 const BYTE_ORDER_MARK = /^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)/;
 
-/** Finds what won't work on a worker or looks like credentials, by the names and the first bytes of the files. */
+/** Finds what won't work on a worker, by the names and the first bytes of the files. */
 export async function inspectContents(archive: Uint8Array): Promise<ContentFindings> {
   const findings: Finding[] = [];
   const ifStarted: Finding[] = [];
@@ -40,7 +30,6 @@ export async function inspectContents(archive: Uint8Array): Promise<ContentFindi
     const head = await readHead(entry.content);
     const environment = environmentOf(path);
     if (environment !== undefined) findings.push({ kind: 'environment', path: environment });
-    if (looksLikeCredentials(path, head)) findings.push({ kind: 'credentials', path });
     if (LFS_POINTER.test(head)) findings.push({ kind: 'lfsPointer', path });
     const text = head.replace(BYTE_ORDER_MARK, '');
     const isShellScript = SHELL_PATH.test(path) || SHELL_LINE.test(text);
@@ -56,11 +45,6 @@ export async function inspectContents(archive: Uint8Array): Promise<ContentFindi
 export function environmentOf(path: string): string | undefined {
   if (posix.basename(path) === 'pyvenv.cfg') return `${parentOf(path) || '.'}/`;
   return /(^|\/)conda-meta\/history$/.test(path) ? `${parentOf(parentOf(path)) || '.'}/` : undefined;
-}
-
-function looksLikeCredentials(path: string, head: string): boolean {
-  if (CREDENTIAL_TEXT.test(head)) return true;
-  return head !== '' && CREDENTIAL_PATHS.some((pattern) => pattern.test(path)) && !TEMPLATE_PATH.test(path);
 }
 
 /** Reads the content to its end, as an archive requires, and returns its beginning. */

@@ -45,6 +45,12 @@ export const CALLER_ERRORS = {
     meaning: 'A `.gitignore` leaves out everything in a directory that is to be sent with a job.',
     action: 'Name the files themselves, or change the `.gitignore`.',
   },
+  BUNDLE_HAS_CREDENTIALS: {
+    status: 'INVALID_ARGUMENT',
+    retry: 'no',
+    meaning: 'A directory that is to be sent with a job has files that look like credentials. Nothing was uploaded.',
+    action: 'Leave them out with a `.gitignore`, or name each of them in addition to the directory.',
+  },
   BUNDLE_HASH_MISMATCH: {
     status: 'DATA_LOSS',
     retry: 'later',

@@ -104,12 +104,9 @@ def test_what_cannot_be_sent_is_refused(client: synod.Client, project: Path, pat
 
 
 def test_doubtful_files_are_sent_with_a_warning(client: synod.Client, tmp_path: Path) -> None:
-    write(tmp_path / ".env", "PASSWORD=example")
-    write(tmp_path / ".env.example", "PASSWORD=")
     write(tmp_path / "run.sh", "true\r\n")
     with pytest.warns(synod.SynodWarning) as warnings:
         client.upload_files(["."], cwd=tmp_path)
     assert [str(warning.message).partition(":")[0] for warning in warnings] == [
-        "upload_files sends what looks like credentials in .env",
         "upload_files sends run.sh with Windows line ends (CRLF), which break a script",
     ]

@@ -440,7 +440,8 @@ class AsyncClient:
         heeded and `.git` is left out.
 
         Raises:
-            InvalidArgumentError: A path is missing or leads out of `cwd`, or the files are too large.
+            InvalidArgumentError: A path is missing or leads out of `cwd`, the files are too large, or a directory has
+                credentials, such as `.env`, that `paths` doesn't name.
         """
         names = path_list(paths)
         packed = await run_blocking(lambda: pack_files(names, cwd))

@@ -1,24 +1,15 @@
-"""Warns of files that won't work on a worker or look like credentials, by their names and first bytes."""
+"""Warns of files that won't work on a worker, by their names and first bytes."""
 
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
 
 from synod._warnings import warn_once
+from synod.client._files.select import list_paths
 
 HEAD_BYTES = 4096
 """How much of each file is looked at."""
 
-_MAX_NAMED_PATHS = 10
-
-_CREDENTIAL_PATH = re.compile(
-    r"(^|/)(\.env\.[^/]+|[^/]*\.env|\.envrc)$"
-    r"|(^|/)(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token|\.aws/credentials|\.kube/config)$"
-    r"|(^|/)(credentials|secrets)\.(json|ya?ml|toml)$"
-    r"|\.(p12|pfx)$"
-)
-_TEMPLATE_PATH = re.compile(r"(^|[./_-])(example|sample|template|dist|defaults)(\.env)?$")
-_CREDENTIAL_TEXT = re.compile(rb"-----BEGIN [A-Z ]*PRIVATE KEY-----(\s|\\n)+[\w+/-]|^\S*:_authToken=[^$\s]", re.M)
 _LFS_POINTER = re.compile(rb"version https://git-lfs\.github\.com/spec/v1\r?\n")
 _SHELL_LINE = re.compile(rb"#!.*[/ ](ba|da|a|k|z)?sh\b")
 _BYTE_ORDER_MARK = re.compile(rb"^(\xef\xbb\xbf|\xff\xfe|\xfe\xff)")
@@ -43,16 +34,11 @@ def warn_of_files(heads: Mapping[PurePosixPath, bytes]) -> None:
 
     for notice, paths in found.items():
         if paths:
-            named = ", ".join(map(str, paths[:_MAX_NAMED_PATHS]))
-            more = f" and {len(paths) - _MAX_NAMED_PATHS} more" if len(paths) > _MAX_NAMED_PATHS else ""
-            message = f"upload_files sends {notice.format(named + more)}"
+            message = f"upload_files sends {notice.format(list_paths(paths))}"
             warn_once(message, message)
 
 
 def _notices_of(path: PurePosixPath, head: bytes) -> Iterator[str]:
-    has_credential_name = _CREDENTIAL_PATH.search(str(path)) and not _TEMPLATE_PATH.search(str(path))
-    if _CREDENTIAL_TEXT.search(head) or (head and has_credential_name):
-        yield "what looks like credentials in {}: list that in a .gitignore, and pass passwords as secrets"
     if _LFS_POINTER.match(head):
         yield "a Git LFS pointer in place of {}: run git lfs pull, or use fetch"
     text = _BYTE_ORDER_MARK.sub(b"", head)

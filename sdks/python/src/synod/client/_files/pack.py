@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
+from synod.client._files.credentials import refuse_credentials
 from synod.client._files.notices import HEAD_BYTES, environment_of
 from synod.client._files.select import Entry, refused, select_entries, too_large
 from synod.client._tls import FilePath
@@ -37,6 +38,7 @@ def pack_files(paths: Sequence[str], cwd: FilePath) -> PackedFiles:
     try:
         entries = select_entries(directory, paths)
         _refuse_linked_environment(entries)
+        refuse_credentials(directory, entries)
         if sum(entry.size for entry in entries) > _MAX_UNPACKED_BYTES:
             raise too_large(f"the files exceed the limit of {_MAX_UNPACKED_BYTES // _MIB} MiB when unpacked", entries)
         packed = _write_archive(directory, entries)

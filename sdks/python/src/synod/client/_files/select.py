@@ -3,7 +3,7 @@
 import os
 import stat
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import Literal
 
@@ -12,6 +12,7 @@ from synod.errors import InvalidArgumentError
 
 _MAX_ENTRIES = 10_000
 _LARGEST_FILES_NAMED = 5
+_MAX_NAMED_PATHS = 10
 _ROOT = PurePosixPath()
 
 _Outcome = Literal["added", "ignored", "skipped"]
@@ -26,6 +27,8 @@ class Entry:
     size: int = 0
     is_executable: bool = False
     target: str = ""
+    is_named: bool = False
+    """Whether a file was named, and not only found in a directory."""
 
 
 def select_entries(directory: Path, paths: Sequence[str]) -> list[Entry]:
@@ -36,11 +39,18 @@ def select_entries(directory: Path, paths: Sequence[str]) -> list[Entry]:
         selector.add_named(path)
     if not selector.entries:
         raise InvalidArgumentError("there are no files to send: name at least one", reason="BUNDLE_EMPTY")
-    return [selector.entries[path] for path in sorted(selector.entries)]
+    entries = (selector.entries[path] for path in sorted(selector.entries))
+    return [replace(entry, is_named=True) if entry.path in selector.named_files else entry for entry in entries]
 
 
 def refused(path: object, problem: str) -> InvalidArgumentError:
     return InvalidArgumentError(f"{str(path)!r} {problem}", reason="BUNDLE_PATH_REFUSED")
+
+
+def list_paths(paths: Sequence[object]) -> str:
+    """List the first paths for a message, and count the others."""
+    named = ", ".join(map(str, paths[:_MAX_NAMED_PATHS]))
+    return f"{named} and {len(paths) - _MAX_NAMED_PATHS} more" if len(paths) > _MAX_NAMED_PATHS else named
 
 
 def too_large(excess: str, entries: Iterable[Entry]) -> InvalidArgumentError:
@@ -69,6 +79,7 @@ def _is_git_directory(name: str) -> bool:
 class _Selector:
     def __init__(self, root: Path) -> None:
         self.entries: dict[PurePosixPath, Entry] = {}
+        self.named_files: set[PurePosixPath] = set()
         self._root = root
         self._rules = IgnoreRules.of(root)
 
@@ -86,6 +97,7 @@ class _Selector:
 
         if stat.S_ISREG(status.st_mode):
             self._add_file(path, status)
+            self.named_files.add(path)
         elif not stat.S_ISDIR(status.st_mode):
             raise refused(named, "is not a file or a directory: leave it out")
         elif self._add_directory(path, self._rules.enter(real_path.parts)) == "ignored":

@@ -443,7 +443,8 @@ class Client:
         heeded and `.git` is left out.
 
         Raises:
-            InvalidArgumentError: A path is missing or leads out of `cwd`, or the files are too large.
+            InvalidArgumentError: A path is missing or leads out of `cwd`, the files are too large, or a directory has
+                credentials, such as `.env`, that `paths` doesn't name.
         """
         names = path_list(paths)
         packed = run_blocking(lambda: pack_files(names, cwd))
