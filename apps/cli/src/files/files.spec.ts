@@ -168,6 +168,13 @@ describe('client.uploadFiles', () => {
     ]);
   });
 
+  it('refuses a folder with credentials, and uploads nothing', async () => {
+    writeFiles({ 'etl/lib/.env': 'PASSWORD=made-up' });
+    const refusal = { code: 'invalidArgument', facts: { reason: 'BUNDLE_HAS_CREDENTIALS' } };
+    await expect(client.uploadFiles(['lib/'], { cwd: 'etl' })).rejects.toMatchObject(refusal);
+    expect(cli.cluster.bundles.uploads).toEqual([]);
+  });
+
   it.each([[['gone.py']], [['..']], [[]], ['extract.py']])('refuses %j', async (paths) => {
     await expect(client.uploadFiles(paths as string[])).rejects.toMatchObject({ code: 'invalidArgument' });
   });

@@ -1,23 +1,38 @@
 import type { JobSpec, ScheduleSpec } from '@synod/client';
-import { endedText, jobFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
+import {
+  endedText,
+  jobFindings,
+  jobKeyFindings,
+  scheduleFindings,
+  webhookKeyFindings,
+  type JobOrigin,
+} from '@synod/job-file';
 import type { RulesFlags } from '../schedule-options/schedule-options.js';
 import { engineRunNotices } from './engine-run-notices.js';
 
-/** Returns the notices for a job from the command line, which are those that it would get in a job file. */
+/**
+ * Returns the notices for a job from the command line, which are the findings that it would have in a job file. None
+ * of them is an error here, because the user's shell has already expanded what was not quoted.
+ */
 export function jobNotices(job: JobSpec, origin: JobOrigin = { parameterVariables: [] }): string[] {
-  const ofOnFailure = job.onFailure ? jobFindings(job.onFailure, { ...origin, isOnFailure: true }) : [];
+  const ofOnFailure = job.onFailure ? findingsOf(job.onFailure, { ...origin, isOnFailure: true }) : [];
   return [
     ...engineRunNotices(job),
-    ...jobFindings(job, origin).map(({ text }) => `this job ${text}`),
+    ...findingsOf(job, origin).map(({ text }) => `this job ${text}`),
     ...ofOnFailure.map(({ text }) => `--on-failure ${text}`),
   ];
+}
+
+function findingsOf(job: JobSpec, origin: JobOrigin) {
+  return [...jobKeyFindings(job), ...jobFindings(job, origin)];
 }
 
 /** Returns the notices for a schedule from the command line, and for its job. */
 export function scheduleNotices({ timing, ...rules }: ScheduleSpec, { until }: RulesFlags): string[] {
   const definition = 'onRequest' in timing ? rules : { ...timing, ...rules };
   const nowMs = Date.now();
-  const texts = scheduleFindings(definition, { nowMs, untilText: until?.text }).map(({ text }) => text);
+  const findings = scheduleFindings(definition, { nowMs, untilText: until?.text });
+  const texts = [...webhookKeyFindings(rules.webhook), ...findings].map(({ text }) => text);
   const ended = endedText(rules, nowMs);
   if (ended !== undefined) texts.push(ended);
   // Only job files declare parameters, and their uses are checked there.

@@ -3,6 +3,7 @@ import type { FieldViolation } from '@synod/client';
 import { isMissingValue } from '@synod/contracts';
 import { packJobFile, type FilePacker } from '../bundles/pack-job-file.js';
 import { JobFileError, problemOf } from '../job-file-error.js';
+import { checkKeys } from '../notices/check-keys.js';
 import { endedSchedules, noticeFiles } from '../notices/notice-files.js';
 import { plainName } from '../plain-name.js';
 import { inOrder, problemAt, type Place, type Problem } from '../problems.js';
@@ -79,6 +80,7 @@ export async function checkJobFiles(
     const name = nameOf(path);
     try {
       const parsed = parseJobFile(await read(path), name, notices, new Recovery(report), readIncluded);
+      checkKeys(parsed, submission?.idempotencyKey !== undefined);
       const file = await packJobFile(parsed, packer, report);
       files.push({ name, file: { ...file, jobs: file.jobs.map((job) => withValues(job, submission ?? {})) } });
       for (const problem of definitionProblems(file)) report(problem);
@@ -91,16 +93,22 @@ export async function checkJobFiles(
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
   const parsedFiles = files.map(({ file }) => file);
   if (problems.length === 0) problems.push(...waitProblems(parsedFiles));
-  const isValid = problems.length + ofJobs.length === 0;
+  const isValid = problems.length + ofJobs.length + notices.errors().length === 0;
   // The rules for notices rely on valid definitions, and on seeing all of them.
   if (isValid) noticeFiles(parsedFiles, Date.now());
   return {
     files: parsedFiles,
-    problems: inOrder([...problems, ...ofJobs], paths.map(nameOf)),
+    problems: inOrder(withErrors([...problems, ...ofJobs], notices.errors()), paths.map(nameOf)),
     duplicates: duplicatesIn(files),
     notices: notices.lines(),
     reminders: [...endedSchedules(parsedFiles, Date.now()), ...(isValid ? parsedFiles.flatMap(roomWarnings) : [])],
   };
+}
+
+/** A placeholder often breaks its field's format too. Its error names the cause, so it replaces the line's problems. */
+function withErrors(problems: readonly Problem[], errors: readonly Problem[]): Problem[] {
+  const lines = new Set(errors.map(({ file, line }) => `${file}:${line}`));
+  return [...errors, ...problems.filter(({ file, line }) => !lines.has(`${file}:${line}`))];
 }
 
 /** Records the notices about a packed file whose problems are left to the cluster. An invalid file gets none. */

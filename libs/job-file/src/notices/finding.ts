@@ -4,6 +4,16 @@ export interface Finding {
   readonly key: readonly (string | number)[];
   /** Continues a sentence about the definition, such as `has … in env.OUT, which …`, and says what to write instead. */
   readonly text: string;
+  /** True if the mistake is so certain or so harmful that a job file is refused, unless its author ignores the key. */
+  readonly isError?: boolean;
+}
+
+/** Lists the keys of a definition that are meant as they stand. Unlike a comment, it can be written in JSON. */
+export const IGNORE_KEY = 'x-synod-ignore';
+
+/** Returns the name of a finding's key in messages and under {@link IGNORE_KEY}, such as `env.OUT`. */
+export function keyName(key: Finding['key']): string {
+  return key.filter((part) => typeof part === 'string').join('.');
 }
 
 /** How a job is started, which decides the variables that it gets. */

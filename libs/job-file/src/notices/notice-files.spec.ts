@@ -4,6 +4,7 @@ import { checkJobFiles } from '../check/check-job-files.js';
 import type { IncludeReader } from '../read/included-files.js';
 import { parseJobFile } from '../read/job-file.js';
 import { Notices } from '../read/notices.js';
+import { checkKeys } from './check-keys.js';
 import { missingTargets } from './missing-targets.js';
 import { noticeFiles } from './notice-files.js';
 
@@ -13,8 +14,10 @@ const bundle = () => Promise.resolve({ sha256: 'a'.repeat(64) });
 
 function noticesAt(text: string, readIncluded?: IncludeReader): string[] {
   const notices = new Notices();
-  noticeFiles([parseJobFile(text, 'f', notices, undefined, readIncluded)], NOW_MS);
-  return notices.lines();
+  const file = parseJobFile(text, 'f', notices, undefined, readIncluded);
+  checkKeys(file);
+  noticeFiles([file], NOW_MS);
+  return [...notices.lines(), ...notices.errors().map(({ message }) => message)];
 }
 
 /** Returns the notices of a file, which must be valid. */
@@ -54,8 +57,6 @@ it.each([
   [when('', 'a.day == $SYNOD_DATE'), '$SYNOD_DATE in when'],
   ['jobs: {a: {exec: a}, b: {exec: b, needs: {a: failed}, when: a.code == 3}}', 'a failed step has none'],
   ['jobs: {a: {exec: a}, b: {exec: b, needs: a}, c: {exec: c, needs: {a: failed, b: ran}}}', 'never runs'],
-  ['{exec: a, env: {PW: "${PASSWORD}"}, secretEnv: [PW]}', '${PASSWORD} in env.PW'],
-  ['{exec: a, env: {PW: "${PASSWORD:-hidden}"}, secretEnv: [PW]}', 'has ${PASSWORD} in'],
   ['{exec: a, env: {PATH: "/opt:$PATH"}}', '$PATH in env.PATH'],
   ['{exec: a, env: {DAY: "$(date +%F)"}}', '$(date +%F) in env.DAY'],
   ['exec: [python3, etl.py, --day, $SYNOD_DATE]', '$SYNOD_DATE in args'],
@@ -76,16 +77,11 @@ it.each([
   ['{exec: a, image: b, mounts: ["/data/$DAY:/data"]}', '$DAY in mounts'],
   ['{exec: {command: a, stdin: "day=${DAY}"}}', '${DAY} in stdin'],
   ['http: http://example.org/${SYNOD_DATE}', '${SYNOD_DATE} in url'],
-  ['http: {url: "http://a", headers: {Authorization: Bearer $TOKEN}}', '$TOKEN in headers.Authorization'],
+  ['http: {url: "http://a", headers: {X-Day: day $DAY}}', '$DAY in headers.X-Day'],
   ['http: {url: "http://a", method: POST, body: {day: "{{ ds }}"}}', '{{ ds }} in body'],
   ['{handler: h, payload: {day: $SYNOD_DATE}}', '$SYNOD_DATE in payload'],
-  ['{exec: a, limitKey: $SYNOD_PARAM_A}', 'in limitKey'],
-  ['{exec: a, uniqueKey: "${{ inputs.id }}"}', '${{ inputs.id }} in uniqueKey'],
-  ['{idempotencyKey: run-$DATE, jobs: [{exec: a}]}', 'in idempotencyKey'],
   ['{exec: a, params: {day: {default: $TODAY}}}', '$TODAY in default'],
   ['{exec: a, onFailure: {http: "http://a/$SYNOD_FAILED_JOB_ID"}}', 'onFailure has $SYNOD_FAILED_JOB_ID in url'],
-  [schedule('webhook: {verify: token, key: "${WEBHOOK_SECRET_KEY}"}'), 'in webhook.key'],
-  ['notifications: {n: {to: "slack:https://a/${HOOK}"}}', '${HOOK} in to'],
   ['{exec: echo $SYNOD_PARAM_DRYRUN, params: {dryRun: {}}}', 'write $SYNOD_PARAM_DRY_RUN'],
   ['exec: echo $SYNOD_DATE', 'only the runs of a schedule'],
   ['exec: echo $SYNOD_ITEM', 'only jobs with forEach'],
@@ -134,6 +130,7 @@ it.each([
   `exec: timeout 5 sh -c 'echo $SYNOD_JOB_ID'`,
   `script: "psql <<END\\nselect '$SYNOD_JOB_ID'\\nEND"`,
   `exec: [python3, -c, "os.system('echo $SYNOD_JOB_ID')"]`,
+  '{exec: a, env: {A: $B}, x-synod-ignore: [env.A]}',
   'exec: a\nenv:\n  A: ${B} # synod-ignore: the program expands it',
   schedule(`${DAILY}, until: 2026-03-05T12:00`),
   'exec: [ssh, host, echo $HOME]',

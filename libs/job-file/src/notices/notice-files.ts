@@ -1,10 +1,8 @@
 import type { JobSpec, Parameter, QueueSettings } from '@synod/client';
 import { parameterVariable } from '@synod/contracts';
 import { DEFAULT_QUEUE } from '@synod/wire';
-import { ENVIRONMENT_KEYS } from '../read/environment.js';
 import type { FilePlace } from '../read/file-place.js';
 import type { JobFile } from '../read/job-file.js';
-import { RUN_KEYS } from '../read/job-keys.js';
 import { placeOfParameter } from '../read/parameters.js';
 import type { ScheduleOfFile } from '../read/schedules.js';
 import { placeOfStep } from '../read/step-places.js';
@@ -12,6 +10,7 @@ import { plainTime } from '../values/spellings.js';
 import type { Finding, JobOrigin } from './finding.js';
 import { jobFindings } from './job-findings.js';
 import { notificationFindings } from './notification-findings.js';
+import { placeOfOnFailure, placeOfScheduledJob, record } from './record-findings.js';
 import { endedText, scheduleFindings } from './schedule-findings.js';
 import { StepFindings } from './step-findings.js';
 import { unexpanded } from './unexpanded-text.js';
@@ -63,18 +62,16 @@ function noticeScheduledJob({ place, spec }: ScheduleOfFile, queues: Queues): vo
   const { job, params = [], webhook } = spec;
   noticeDefaults(params);
   const origin = { ...originWith(params), isScheduled: true, hasWebhook: webhook !== undefined };
-  noticeJob(job, place.has(['job']) ? place.at('job') : place, origin, queues);
+  noticeJob(job, placeOfScheduledJob(place), origin, queues);
 }
 
-function noticeSubmittedJobs({ jobs, places, idempotencyKey }: JobFile, queues: Queues): void {
+function noticeSubmittedJobs({ jobs, places }: JobFile, queues: Queues): void {
   // The jobs of a file share the parameters that are declared beside them.
   noticeDefaults([...new Set(jobs.flatMap(({ params = [] }) => params))]);
   for (const [index, job] of jobs.entries()) {
     const place = places[index];
     if (place !== undefined) noticeJob(job, place, originWith(job.params ?? []), queues);
   }
-  const instead = 'every submission would have this one key, so give the key with --idempotency-key';
-  if (places[0] !== undefined) record(places[0], unexpanded(['idempotencyKey'], idempotencyKey, instead));
 }
 
 function originWith(params: readonly Parameter[]): Origin {
@@ -94,9 +91,7 @@ function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queue
   record(place, [...jobFindings(job, origin), ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues)]);
   const inner = { ...origin, inheritedEnv: { ...origin.inheritedEnv, ...(job.workflow ?? job.exec)?.env } };
   if (job.onFailure !== undefined) {
-    // A schedule may have the key beside its `job`.
-    const written = place.has(['onFailure']) ? undefined : place.outer(['onFailure'])?.called('onFailure');
-    noticeJob(job.onFailure, written ?? place.at('onFailure'), { ...inner, isOnFailure: true }, queues);
+    noticeJob(job.onFailure, placeOfOnFailure(place), { ...inner, isOnFailure: true }, queues);
   }
   if (job.workflow === undefined) return;
   const stepFindings = new StepFindings(job, origin.params);
@@ -129,21 +124,4 @@ function queueFindings({ maxRunning = 0, maxRunningPerKey = 0 }: QueueSettings):
   if (maxRunning === 0 || maxRunningPerKey <= maxRunning) return [];
   const text = `has maxRunningPerKey ${maxRunningPerKey}, which no key reaches with maxRunning ${maxRunning}: lower it, or raise maxRunning`;
   return [{ key: ['maxRunningPerKey'], text }];
-}
-
-function record(place: FilePlace, findings: readonly Finding[]): void {
-  for (const { key, text } of findings) placeOfKey(place, key).notice(text);
-}
-
-/** Finds the line of a key, which may stand beside the task, inside it, or beside the `jobs` that inherit it. */
-function placeOfKey(place: FilePlace, key: Finding['key']): FilePlace {
-  const [first, second] = key;
-  const asWord = first === 'args' && typeof second === 'number' ? [['exec', second + 1]] : [];
-  const own = [['exec', ...key], ['http', ...key], key, ...asWord].find((path) => place.has(path));
-  if (own !== undefined) return place.inner(own);
-  const isInherited = ['idempotencyKey', ...ENVIRONMENT_KEYS, ...RUN_KEYS].includes(String(first));
-  const outer = isInherited ? place.outer(key) : undefined;
-  // A shorter form, such as a URL in place of a mapping, has the value under fewer keys.
-  const shorter = [key.slice(0, 1), ['exec'], ['http']].find((path) => place.has(path));
-  return outer ?? place.inner(shorter ?? []);
 }

@@ -6,11 +6,10 @@ import { INSTEAD, unexpanded } from './unexpanded-text.js';
 
 /** Finds what can't work as meant in a notification. `watched` is the schedule that it names, if the files define it. */
 export function notificationFindings(spec: NotificationSpec, watched: ScheduleDefinition | undefined): Finding[] {
-  const { to, on = [], queue, schedule, labels = {} } = spec;
-  const findings = [
-    ...to.flatMap((receiver, index) => unexpanded(['to', index], receiver, INSTEAD.value, true)),
-    ...Object.entries(labels).flatMap(([name, value]) => unexpanded(['labels', name], value, INSTEAD.value)),
-  ];
+  const { on = [], queue, schedule, labels = {} } = spec;
+  const findings = Object.entries(labels).flatMap(([name, value]) =>
+    unexpanded(['labels', name], value, INSTEAD.value),
+  );
   const hasFilter = Boolean(queue) || Boolean(schedule) || Object.keys(labels).length > 0;
   if (hasFilter && on.length > 0 && on.every((alert) => alert === 'workerLost' || alert === 'cluster')) {
     findings.push({

@@ -5,8 +5,6 @@ const BRACED_VARIABLE = /(?<![$\\])\$\{[A-Za-z_][\w.]{0,80}(?::?[-=?+][^{}\n]{0,
 /** Only names in upper case count, because `$set`, `$ref` and `$filter` belong to query languages. */
 const BARE_VARIABLE = /\$SYNOD_\w{1,80}|(?<![A-Za-z\d$\\])\$[A-Z][A-Z\d_]{0,80}(?![\w$])/;
 const SUBSTITUTION = /(?<![$\\])\$\([A-Za-z][^()\n]{0,80}\)/;
-/** A secret may be any text, so a bare name counts only if it is the whole last word. */
-const LAST_WORD_VARIABLE = /(?<=^| )\$[A-Z][A-Z_]{0,80}$/;
 
 const TEMPLATE = /\$?\{\{-? {0,4}([A-Za-z_][^{}\n]{0,120})\}\}/g;
 /** How the expressions of Go's templates begin, which `docker`, `kubectl` and `gh` take as formats. */
@@ -18,12 +16,10 @@ const SCHEDULER_NAME =
 const FILLS_TEMPLATES = /\b(?:ansible|jinja|j2|mustache|handlebars|helm|argo|sed|awk|grep|replace|render)|template/i;
 
 /** Returns the first `$NAME`, `${NAME}` or `$(command)` in a text. */
-export function variableIn(text: string, isSecret = false): string | undefined {
+export function variableIn(text: string): string | undefined {
   if (!text.includes('$')) return undefined;
-  const forms = isSecret ? [BRACED_VARIABLE, LAST_WORD_VARIABLE] : [BRACED_VARIABLE, BARE_VARIABLE, SUBSTITUTION];
-  const variable = forms.map((form) => form.exec(text)?.[0]).find((found) => found !== undefined);
-  // The fallback in `${NAME:-fallback}` may be the secret itself.
-  return isSecret ? variable?.replace(/:?[-=?+].*/, '}') : variable;
+  const forms = [BRACED_VARIABLE, BARE_VARIABLE, SUBSTITUTION];
+  return forms.map((form) => form.exec(text)?.[0]).find((found) => found !== undefined);
 }
 
 /** Returns the first `{{ name }}` in a value that a program gets as it is. */
@@ -45,4 +41,11 @@ function findTemplate(text: string, takesAnyName: boolean): string | undefined {
     if (SCHEDULER_NAME.test(expression) || (takesAnyName && !GO_KEYWORD.test(expression))) return whole;
   }
   return undefined;
+}
+
+/** Returns undefined for binary data. */
+export function textOf(bytes: Uint8Array | undefined): string | undefined {
+  if (bytes === undefined || bytes.includes(0)) return undefined;
+  const text = new TextDecoder().decode(bytes);
+  return text.includes('\ufffd') ? undefined : text;
 }

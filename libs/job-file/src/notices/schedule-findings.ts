@@ -2,7 +2,6 @@ import type { ScheduleDefinition, ScheduleTiming, WorkdaysSpec } from '@synod/cl
 import { formatDuration } from '@synod/config';
 import { CronError, dateAt, isDate, nominalTimes, WorkingDays } from '@synod/cron';
 import type { Finding } from './finding.js';
-import { unexpanded } from './unexpanded-text.js';
 
 const DEFAULT_WEEKDAYS = ['mon', 'tue', 'wed', 'thu', 'fri'];
 /** The days of a month that people write for its first, second, third and fourth week. */
@@ -18,11 +17,8 @@ export interface ScheduleContext {
 
 /** Finds what can't work as meant in a schedule's own keys, without those of its job. */
 export function scheduleFindings(spec: ScheduleDefinition, context: ScheduleContext): Finding[] {
-  const instead = 'write the key itself, or leave it out to have one generated';
-  const inKey = unexpanded(['webhook', 'key'], spec.webhook?.key, instead, true);
-  if (!('cron' in spec) && !('everyMs' in spec)) return inKey;
+  if (!('cron' in spec) && !('everyMs' in spec)) return [];
   return [
-    ...inKey,
     ...timeFindings(spec, context),
     ...cronFindings(spec),
     ...weekendFindings(spec, context),

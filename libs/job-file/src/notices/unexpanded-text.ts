@@ -1,9 +1,10 @@
 import type { ExecTaskSpec, HttpTaskSpec, JobSpec } from '@synod/client';
 import { allStepsOf } from '../read/inner-jobs.js';
 import { baseName, commandWords, withoutComments } from './command-words.js';
-import type { Finding } from './finding.js';
+import { keyName, type Finding } from './finding.js';
 import { variableInOtherCode, variableInSingleQuotes } from './inert-variables.js';
-import { templateIn, templateInCode, variableIn } from './placeholders.js';
+import { isKeyHeader } from './key-findings.js';
+import { templateIn, templateInCode, textOf, variableIn } from './placeholders.js';
 
 /** What to write in place of a placeholder, by the kind of text that has it. */
 export const INSTEAD = {
@@ -14,7 +15,6 @@ export const INSTEAD = {
   request: 'the request has the headers Synod-Date and Synod-Params; to build it from variables, call curl in a script',
   header: 'give a password through secrets, or call curl in a script',
   payload: 'a handler reads context.date, context.params, context.item and context.results',
-  key: 'all jobs would share this one text, so write the value itself',
   code: 'read a variable, such as $SYNOD_DATE, $SYNOD_PARAM_NAME or $SYNOD_ITEM',
   quoted: 'put it in double quotes, because a shell keeps what is in single quotes as it is',
   otherCode: 'read the environment, as with os.environ in Python, or write the command as a shell line',
@@ -30,23 +30,20 @@ const SHELL_OPERATORS: readonly string[] = ['|', '||', '&&', '>', '>>', '2>&1'];
 const TAKES_OPERATORS = /^(?:expr|test|\[|tr|printf)$/;
 
 /** Returns a finding if a text that is used as it is has a placeholder. */
-export function unexpanded(
-  key: Finding['key'],
-  text: string | undefined,
-  instead: string,
-  isSecret = false,
-): Finding[] {
+export function unexpanded(key: Finding['key'], text: string | undefined, instead: string): Finding[] {
   if (text === undefined) return [];
-  return foundAt(key, variableIn(text, isSecret) ?? templateIn(text), instead);
+  return foundAt(key, variableIn(text) ?? templateIn(text), instead);
 }
 
 function foundAt(key: Finding['key'], placeholder: string | undefined, instead: string): Finding[] {
   if (placeholder === undefined) return [];
-  const name = key.filter((part) => typeof part === 'string').join('.');
-  return [{ key, text: `has ${placeholder} in ${name}, where nothing expands it: ${instead}` }];
+  return [{ key, text: `has ${placeholder} in ${keyName(key)}, where nothing expands it: ${instead}` }];
 }
 
-/** Finds the placeholders in a job's own keys, without those of its steps and its on-failure job. */
+/**
+ * Finds the placeholders in a job's own fields, without those of its steps and its on-failure job. Keys and secrets are
+ * left to `key-findings.ts`.
+ */
 export function unexpandedInJob(job: JobSpec): Finding[] {
   const { exec, http, handler, wait, workflow } = job;
   const stepsExpand = () => allStepsOf(job).some((step) => step.job.exec && expandsText(step.job.exec));
@@ -54,9 +51,8 @@ export function unexpandedInJob(job: JobSpec): Finding[] {
     ...(exec === undefined ? [] : inCommand(exec)),
     ...(workflow === undefined ? [] : inEnvironment(workflow, stepsExpand)),
     ...(http === undefined ? [] : inRequest(http)),
-    ...unexpanded(['payload'], textOf(handler?.payload), INSTEAD.payload, handler?.secretPayload),
+    ...(handler?.secretPayload ? [] : unexpanded(['payload'], textOf(handler?.payload), INSTEAD.payload)),
     ...unexpanded(['wait', 'prompt'], wait?.prompt, INSTEAD.value),
-    ...(['limitKey', 'uniqueKey', 'placementKey'] as const).flatMap((key) => unexpanded([key], job[key], INSTEAD.key)),
     ...inMapping('labels', job.labels, INSTEAD.value),
     ...inMapping('workerLabels', job.workerLabels, INSTEAD.value),
     ...(job.constraints ?? []).flatMap((text, index) => unexpanded(['constraints', index], text, INSTEAD.value)),
@@ -68,7 +64,7 @@ function inCommand(exec: ExecTaskSpec): Finding[] {
   const { shellTexts, otherCode, plainArgs, interpretsStdin } = commandWords(exec);
   const codeKey = [script === undefined ? 'exec' : 'script'];
   const expands = () => expandsText(exec);
-  const inInput = interpretsStdin ? [] : unexpanded(['stdin'], textOf(stdin), INSTEAD.word, secretStdin);
+  const inInput = interpretsStdin || secretStdin ? [] : unexpanded(['stdin'], textOf(stdin), INSTEAD.word);
   const inWords = [...plainArgs.flatMap((index) => unexpanded(['args', index], args[index], INSTEAD.word)), ...inInput];
   return [
     ...unexpanded(['command'], command, INSTEAD.word),
@@ -104,8 +100,9 @@ function inEnvironment(
   expands: () => boolean,
 ): Finding[] {
   const inValues = Object.entries(env)
+    .filter(([name]) => !secretEnv.includes(name))
     .filter(([name, value]) => !IS_EXPANDED.test(name) && (!HOLDS_TEMPLATE.test(name) || value.includes('SYNOD_')))
-    .flatMap(([name, value]) => unexpanded(['env', name], value, INSTEAD.variable, secretEnv.includes(name)));
+    .flatMap(([name, value]) => unexpanded(['env', name], value, INSTEAD.variable));
   return [
     ...(inValues.length > 0 && expands() ? [] : inValues),
     ...unexpanded(['cwd'], cwd, INSTEAD.path),
@@ -113,14 +110,14 @@ function inEnvironment(
   ];
 }
 
-function inRequest({ url, headers = {}, body, secrets, secretHeaders = [], secretBody }: HttpTaskSpec): Finding[] {
-  const secretNames = secretHeaders.map((name) => name.toLowerCase());
+function inRequest(http: HttpTaskSpec): Finding[] {
+  const { url, headers = {}, body, secrets, secretBody } = http;
   return [
     ...unexpanded(['url'], url, INSTEAD.request),
     ...Object.entries(headers).flatMap(([name, value]) =>
-      unexpanded(['headers', name], value, INSTEAD.header, secretNames.includes(name.toLowerCase())),
+      isKeyHeader(name, http) ? [] : unexpanded(['headers', name], value, INSTEAD.header),
     ),
-    ...unexpanded(['body'], textOf(body), INSTEAD.request, secretBody),
+    ...(secretBody ? [] : unexpanded(['body'], textOf(body), INSTEAD.request)),
     ...inMapping('secrets', secrets, "write the name of a file in the agent's --secrets directory"),
   ];
 }
@@ -131,11 +128,4 @@ function inMapping(key: string, mapping: Readonly<Record<string, string>> | unde
 
 function expandsText({ command, args = [], script = '' }: ExecTaskSpec): boolean {
   return EXPANDS_TEXT.test([command, ...args, script].join(' '));
-}
-
-/** Returns undefined for binary data. */
-function textOf(bytes: Uint8Array | undefined): string | undefined {
-  if (bytes === undefined || bytes.includes(0)) return undefined;
-  const text = new TextDecoder().decode(bytes);
-  return text.includes('\ufffd') ? undefined : text;
 }

@@ -97,6 +97,17 @@ export class FilePlace {
     this.notices.add(this, text);
   }
 
+  /** Like {@link notice}, for a mistake that makes the file invalid unless the author ignores this line. */
+  refuse(text: string): void {
+    this.notices.addError(this, text);
+  }
+
+  /** Whether this mapping or an enclosing one has `key`, with `item` as its value or in its list. */
+  isListedIn(key: string, item: string): boolean {
+    const enclosing = [this.path, ...this.path.map((_, depth) => this.path.slice(0, depth))];
+    return enclosing.some((path) => [this.valueAt([...path, key])].flat().includes(item));
+  }
+
   /** Whether the author has turned off the notices about this line. */
   ignoresNotices(): boolean {
     return this.notices.ignores(this);

@@ -72,6 +72,8 @@ export interface JobFile {
   /** One idempotency key that covers the submission of all jobs in the file. */
   readonly idempotencyKey: string | undefined;
   readonly idempotencyKeyLifetimeMs: number | undefined;
+  /** The document that has the idempotency key. */
+  readonly placeOfKey?: FilePlace;
   /** Lines to print about parts of the file that are valid, but probably don't do what the author expects. */
   readonly notices: readonly string[];
 }
@@ -98,7 +100,7 @@ export function parseJobFile(
   const jobs: JobSpec[] = [];
   const places: FilePlace[] = [];
   let malformedJobs = 0;
-  let key: Pick<JobFile, (typeof IDEMPOTENCY_KEYS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
+  let key: Pick<JobFile, (typeof IDEMPOTENCY_KEYS)[0] | 'idempotencyKeyLifetimeMs' | 'placeOfKey'> | undefined;
   refuseTooMany(jobsInJson(text), name);
   notices.readComments(name, text);
   for (const document of readAt(name, () => readYaml(text, name, ['binary']))) {
@@ -198,6 +200,7 @@ function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
 function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePlace) {
   if (idempotencyKey === undefined) throw malformed(place, 'has an idempotencyKeyLifetime without an idempotencyKey');
   return {
+    placeOfKey: place,
     idempotencyKey: scalar(idempotencyKey, place.at('idempotencyKey')),
     idempotencyKeyLifetimeMs:
       idempotencyKeyLifetime === undefined

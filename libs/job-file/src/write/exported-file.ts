@@ -15,6 +15,7 @@ import { plainName } from '../plain-name.js';
 import type { InSet } from '../read/applied-set.js';
 import type { Fields } from '../read/fields.js';
 import { taskFields } from './exported-tasks.js';
+import { literalKeysField } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
 interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused' | 'set'> {
@@ -42,7 +43,12 @@ export function exportedFile(
   const document = {
     queues: Object.fromEntries(ofQueues),
     ...(ofWorkdays.length === 0 ? {} : { workdays: Object.fromEntries(ofWorkdays) }),
-    schedules: Object.fromEntries(schedules.map((schedule) => [schedule.scheduleId, scheduleFields(schedule)])),
+    schedules: Object.fromEntries(
+      schedules.map((schedule) => [
+        schedule.scheduleId,
+        { ...scheduleFields(schedule), ...literalKeysField(schedule.spec.job) },
+      ]),
+    ),
   };
   if (format === 'json') return hasBytes(document) ? undefined : `${JSON.stringify(document, null, 2)}\n`;
   return yamlText(document, ['binary']);

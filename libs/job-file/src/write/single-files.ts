@@ -1,5 +1,6 @@
 import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
 import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
+import { literalKeysField } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
 // Each function writes one job, schedule or queue, as the HTTP API returns it, as a YAML job file.
@@ -23,12 +24,12 @@ export function jobFile(json: object): string {
     Object.hasOwn(paramValues, declared.name) ? { ...declared, default: String(paramValues[declared.name]) } : declared,
   );
   const fields = { ...jobFields(job), ...(valued.length === 0 ? {} : { params: parameterFields(valued) }) };
-  return yamlText({ jobs: [fields] }, ['binary']);
+  return yamlText({ jobs: [{ ...fields, ...literalKeysField(job) }] }, ['binary']);
 }
 
 export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): string {
   const spec = json && scheduleSpecFromJson(json);
-  const fields = spec && scheduleFields({ spec, paused });
+  const fields = spec && { ...scheduleFields({ spec, paused }), ...literalKeysField(spec.job) };
   return yamlText({ schedules: { [scheduleId]: fields ?? {} } }, ['binary']);
 }
 
