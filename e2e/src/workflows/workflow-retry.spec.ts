@@ -99,6 +99,11 @@ it('the hint of a retry leads to the corrected script of a single job, with its 
   expect(stderr).toContain(`synod job retry ${id} --file FILE`);
   const other = file('other.yaml', 'schedules: {other: {job: {exec: ls}}}');
   expect(await cluster.cli(['job', 'retry', id, '--file', other])).toMatchObject({ status: 2 });
+  const keyed = file('keyed.yaml', 'schedules: {single: {job: {exec: ls, limitKey: $CUSTOMER}}}');
+  expect(await cluster.cli(['job', 'retry', id, '--file', keyed])).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('$CUSTOMER in limitKey') as string,
+  });
   expect(await runToEnd(id, 'workflow', 'retry', id, '--file', path, '--dry-run')).toMatchObject({ state: 'failed' });
   expect(await runToEnd(id, 'job', 'retry', id, '--file', path)).toMatchObject({ state: 'succeeded' });
   expect(await logs(id)).toBe('2025-03-03 us');

@@ -9,6 +9,7 @@ import type { SelectedEntry, SelectedFile, Selection } from './select-files.js';
 
 /** How much of each file is searched. A private key may follow a long chain of certificates. */
 const SEARCHED_BYTES = 65_536;
+const MAX_OPEN_FILES = 32;
 
 /** The paths of files that usually hold credentials. The last three patterns are for Synod's own. */
 const CREDENTIAL_PATHS = [
@@ -47,13 +48,15 @@ export async function refuseCredentials(baseDirectory: string, selection: Select
 async function findCredentials(baseDirectory: string, { entries, namedFiles }: Selection): Promise<string[]> {
   const dataDirectories = await findDataDirectories(baseDirectory, entries);
   const linkTargets = await targetsOfCredentialLinks(baseDirectory, entries);
+  const files = entries.filter((entry) => entry.kind === 'file').filter(({ path }) => !namedFiles.has(path));
   const found = new Set<string>();
-  for (const entry of entries) {
-    if (entry.kind !== 'file' || namedFiles.has(entry.path)) continue;
-    const dataDirectory = dataDirectories.find((path) => path === '' || entry.path.startsWith(`${path}/`));
+  const check = async (file: SelectedFile) => {
+    const dataDirectory = dataDirectories.find((path) => path === '' || file.path.startsWith(`${path}/`));
     if (dataDirectory !== undefined) found.add(`${dataDirectory || '.'}/`);
-    else if (await holdsCredentials(baseDirectory, entry, linkTargets)) found.add(entry.path);
-  }
+    else if (await holdsCredentials(baseDirectory, file, linkTargets)) found.add(file.path);
+  };
+  for (let start = 0; start < files.length; start += MAX_OPEN_FILES)
+    await Promise.all(files.slice(start, start + MAX_OPEN_FILES).map(check));
   return [...found].sort();
 }
 

@@ -9,7 +9,7 @@ import { textOf } from './placeholders.js';
 /** The variables of a command or a workflow, and the names of those that are secret. */
 export type Variables = Pick<ExecTaskSpec, 'env' | 'secretEnv'>;
 
-const FILL_IN = "fill it in first, as in envsubst '$NAME' < FILE | synod submit -";
+const FILL_IN = "fill in a job file first, as in envsubst '$NAME' < FILE | synod submit -";
 
 /** How to pass the real value, by the kind of key or secret. */
 const INSTEAD = {

@@ -70,7 +70,7 @@ def _find_credentials(directory: Path, entries: Sequence[Entry]) -> list[str]:
 
 
 def _targets_of_credential_links(directory: Path, entries: Sequence[Entry]) -> set[Path]:
-    """A link is sent without content, but the target of a link such as `.env` has the credentials under another name."""
+    """A link is sent without content, but the target of a link such as `.env` has the credentials."""
     links = (directory / entry.path for entry in entries if entry.kind == "link")
     return {
         Path(os.path.realpath(link))
