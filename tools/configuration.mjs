@@ -1,7 +1,8 @@
 // node tools/configuration.mjs: generates docs/reference/configuration.md from the programs' options,
 // docs/reference/cli.md from the CLI's commands, docs/reference/limits.md and defaults.md from the constants that
 // tools/limits names, docs/reference/errors.md from the declarations of error codes, docs/internals/life-cycle.md from
-// the table of transitions, and docs/reference/job-file.schema.json, which `synod schema` prints.
+// the table of transitions, and docs/reference/job-file.schema.json, which `synod schema` prints. It also
+// generates the list of the options' variables, which an agent withholds from its jobs.
 //   --check   write nothing, and exit with status 1 if a page is out of date
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -44,6 +45,7 @@ await put('docs/reference/defaults.md', await defaultsPage());
 await put('docs/reference/errors.md', await errorsPage());
 await put('docs/internals/life-cycle.md', lifeCyclePage());
 await put('docs/reference/job-file.schema.json', JSON.stringify(JOB_FILE_SCHEMA, null, 2));
+await put('apps/worker-agent/src/shared/execution/option-variables.ts', variablesModule([coordinator, workerAgent]));
 
 async function put(name, content) {
   const path = join(ROOT, name);
@@ -53,6 +55,15 @@ async function put(name, content) {
     process.stderr.write(`${name} is out of date: run node tools/configuration.mjs\n`);
     process.exitCode = 1;
   }
+}
+
+function variablesModule(programs) {
+  const variables = new Set(programs.flatMap(({ list }) => list()).map(({ variable }) => variable));
+  return `// Written by \`node tools/configuration.mjs\` from the options of the programs. Change those, not this file.
+
+/** The environment variable of each option of a coordinator or an agent. */
+export const OPTION_VARIABLES: ReadonlySet<string> = new Set(${JSON.stringify([...variables].sort())});
+`;
 }
 
 function page(programs) {

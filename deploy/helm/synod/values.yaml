@@ -80,7 +80,10 @@ agents:
     minReplicas: 1
     maxReplicas: 10
   extraArgs: []
+  # Jobs inherit these variables too, except for the agent's own options.
   extraEnv: []
+  # Further variables that jobs inherit, such as those of your image or of a workload identity: [JAVA_HOME, 'AWS_*'].
+  keepEnv: []
   extraVolumes: []
   extraVolumeMounts: []
   podAnnotations: {}

@@ -510,6 +510,17 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect([...stdout.matchAll(/name: SYNOD_CACHE_BYTES\s+value: (.*)/g)].map(([, value]) => value)).toEqual([size]);
   });
 
+  it.each([
+    ['', []],
+    ['agents.extraEnv[0].name=A,agents.extraEnv[0].value=1,agents.keepEnv={AWS_*}', ['"A,AWS_*"']],
+    ['agents.extraEnv[0].name=A,agents.extraEnv[0].value=1,agents.keepEnv=null', ['"A"']],
+    ['agents.extraEnv[0].name=SYNOD_KEEP_ENV,agents.extraEnv[0].value=B', ['B']],
+  ])('with "%s", an agent is told to pass the variables %j on to its jobs', async (settings, names) => {
+    const { status, stdout } = await template(settings);
+    expect(status).toBe(0);
+    expect([...stdout.matchAll(/name: SYNOD_KEEP_ENV\s+value: (.*)/g)].map(([, value]) => value)).toEqual(names);
+  });
+
   it('computes the request for ephemeral storage from the agent’s real defaults', async () => {
     const reference = readFileSync(join(ROOT, 'docs/reference/configuration.md'), 'utf8');
     const rows = reference.matchAll(/^\| `(--(?:keep|output)-bytes) [^|]+\|[^|]+\| `(\w+)`/gm);

@@ -55,7 +55,12 @@ function assemble(settings: PodSettings, log: Logger): { readonly pod: PodSessio
 
   const { outputBytes, fetchBytes, cacheBytes } = agentOptions.parse([], {});
   const proxy = proxySettings(undefined, env);
-  const rules = { http: { privateRedirects: false, forbidPrivate: false, proxy }, hidden: proxyLogins(proxy, env) };
+  const rules = {
+    http: { privateRedirects: false, forbidPrivate: false, proxy },
+    hidden: proxyLogins(proxy, env),
+    // The variables of the image and the pod template are meant for the job, whatever its user.
+    keepEnv: ['*'],
+  };
   const values = new AttemptValues(workerId, { coordinators, security });
   const cache = new DownloadCache({ directory: directory.cache, maxBytes: cacheBytes }, { clock, log });
   void cache.load();

@@ -5,6 +5,7 @@
 {{- range $values.extraEnv }}
 {{- $ownVariables = append $ownVariables .name }}
 {{- end }}
+{{- $keptVariables := concat $ownVariables ($values.keepEnv | default list) }}
 {{- $selector := include "synod.selector" (list . "agent") -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -67,6 +68,11 @@ spec:
             {{- if not (has "SYNOD_CACHE_BYTES" $ownVariables) }}
             - name: SYNOD_CACHE_BYTES
               value: {{ include "synod.agentCache" . }}
+            {{- end }}
+            {{- if and $keptVariables (not (has "SYNOD_KEEP_ENV" $ownVariables)) }}
+            # Jobs run as another user than the agent. The agent withholds its own options even if they are named here.
+            - name: SYNOD_KEEP_ENV
+              value: {{ join "," $keptVariables | quote }}
             {{- end }}
             {{- with $values.extraEnv }}
             {{- toYaml . | nindent 12 }}

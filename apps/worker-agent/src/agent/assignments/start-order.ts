@@ -64,6 +64,7 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     ...(rules.allowCommands === undefined ? {} : { allowCommands: rules.allowCommands }),
     ...(task.kind === 'exec' && task.limits !== undefined ? { limits: task.limits } : {}),
     ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
+    ...(rules.keepEnv === undefined ? {} : { keepEnv: rules.keepEnv }),
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
     ...(spec.resources?.['memory'] === undefined ? {} : { reservedMemoryBytes: spec.resources['memory'] }),
     ...(held.prepared && hasFiles(task) ? { prepared: true } : {}),

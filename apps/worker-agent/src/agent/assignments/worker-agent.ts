@@ -17,6 +17,7 @@ import { attemptKey } from '../../shared/storage/data-directory.js';
 import type { ContainerHost } from '../containers/container-host.js';
 import { endReport, startReport, type ReportedEnding } from '../../shared/reports/attempt-report.js';
 import type { AssignedSpec } from './assigned-spec.js';
+import { withBlankedVariables } from './blanked-variables.js';
 import type { AttemptFiles } from '../storage/attempt-files.js';
 import { endingWithoutGuard, heldAttempt, leaseOf, spooled, type HeldAttempt } from './held-attempt.js';
 import { HeldAttempts } from './held-attempts.js';
@@ -574,7 +575,12 @@ export class WorkerAgent {
     const { task, gpus = [] } = spec;
     const order = startOrder(held, spec, this.options.workerId, this.options.rules ?? NO_RULES);
     if (task.kind !== 'exec') return order;
-    if (task.image === undefined) return task.script === undefined ? order : scriptCommand(order, task.script);
+    if (task.image === undefined) {
+      const withheld = this.options.rules?.withheld;
+      const needsBlanks = withheld !== undefined && this.modules.guard.supports?.('keepEnv') === false;
+      const command = needsBlanks ? withBlankedVariables(order, withheld) : order;
+      return task.script === undefined ? command : scriptCommand(command, task.script);
+    }
     assert(this.modules.containers !== undefined, 'a job with an image is given back where there is no engine');
     return { ...order, container: this.modules.containers.orderFor(order, task, gpus) };
   }

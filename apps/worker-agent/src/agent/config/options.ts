@@ -124,6 +124,11 @@ const DEFINITIONS = {
     summary: 'Users that jobs may name, besides --job-user; other jobs fail. By default any user, including root',
     group: 'Secrets and users',
   }),
+  keepEnv: option.list({
+    summary:
+      'Variables of the agent that jobs of other users inherit besides PATH, the locale, proxies and CAs, such as JAVA_HOME,AWS_*',
+    group: 'Secrets and users',
+  }),
   workDir: option.string({
     summary: 'Where jobs that run as another user than the agent have their working directories; by default /var/tmp',
     valueName: 'dir',

@@ -4,6 +4,7 @@ import type { Logger } from '@synod/base';
 import { UsageError, type Environment } from '@synod/config';
 import { proxyLogins, proxySettings } from '@synod/outbound';
 import type { RpcSecurity } from '@synod/rpc';
+import { withheldVariables, type WithheldVariables } from '../../shared/execution/inherited-environment.js';
 import { GuardError } from '../../shared/platform/errors.js';
 import { findUser } from '../../shared/platform/user.js';
 import type { AgentOptions } from './options.js';
@@ -28,6 +29,9 @@ export interface WorkerRules {
   readonly jobUser?: string | undefined;
   /** The Unix users, besides `jobUser`, that a job may ask to run as. If absent, any user is allowed. */
   readonly allowUsers?: readonly string[] | undefined;
+  /** Further variables that jobs of other users inherit. A final `*` stands for any rest of a name. */
+  readonly keepEnv?: readonly string[] | undefined;
+  readonly withheld?: WithheldVariables;
   /**
    * A job that runs as a different user than the agent gets its working directory inside this directory. See
    * `StartOrder.workDirectory`.
@@ -41,7 +45,7 @@ const UNPRIVILEGED_USER = 'nobody';
 
 /**
  * Builds, from the agent's options, the rules for running jobs on this host. Also logs any key or secret file that jobs
- * would be able to read. Throws UsageError.
+ * would be able to read, and the names of the variables that they don't inherit. Throws UsageError.
  */
 export async function workerRules(
   options: AgentOptions,
@@ -61,15 +65,37 @@ export async function workerRules(
   const secretFiles = secrets === undefined ? [] : readdirSync(secrets).map((name) => join(secrets, name));
   const files = [...keys, ...secretFiles].filter(isPublic);
   if (files.length > 0) log.warn({ files }, 'every user of this host can read these, jobs too: chmod o-r them');
+  const keepEnv = options.keepEnv?.map(checkedVariablePattern);
+  const withheld = withheldVariables(env, keepEnv);
+  logWithheld(withheld, log);
   return {
     http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate, proxy },
     hidden: proxyLogins(proxy, env),
     ...(allowCommands === undefined ? {} : { allowCommands }),
     secrets,
     jobUser,
+    keepEnv,
+    withheld,
     workDirectory: directoryOf('--work-dir', options.workDir),
     allowUsers: allowUsers && [...allowUsers, ...(options.jobUser === undefined ? [] : [options.jobUser])],
   };
+}
+
+/** The error doesn't quote the pattern, which may be a name with a secret value. */
+function checkedVariablePattern(pattern: string): string {
+  if (/^[^=*\s]*\*?$/.test(pattern)) return pattern;
+  throw new UsageError(
+    { code: 'invalidValue', option: '--keep-env' },
+    '--keep-env takes names without values, separated by commas, and a * only at the end of a name: JAVA_HOME,AWS_*',
+  );
+}
+
+function logWithheld({ fromAllJobs, fromOtherUsers }: WithheldVariables, log: Logger): void {
+  if (fromAllJobs.length > 0) log.info({ variables: fromAllJobs }, 'no job inherits these options and tokens');
+  // Only root can run jobs as other users.
+  if (fromOtherUsers.length > 0 && process.getuid?.() === 0) {
+    log.info({ variables: fromOtherUsers }, 'jobs of other users don’t inherit these variables: see --keep-env');
+  }
 }
 
 /**

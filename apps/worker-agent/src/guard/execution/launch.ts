@@ -17,6 +17,7 @@ import type { Logger } from '@synod/base';
 import type { AttemptDirectory } from '../../shared/storage/data-directory.js';
 import type { StartOrder, ValuesToStore } from '../../shared/protocol/guard-protocol.js';
 import { errnoOf, messageOf } from '../../shared/platform/platform.js';
+import { otherUserEnvironment } from '../../shared/execution/inherited-environment.js';
 import { familyVariable } from '../../shared/execution/process-family.js';
 import {
   HANDED_DIRECTORY,
@@ -71,7 +72,7 @@ export interface LaunchRefused {
 }
 
 export interface LaunchModules {
-  /** The variables that every job inherits, from `inheritedEnvironment`. */
+  /** The variables that a job of the agent's own user inherits, from `inheritedEnvironment`. */
   readonly env: NodeJS.ProcessEnv;
   readonly fifos: FifoPool;
   readonly cgroups: Cgroups | undefined;
@@ -247,17 +248,18 @@ function openOutput(ends: PipeEnds | undefined, handedOver: number[]): Output {
 }
 
 /**
- * Builds the command's environment from four sources, each overriding the previous: the agent's environment, the user
- * account's variables, the job's variables, and Synod's own variables.
+ * Builds the command's environment from four sources, each overriding the previous: what the job inherits from the
+ * agent, the user account's variables, the job's variables, and Synod's own variables.
  */
 function attemptEnvironment(
-  base: NodeJS.ProcessEnv,
+  inherited: NodeJS.ProcessEnv,
   order: StartOrder,
   user: HostUser | undefined,
   files: AttemptDirectory,
 ): NodeJS.ProcessEnv {
+  const isOtherUser = user !== undefined && user.uid !== process.getuid?.();
   return {
-    ...base,
+    ...(isOtherUser ? otherUserEnvironment(inherited, order.keepEnv) : inherited),
     ...(user === undefined ? {} : { HOME: user.home, USER: user.name, LOGNAME: user.name }),
     ...order.env,
     SYNOD_JOB_ID: order.jobId,

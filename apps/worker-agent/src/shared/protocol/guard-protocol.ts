@@ -32,6 +32,7 @@ export const GUARD_FEATURES = [
   'proxy',
   'values',
   'resultCopies',
+  'keepEnv',
 ] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
@@ -81,10 +82,15 @@ export interface StartOrder {
   readonly command: string;
   readonly args: readonly string[];
   /**
-   * The job's environment variables. The command gets them in addition to the variables of the guard process that
-   * starts it.
+   * The job's environment variables. The command gets them in addition to those that it inherits from the guard
+   * process that starts it.
    */
   readonly env: Readonly<Record<string, string>>;
+  /**
+   * The agent's `--keep-env`: further variables that the command inherits if it runs as another user. Only a guard that
+   * lists `keepEnv` in its `welcome` message supports this field.
+   */
+  readonly keepEnv?: readonly string[];
   /** The working directory. Empty means the attempt's own directory. */
   readonly cwd: string;
   /** The command's standard input in base64. */
