@@ -5,6 +5,7 @@ import { JOURNAL_CASES } from './cases/journals.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
 import { RECALL_CASES } from './cases/recalls.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
+import { SECRET_CASES } from './cases/secrets.spec-support.js';
 import { SESSION_CASES } from './cases/sessions.spec-support.js';
 import { STOPPING_CASES } from './cases/stopping.spec-support.js';
 import { VALUE_CASES } from './cases/values.spec-support.js';
@@ -25,6 +26,7 @@ const SETUPS: readonly Setup[] = [
     coordinators: 1,
     groups: {
       results: RESULT_CASES,
+      secrets: SECRET_CASES,
       stopping: STOPPING_CASES,
       isolation: ISOLATION_CASES,
       blocking: BLOCKING_CASES,

@@ -24,6 +24,14 @@ def fail(payload: dict[str, str]) -> None:
     raise ConformanceError(payload["message"])
 
 
+@synod.handler("quote")
+def quote(payload: dict[str, Any], context: synod.Context) -> None:
+    text = bytes.fromhex(payload["hex"]).decode()
+    context.log(text)
+    context.progress(0.5, text, payload["secrets"])
+    raise ConformanceError(text)
+
+
 class UnprintableError(Exception):
     def __str__(self) -> str:
         return {"code": 7}

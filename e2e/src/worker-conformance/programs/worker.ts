@@ -13,6 +13,13 @@ const fail = defineHandler<{ message: string }>('fail').handler(({ payload }) =>
   throw new ConformanceError(payload.message);
 });
 
+const quote = defineHandler<{ secrets: unknown; hex: string }>('quote').handler(({ payload, log, progress }) => {
+  const text = Buffer.from(payload.hex, 'hex').toString();
+  log(text);
+  progress(0.5, text, payload.secrets);
+  throw new ConformanceError(text);
+});
+
 const THROWN: Readonly<Record<string, unknown>> = {
   cause: new ConformanceError('outer error', { cause: new Error('root cause error') }),
   group: new AggregateError([new Error('first error'), new Error('second error')], 'several'),
@@ -89,7 +96,7 @@ const worker = new SynodWorker({
   capacity: 2,
   // Without its standby thread, the worker has to ask for prefetching.
   ...(process.argv.includes('--without-safeguards') && { disableSafeguards: 'all', prefetch: true }),
-  handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program, durable],
+  handlers: [echo, fail, quote, throwing, tries, snooze, retry, describe, hold, program, durable],
 });
 process.once('SIGTERM', () => {
   process.once('SIGTERM', () => void worker.stop({ graceMs: 0 }));

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Literal, NoReturn, TypeVar, cas
 
 from synod._progress_values import MAX_VALUE_BYTES, VALUE_MARKER
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
+from synod._secret_mask import SecretMask
 from synod._try_signal import TrySignal, current_try
 from synod.durable.message import Message
 from synod.durable.selection import (
@@ -163,6 +164,7 @@ class Context:
         self._has_handler_ended = False
         self._has_value_store = True
         """The worker clears this if its cluster has no value store."""
+        self._secret_mask: SecretMask | None = None
         self._last_progress_value: str | None = None
         """JSON text that an integration wants as the attempt's `progress_value`, without a line in the log."""
         self._lock = threading.RLock()

@@ -192,3 +192,11 @@ def blab(login: dict[str, str | int]) -> None:
     print(login)
     print(json.dumps(login))
     raise ValueError(login["password"])
+
+
+@synod.handler("spell", secret_payload=True)
+def spell(password: str) -> None:
+    logger.info("logged %r", password)
+    subprocess.run(["echo", "echoed", password], check=True)
+    for letter in password:
+        print(letter, end="", flush=True)

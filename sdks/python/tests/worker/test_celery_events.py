@@ -186,6 +186,14 @@ def test_stored_and_secret_payloads_are_not_shown(project: Project, monitor: Mon
     assert "hunter2" not in str(monitor.events)
 
 
+def test_a_secret_payload_is_masked_in_the_error_of_a_failed_task(project: Project, monitor: Monitor) -> None:
+    payload = json.dumps({"args": ["hunter2"]}).encode()
+    job_id = project.client.submit({"handler": {"handler": "abort", "payload": payload, "secret_payload": True}})
+    [attempt] = project.wait(job_id).attempts
+    until(lambda: monitor.has(type="task-failed", exception="KeyError('[synod:secret]')"))
+    assert "hunter2" not in f"{attempt} {monitor.events}"
+
+
 def test_a_task_that_celery_has_not_sent_appears_under_its_own_id(project: Project, monitor: Monitor) -> None:
     payload = json.dumps({"args": [1]}).encode()
     project.wait(project.client.submit({"handler": {"handler": "retry", "payload": payload}, "labels": TASK_LABELS}))

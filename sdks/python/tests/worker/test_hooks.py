@@ -18,7 +18,7 @@ from opentelemetry.sdk.trace import TracerProvider
 
 import synod
 import synod.opentelemetry
-from synod.worker.core.output.secret_mask import MASK
+from synod._secret_mask import MASK
 
 from . import tasks
 from .harness import Harness, exit_status, until

@@ -1,5 +1,6 @@
 import pytest
 
+from synod._secret_mask import MASK
 from synod.worker.core.output.attempt_log import AttemptLog
 
 from . import tasks
@@ -23,6 +24,18 @@ def test_job_logs_and_the_workers_output_show_prints_logging_progress_and_the_tr
     lines = harness.stop_and_read(capfd).splitlines()
     for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", "KeyError: 'missing'"]:
         assert [line for line in lines if line.endswith(text) and "ended:" not in line] == [f"[{job.job_id}] {text}"]
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_a_secret_payload_is_masked_in_logging_in_a_programs_output_and_in_an_unfinished_line(
+    harness: Harness, concurrency: int
+) -> None:
+    harness.start(f"--concurrency={concurrency}")
+    job_id = harness.wait(harness.submit(tasks.spell.job("open\\sesame"))).job_id
+    logs = harness.cli("job", "logs", job_id)
+    assert f"logged '{MASK}'" in logs
+    assert logs.count(MASK) == 3
+    assert "sesame" not in logs
 
 
 def test_a_modules_own_logging_setup_is_kept(harness: Harness) -> None:

@@ -6,8 +6,8 @@ import subprocess
 
 import pytest
 
+from synod._secret_mask import MASK
 from synod.worker.core.output.own_output import LineWriter
-from synod.worker.core.output.secret_mask import MASK, SecretMask
 
 from . import tasks
 from .harness import HANG_LIMIT, Harness
@@ -60,10 +60,6 @@ def test_the_values_of_a_secret_payload_are_masked(harness: Harness, capfd: pyte
     assert "sesame" not in output
     assert "987654321" not in output
     assert json.dumps({"password": MASK, "pin": MASK, "jobId": job_id, "attempt": 1}) in output
-
-
-def test_a_payload_with_too_many_secrets_masks_whole_lines() -> None:
-    assert SecretMask(json.dumps(list(range(1_000, 2_000))).encode()).apply("any line") == MASK
 
 
 @pytest.mark.parametrize("is_closed", [False, True])

@@ -18,8 +18,8 @@ import type { DurableMethods, LoopMethods, StateMethods } from '../durable/metho
 import type { RaceMethods } from '../durable/race-methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
 import type { LogOutput } from './log-output.js';
-import { maskSecrets } from './mask-secrets.js';
 import { AttemptRetries, type Retry } from '../handlers/retries.js';
+import { SecretMask } from '../handlers/secret-mask.js';
 import { checkedSnoozeMs, delayMsOf, Snoozed, type Deferral } from '../handlers/snooze.js';
 import { logText } from '../handlers/thrown.js';
 import type { AttemptStore } from '../stored-values/attempt-store.js';
@@ -93,6 +93,8 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   writtenLog: AttemptLog | undefined;
   /** Set if the job has a journal. */
   readonly replayLog: ReplayLog | undefined;
+  /** Set if the payload is secret. Such a payload is never in the value store, so the assignment has it. */
+  readonly secretMask: SecretMask | undefined;
   private controller: AbortController | undefined;
   private abortListener: (() => void) | undefined;
   /** Makes the worker go on as if the handler's promise had rejected. Does nothing once that promise has settled. */
@@ -111,6 +113,7 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
     this.safeguards = modules.safeguards;
     this.timeoutMs = assignment.spec?.startToCloseTimeoutMs || Infinity;
     this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
+    this.secretMask = assignment.spec?.handler?.secretPayload ? new SecretMask(this.payload) : undefined;
   }
 
   get signal(): AbortSignal {
@@ -136,23 +139,22 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
   get log(): HandlerContext['log'] {
     return (value) => {
-      const text = logText(value);
+      const text = logText(value, this.secretMask);
       if (this.replayLog === undefined) this.writeLogLine(text);
       else this.replayLog.add(text, () => this.writeLogLine(text));
     };
   }
 
-  warn(message: string): void {
+  warn(text: string): void {
+    const message = logText(text, this.secretMask);
     this.writeLogLine(`warning: ${message}`);
     // A test client has no output of its own, and a worker's output may be turned off.
     if (this.modules.logOutput === undefined) warnOnce('SYNOD_DURABLE_STEPS', message, `Job ${this.jobId}: ${message}`);
   }
 
-  private writeLogLine(text: string): void {
-    this.appendToLog(text);
-    if (this.modules.logOutput === undefined) return;
-    const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
-    this.modules.logOutput({
+  private writeLogLine(message: string): void {
+    this.appendToLog(message);
+    this.modules.logOutput?.({
       jobId: this.jobId,
       attempt: this.attempt,
       handler: this.handlerName,
@@ -168,8 +170,10 @@ class Attempt extends AttemptDetails implements HandlerContext, AdapterContext, 
   get progress(): HandlerContext['progress'] {
     return (fraction, text, value) => {
       checkFraction(fraction, this.handlerName);
-      const valueText = value === undefined ? undefined : progressValueText(value, this.handlerName);
-      const line = progressLine(fraction, textOf(text ?? ''), valueText);
+      const givenValue = value === undefined ? undefined : progressValueText(value, this.handlerName);
+      const valueText = givenValue && (this.secretMask?.applyToProgressValue(givenValue) ?? givenValue);
+      const words = textOf(text ?? '');
+      const line = progressLine(fraction, this.secretMask?.apply(words) ?? words, valueText);
       const write = (): void => {
         this.progressValue = valueText ?? this.progressValue;
         this.appendToLog(line);

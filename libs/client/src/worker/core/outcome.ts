@@ -41,7 +41,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
     if (problem) return failed(`the handler's result ${problem}`);
     return { outcome: 'ATTEMPT_STATE_SUCCEEDED', result: bytes };
   } catch (error) {
-    return failed(`the handler's ${describeThrown(error).message}`);
+    return failed(`the handler's ${describeThrown(error, attempt.secretMask).message}`);
   }
 }
 
@@ -56,7 +56,7 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (attempt.cleansUp && retryRequest === undefined && isJobCancelled(attempt, error))
     return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
   const failure = retryRequest ? (retryRequest.cause ?? retryRequest) : error;
-  const end = endOfThrown(failure);
+  const end = endOfThrown(attempt, failure);
   const advice = replayAdvice(attempt.jobId, failure);
   if (advice !== undefined) addNote(end, advice);
   attempt.retries.advise(end, error);
@@ -94,13 +94,13 @@ function isJobCancelled({ state, durableRun }: HeldAttempt, error: unknown): boo
 
 /** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
 function endOfMisuse(attempt: HeldAttempt, error: Error): WireAttemptEndInput {
-  const end = endOfThrown(error);
+  const end = endOfThrown(attempt, error);
   if (attempt.acceptsRetryAdvice) end.retryAdvice = { isFinal: true };
   return end;
 }
 
-function endOfThrown(thrown: unknown): WireAttemptEndInput {
-  const { name, message, stack } = describeThrown(thrown);
+function endOfThrown(attempt: HeldAttempt, thrown: unknown): WireAttemptEndInput {
+  const { name, message, stack } = describeThrown(thrown, attempt.secretMask);
   const end = failed(message);
   // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
   // `notRetriedErrors`.

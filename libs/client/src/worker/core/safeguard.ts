@@ -1,5 +1,6 @@
 import type { WireAttemptEndInput } from '@synod/wire';
 import type { AttemptStart, AttemptState } from './attempt-state.js';
+import type { SecretMask } from '../handlers/secret-mask.js';
 
 /**
  * All that the core knows of a safeguard: the events that it announces. Every method is optional, and the safeguards
@@ -52,6 +53,8 @@ export interface GuardedAttempt {
   readonly durableRun: DurableProgress | undefined;
   /** The safeguards of the attempt's worker. A process may have several workers with different safeguards. */
   readonly safeguards: readonly Safeguard[];
+  /** Set if the payload is secret. */
+  readonly secretMask: SecretMask | undefined;
   /** Writes a line to the attempt's log. */
   readonly log: (text: string) => void;
   /** Writes a warning to the attempt's log and to the worker's output, even during a replay. */

@@ -2,6 +2,7 @@ import { types } from 'node:util';
 import { isObject, isUnset, type Fields } from '../../values/plain.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { fitSections, type Section } from './fit-sections.js';
+import type { SecretMask } from './secret-mask.js';
 
 /**
  * The size limit of the stack trace that is reported as a failed attempt's stderr. The limit is below 4 KiB, because
@@ -29,23 +30,36 @@ export interface Thrown {
 
 /**
  * Describes any thrown value, and never throws. Other properties of an error are omitted, because they may contain
- * secrets such as request headers.
+ * secrets such as request headers. `mask` applies to the message and the stack.
  */
-export function describeThrown(thrown: unknown): Thrown {
+export function describeThrown(thrown: unknown, mask?: SecretMask): Thrown {
   if (!isObject(thrown)) {
     const saysNothing = isUnset(thrown) || thrown === '';
     const message = saysNothing ? `the handler threw ${thrown === '' ? 'an empty string' : thrown}` : textOf(thrown);
-    return { name: undefined, message, stack: undefined };
+    return { name: undefined, message: mask?.apply(message) ?? message, stack: undefined };
   }
   const name = nameOf(thrown);
   // The AggregateError of a refused connection has an empty message.
   const message = messageOf(thrown) || innerErrorsOf(thrown).map(headlineOf).join('; ') || (name ?? 'Error');
-  return { name, message, stack: fitSections(sectionsOf(thrown), STACK_MAX_BYTES) };
+  return { name, message: mask?.apply(message) ?? message, stack: stackOf(thrown, mask) };
 }
 
 /** Returns the text of a value that a handler logs. An error is logged with its stack and its causes. */
-export function logText(value: unknown): string {
-  return isError(value) ? fitSections(sectionsOf(value), STACK_MAX_BYTES) : textOf(value);
+export function logText(value: unknown, mask?: SecretMask): string {
+  if (isError(value)) return stackOf(value, mask);
+  const text = textOf(value);
+  return mask?.apply(text) ?? text;
+}
+
+/** Masks the sections before they are shortened, which could leave too little of a secret to recognise. */
+function stackOf(error: unknown, mask: SecretMask | undefined): string {
+  const sections = sectionsOf(error);
+  if (mask === undefined) return fitSections(sections, STACK_MAX_BYTES);
+  const masked = sections.map(({ headline, frames }) => ({
+    headline: mask.apply(headline),
+    frames: frames.map((frame) => mask.apply(frame)),
+  }));
+  return fitSections(masked, STACK_MAX_BYTES);
 }
 
 /** Lists an error, its inner errors and its causes, depth first. */

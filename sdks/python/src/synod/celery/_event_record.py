@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from synod._progress_values import MAX_VALUE_BYTES
 
 if TYPE_CHECKING:
+    from synod._secret_mask import SecretMask
     from synod.models import Attempt
 
 Event = dict[str, Any]
@@ -20,6 +21,7 @@ _KEY = "celery.events"
 _PLAIN_SUCCESS = ["task-started", "task-succeeded"]
 # Results stay out of the cluster, and so do the fields of an application's own events.
 _KEPT_FIELDS = {"exception", "traceback", "requeue", "terminated", "signum", "expired", "retries", "eta"}
+_ERROR_FIELDS = ("exception", "traceback")
 _MAX_EVENTS = 24
 
 
@@ -40,11 +42,13 @@ class EventRecord:
         if is_new:
             self.add("task-received", retries=0)
 
-    def encode(self) -> str | None:
+    def encode(self, mask: SecretMask | None = None) -> str | None:
         """Returns None for a plain success. Texts are shortened, and then events left out, until the record fits."""
         if self._task_id is None and [event["type"] for event in self._events] == _PLAIN_SUCCESS:
             return None
         events, limit = self._events[-_MAX_EVENTS:], MAX_VALUE_BYTES
+        if mask is not None:
+            events = [_with_masked_error(event, mask) for event in events]
         while True:
             shortened = [{name: _shorten(value, limit) for name, value in event.items()} for event in events]
             text = json.dumps({_KEY: shortened, "uuid": self._task_id}, separators=(",", ":"), default=str)
@@ -63,6 +67,10 @@ def read_record(attempt: Attempt) -> list[Event] | None:
     record = json.loads(attempt.progress_value)
     identity = {"uuid": record["uuid"]} if record["uuid"] else {}
     return [event | identity for event in record[_KEY]]
+
+
+def _with_masked_error(event: Event, mask: SecretMask) -> Event:
+    return event | {name: mask.apply(str(event[name])) for name in _ERROR_FIELDS if event.get(name)}
 
 
 def _shorten(value: object, limit: int) -> object:

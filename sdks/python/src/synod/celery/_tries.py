@@ -92,7 +92,7 @@ class Tries:
         else:
             self._context.retry(_delay_of(self._message), self._error)
         finally:
-            self._context._last_progress_value = self._events.encode()
+            self._context._last_progress_value = self._events.encode(self._context._secret_mask)
         if error is not None:
             raise error
 

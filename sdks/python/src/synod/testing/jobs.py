@@ -13,6 +13,7 @@ from typing import Any
 from synod._invocation.options import snapshot
 from synod._progress_values import last_progress_value
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
+from synod._secret_mask import SecretMask
 from synod._step_jobs import step_jobs
 from synod.client._decode import decode
 from synod.client._encode import encode
@@ -44,6 +45,7 @@ from synod.testing.trace_context import without_trace_context
 from synod.testing.validation import check_fields, check_options
 from synod.testing.values import InMemoryValues
 from synod.worker.core.child import errors
+from synod.worker.core.output.masked_stream import mask_lines
 
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
@@ -148,6 +150,7 @@ class InMemoryJobs:
         running = self._start(job_id, log.append)
         number = running.context.attempt
         record = Attempt(attempt=number, fencing_token=number, worker_id="test", state="lost", started_at=_now())
+        mask = running.context._secret_mask
         is_retried = False
         try:
             yield running
@@ -175,11 +178,13 @@ class InMemoryJobs:
                 record,
                 state="cancelled" if running.context.cancelled else "failed",
                 error_type=errors.type_of(error),
-                message=errors.message_of(error) + (f" ({note})" if note else ""),
-                stderr_tail=f"{errors.traceback_of(error)}\n".encode(errors="replace"),
+                message=errors.message_of(error, mask) + (f" ({note})" if note else ""),
+                stderr_tail=f"{errors.traceback_of(error, mask)}\n".encode(errors="replace"),
             )
         finally:
             output = "".join(f"{line}\n" for line in log).encode(errors="replace")
+            if mask is not None:
+                output = mask_lines(output, mask)
             record = replace(record, stdout_tail=output, progress_value=last_progress_value(output), finished_at=_now())
             record = self._end(job_id, record, is_retried=is_retried)
             notify_listeners(running.context, record, is_retried=is_retried)
@@ -209,6 +214,8 @@ class InMemoryJobs:
                 raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
             payload = self.values.read(call["payload_ref"]) if "payload_ref" in call else call.get("payload", b"")
             self._running[job_id] = _context_of(job, self._handlers[call["handler"]], write_log)
+            if call.get("secret_payload"):
+                self._running[job_id]._secret_mask = SecretMask(payload)
             self._update(job_id, state="running")
             return RunningAttempt(self._handlers[call["handler"]], payload, self._running[job_id])
 

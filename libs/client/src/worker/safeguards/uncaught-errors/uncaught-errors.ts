@@ -38,8 +38,9 @@ function monitor(error: unknown): void {
   if (!hasFailed && aborted === undefined) warnOfLateError(owner, error);
 }
 
-function warnOfLateError({ jobId, attempt, fencingToken, handlerName }: GuardedAttempt, error: unknown): void {
-  const { message, stack = message } = describeThrown(error);
+function warnOfLateError(owner: GuardedAttempt, error: unknown): void {
+  const { jobId, attempt, fencingToken, handlerName, secretMask } = owner;
+  const { message, stack = message } = describeThrown(error, secretMask);
   warnAs(
     'uncaught-errors',
     'SYNOD_UNCAUGHT_ERROR',

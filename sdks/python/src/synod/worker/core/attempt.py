@@ -7,13 +7,13 @@ from typing import Any, Literal
 
 from synod._journal.entries import OpenTry
 from synod._retries import JobTries
+from synod._secret_mask import SecretMask
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.context import CancelReason
 from synod.serialization import parse_number
 from synod.worker.core.messages import Run
 from synod.worker.core.output.attempt_log import AttemptLog
 from synod.worker.core.output.output_relay import Author
-from synod.worker.core.output.secret_mask import SecretMask
 from synod.worker.core.session.lease import lease_seconds
 from synod.worker.core.shared_state import SharedState
 from synod.worker.core.values.value import Value
@@ -118,7 +118,7 @@ class Attempt:
 
     def open_log(self) -> AttemptLog:
         if self.log is None:
-            self.log = AttemptLog()
+            self.log = AttemptLog(self.author.secret_mask)
         return self.log
 
     def start(self, key: int, process: SharedState) -> Run:

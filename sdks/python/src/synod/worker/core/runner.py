@@ -435,6 +435,4 @@ def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
         # The message of a snooze is meant only for a cluster that refuses it.
         _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)
     elif end.message:
-        mask = attempt.author.secret_mask
-        message = mask.apply(end.message) if mask else end.message
-        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, message)
+        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, end.message)

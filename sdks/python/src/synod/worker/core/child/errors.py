@@ -7,6 +7,7 @@ from itertools import islice
 from types import TracebackType
 
 from synod._retries import is_group as is_group
+from synod._secret_mask import SecretMask
 
 _INTERNAL_PACKAGES = ("synod", "asyncio", "importlib")
 _MAX_MESSAGE_CHARACTERS = 2_000
@@ -22,12 +23,12 @@ def type_of(error: BaseException) -> str:
     return _shorten(type(error).__name__, _MAX_TYPE_CHARACTERS)
 
 
-def message_of(error: BaseException) -> str:
+def message_of(error: BaseException, mask: SecretMask | None = None) -> str:
     """The error's type and text, followed by those of its causes and inner errors."""
-    parts = [_summary_of(error)]
+    parts = [_summary_of(error, mask)]
     with suppress(BaseException):
         for relation, related in islice(_related_to(error, {id(error)}), _MAX_RELATED_ERRORS):
-            parts.append(f"; {relation} {_summary_of(related)}")
+            parts.append(f"; {relation} {_summary_of(related, mask)}")
     # Short parts are kept whole, and the long ones share the remaining room.
     room = _MAX_MESSAGE_CHARACTERS
     for done, index in enumerate(sorted(range(len(parts)), key=lambda index: len(parts[index]))):
@@ -36,25 +37,30 @@ def message_of(error: BaseException) -> str:
     return "".join(parts)
 
 
-def traceback_of(error: BaseException) -> str:
+def traceback_of(error: BaseException, mask: SecretMask | None = None) -> str:
     """The traceback, from the first frame of the user's code."""
     frames = None
     try:
         frames = _user_frames(error.__traceback__)
         chunks = traceback.format_exception(type(error), error, frames)
     except BaseException:
-        chunks = [message_of(error)]
+        chunks = [message_of(error, mask)]
         with suppress(BaseException):
             chunks = ["Traceback (most recent call last):\n", *traceback.format_tb(frames), *chunks]
-    return "".join(map(_excerpt_of, chunks)).rstrip("\n")
+    return "".join(_excerpt_of(_masked(chunk, mask)) for chunk in chunks).rstrip("\n")
 
 
-def _summary_of(error: BaseException) -> str:
+def _summary_of(error: BaseException, mask: SecretMask | None) -> str:
     """Includes the type, because the text of a KeyError says little without it."""
     with suppress(BaseException):
-        if text := str(error)[:_MAX_MESSAGE_CHARACTERS]:
+        if text := _masked(str(error), mask)[:_MAX_MESSAGE_CHARACTERS]:
             return f"{type_of(error)}: {text}"
     return type_of(error)
+
+
+def _masked(text: str, mask: SecretMask | None) -> str:
+    """Call it before a text is shortened, which could leave too little of a secret to recognise."""
+    return text if mask is None else mask.apply(text)
 
 
 def _related_to(error: BaseException, seen: set[int]) -> Iterator[tuple[str, BaseException]]:

@@ -18,6 +18,7 @@ from synod._journal.journal import Journal
 from synod._journal.operations import OPERATIONS
 from synod._journal.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
 from synod._retries import JobTries, Retry, RetryRules
+from synod._secret_mask import SecretMask
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.durable.errors import ValueLost
@@ -193,6 +194,8 @@ class Executor:
         )
         context._create_journal = partial(self._create_journal, run)
         context._has_value_store = run.inline_result_max_bytes > 0
+        if run.secret_payload:
+            context._secret_mask = SecretMask(run.payload)
         if run.journal:
             # A replay holds its log back from the handler's first line.
             context._open_journal()
@@ -326,13 +329,12 @@ class Executor:
         if isinstance(lost := journal.misuse, ValueLost):
             return as_final(Finished(key, error_type=lost.error_type, error_message=str(lost)), context)
         if misuse := journal.misuse:
-            self._log_traceback(key, misuse)
-            failure = Finished(key, error_type=errors.type_of(misuse), error_message=errors.message_of(misuse))
-            return as_final(failure, context)
+            self._log_traceback(call, misuse)
+            return as_final(_failure_of(call, misuse), context)
         if journal.clean_up.is_finished_by(error) and context.snoozed_for is None and not context.retry_request:
             return Finished(key, has_cleaned_up=True)
         if error is not None and not _is_requested_exit(error, context):
-            self._log_traceback(key, error)
+            self._log_traceback(call, error)
         if context.snoozed_for is not None:
             snooze_ms = math.ceil(context.snoozed_for / timedelta(milliseconds=1))
             return Finished(
@@ -345,17 +347,17 @@ class Executor:
         if request := context.retry_request:
             error = request if request.error is None else request.error
             if error is not request:
-                self._log_traceback(key, error)
+                self._log_traceback(call, error)
         if error is None:
             return Finished(key, result)
-        failure = Finished(key, error_type=errors.type_of(error), error_message=errors.message_of(error))
+        failure = _failure_of(call, error)
         if note := journal.note_on(error):
             failure = with_note(failure, note)
         return with_retry_advice(failure, context, error)
 
-    def _log_traceback(self, key: int, error: BaseException) -> None:
+    def _log_traceback(self, call: Call, error: BaseException) -> None:
         with suppress(OSError):
-            self._output.write_line(key, errors.traceback_of(error), is_stderr=True)
+            self._output.write_line(call.run.key, errors.traceback_of(error, call.context._secret_mask), is_stderr=True)
 
     def _exit_fork(self, call: Call, error: BaseException | None) -> None:
         """The handler has forked, and the fork has left the handler too."""
@@ -363,9 +365,14 @@ class Executor:
         if isinstance(error, SystemExit):
             status = error.code if isinstance(error.code, int) else int(error.code is not None)
         elif error is not None:
-            self._log_traceback(call.run.key, error)
+            self._log_traceback(call, error)
         self._output.flush()
         os._exit(status)
+
+
+def _failure_of(call: Call, error: BaseException) -> Finished:
+    message = errors.message_of(error, call.context._secret_mask)
+    return Finished(call.run.key, error_type=errors.type_of(error), error_message=message)
 
 
 def _has_large_value(finished: Finished, run: Run) -> bool:

@@ -6,6 +6,8 @@ from collections import OrderedDict, deque
 from collections.abc import AsyncIterator
 
 from synod._progress_values import last_progress_value
+from synod._secret_mask import SecretMask
+from synod.worker.core.output.masked_stream import MaskedStream
 from synod.worker.generated import wire
 
 _MAX_STREAM_BYTES = 256 * 1024
@@ -67,9 +69,12 @@ class StreamBuffer:
 
 
 class AttemptLog:
-    def __init__(self) -> None:
+    def __init__(self, secret_mask: SecretMask | None = None) -> None:
         self.stdout = StreamBuffer(wire.LOG_STREAM_STDOUT)
         self.stderr = StreamBuffer(wire.LOG_STREAM_STDERR)
+        self._masked_streams: dict[StreamBuffer, MaskedStream] = {}
+        if secret_mask is not None:
+            self._masked_streams = {buffer: MaskedStream(secret_mask) for buffer in (self.stdout, self.stderr)}
         self._closed = False
         self._changed = asyncio.Event()
 
@@ -83,10 +88,19 @@ class AttemptLog:
         return max(len(self.stdout), len(self.stderr)) >= _MAX_STREAM_BYTES // 4
 
     def append(self, data: bytes, *, is_stderr: bool) -> None:
-        (self.stderr if is_stderr else self.stdout).append(data)
-        self._changed.set()
+        buffer = self.stderr if is_stderr else self.stdout
+        if self._masked_streams:
+            data = self._masked_streams[buffer].push(data)
+        if data:
+            buffer.append(data)
+            self._changed.set()
 
     def close(self) -> None:
+        for buffer, stream in self._masked_streams.items():
+            if rest := stream.flush():
+                buffer.append(rest)
+        # A closed log is kept for a while, and must not keep the payload.
+        self._masked_streams = {}
         self._closed = True
         self._changed.set()
 

@@ -3,8 +3,8 @@
 import json
 from dataclasses import dataclass, field
 
+from synod._secret_mask import SecretMask
 from synod.worker.core.output.own_output import OwnOutput
-from synod.worker.core.output.secret_mask import SecretMask
 
 # A longer line is split.
 _MAX_LINE_BYTES = 1024 * 1024
@@ -93,6 +93,4 @@ def _labelled_json(line: bytes, author: Author) -> bytes | None:
 
 
 def _masked(line: bytes, author: Author) -> bytes:
-    if author.secret_mask is None:
-        return line
-    return author.secret_mask.apply(line.decode(errors="replace")).encode()
+    return line if author.secret_mask is None else author.secret_mask.apply_to_bytes(line)
