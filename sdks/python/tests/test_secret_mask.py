@@ -104,3 +104,13 @@ def test_the_test_client_masks_the_log_the_message_and_the_traceback() -> None:
     assert attempt.stdout_tail.decode() == f"using {MASK}\n"
     assert attempt.message == f"ValueError: {MASK} has expired"
     assert attempt.stderr_tail.decode().endswith(f"{attempt.message}\n")
+
+
+def test_the_test_client_gives_no_details_of_an_invalid_secret_payload() -> None:
+    @synod.handler("count")
+    def count(number: int) -> None:
+        pass
+
+    client = TestClient(count)
+    job_id = client.submit({"handler": {"handler": "count", "payload": b'{"pin": 123}', "secret_payload": True}})
+    assert client.wait(job_id).attempts[0].message == "InvalidPayload: the secret payload is not what count takes"

@@ -89,15 +89,19 @@ class SecretMask:
         return flags
 
     def _find_pieces(self, data: bytes) -> Iterator[tuple[int, int]]:
-        """Yields the start and the end of the longest piece at each position that has one."""
+        """Yields the start and the end of spans that together cover all pieces in `data`."""
         pieces, piece_starts = self._pieces, self._piece_starts
+        next_start = 0
         for start in range(len(data)):
-            if data[start : start + _MIN_BYTES] not in piece_starts:
+            if start < next_start or data[start : start + _MIN_BYTES] not in piece_starts:
                 continue
-            for end in range(min(start + _PIECE_BYTES, len(data)), start + _MIN_BYTES - 1, -1):
-                if data[start:end] in pieces:
-                    yield start, end
-                    break
+            ends = range(min(start + _PIECE_BYTES, len(data)), start + _MIN_BYTES - 1, -1)
+            if end := next((end for end in ends if data[start:end] in pieces), None):
+                # A long secret is followed a whole piece at a time, which keeps the supervisor responsive.
+                while data[end : end + _PIECE_BYTES] in pieces:
+                    end = min(end + _PIECE_BYTES, len(data))
+                yield start, end
+                next_start = end - _PIECE_BYTES + 1
 
 
 def _values_of(payload: str) -> Iterator[str]:

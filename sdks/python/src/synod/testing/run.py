@@ -132,13 +132,15 @@ def _invoke(
     loop: asyncio.AbstractEventLoop | None = None,
     wait_for: WaitFor | None = None,
 ) -> Any:
+    is_secret = False
     # A test may pass a stand-in of its own, which need not accept new attributes.
     if isinstance(context, Context):
+        is_secret = context._secret_mask is not None
         context.handler = handler.name
         context.payload_text = payload.decode(errors="replace")
 
     def invoke() -> Any:
-        value = handler.invoke(handler.decode_payload(payload), context)
+        value = handler.invoke(handler.decode_payload(payload, secret=is_secret), context)
         return wait_for(value) if wait_for is not None and inspect.isawaitable(value) else value
 
     with running_in(context):
