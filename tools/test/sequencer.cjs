@@ -22,6 +22,7 @@ const LONGEST = [
   'e2e/src/manual/python.spec.ts',
   'e2e/src/manual/airflow.spec.ts',
   'e2e/src/jobs/counts.spec.ts',
+  'e2e/src/cli/terminal-text.spec.ts',
   'e2e/src/workflows/nested-workflows.spec.ts',
   'e2e/src/manual/packages.spec.ts',
   'e2e/src/packaging/release-files.release.spec.ts',

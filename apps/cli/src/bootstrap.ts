@@ -37,7 +37,7 @@ import { splitRetryAdvice, describeFailure, EXIT } from './errors/failure.js';
 import { ignoreChoiceCase, trimIds } from './flags/flags.js';
 import { warnOfRepeatedFlags } from './flags/repeated-flags.js';
 import { USUAL_FLAGS } from './flags/usual-flags.js';
-import { writeOut, type CliIo } from './io/io.js';
+import type { CliIo } from './io/io.js';
 import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
 
 const EXIT_STATUSES = `
@@ -141,7 +141,7 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
     return session.exitStatus;
   } catch (error) {
     if (error instanceof InformationRequested) {
-      await writeOut(io.stdout, error.output);
+      await session.print(error.output);
       return error.exitStatus;
     }
     const { fault, advice } = splitRetryAdvice(error, running);

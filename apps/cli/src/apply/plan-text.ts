@@ -1,6 +1,6 @@
 import { toJson } from '../output/json.js';
 import type { Colour, Paint } from '../output/colours.js';
-import { printable } from '../text/printable.js';
+import { withEscapedControls } from '../text/printable.js';
 import type { ChangedFile } from './changed-files.js';
 import { changedLines, type ChangedLine } from './changed-lines.js';
 import type { Difference } from './differences.js';
@@ -28,7 +28,9 @@ export function planText(changes: readonly ShownChange[], paint: Paint, options:
   return lines
     .map((line) => {
       const colour = COLOURS[line.trimStart().charAt(0)];
-      return `${colour === undefined ? printable(line) : paint(colour, printable(line))}\n`;
+      // A change may consist of a colour code alone, which a description would otherwise leave out.
+      const text = withEscapedControls(line).replaceAll('\n', ' ');
+      return `${colour === undefined ? text : paint(colour, text)}\n`;
     })
     .join('');
 }

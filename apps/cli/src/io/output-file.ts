@@ -2,8 +2,10 @@
 import { fstatSync, statSync, type Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { isatty } from 'node:tty';
 import { CliError } from '../errors/failure.js';
 import { writeAtomically, writeFailure } from './atomic-write.js';
+import { dataForTerminal } from './safe-io.js';
 
 /** The names of open file descriptors. They are links, which a rename would replace in place of their targets. */
 const DESCRIPTOR = /^\/(?:dev\/std(?:in|out|err)|(?:dev|proc\/(?:self|\d+))\/fd\/\d+)$/;
@@ -59,10 +61,11 @@ export async function writeOutputFile(
 
 async function writeStream(path: string, chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<number> {
   const handle = await open(path, 'w');
+  const isTerminal = isatty(handle.fd);
   let bytes = 0;
   try {
     for await (const chunk of chunks) {
-      await handle.appendFile(chunk);
+      await handle.appendFile(isTerminal ? dataForTerminal(chunk) : chunk);
       bytes += chunk.length;
     }
     return bytes;

@@ -3,7 +3,6 @@ import { dateAt } from '@synod/cron';
 import { zoneOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
-import { printable } from '../text/printable.js';
 import { timeInZone } from './schedule-text.js';
 import { renderTable, type Column } from './table.js';
 
@@ -21,7 +20,7 @@ const REASON: Column<Row> = { title: 'REASON', value: ({ reason }) => reason || 
 export async function backfillPlanText(session: CliSession, plan: readonly BackfillPlan[]): Promise<string> {
   const rows: Row[] = [];
   let unlisted = '';
-  for (const { scheduleId, count, runs } of printable(plan)) {
+  for (const { scheduleId, count, runs } of plan) {
     // The backfill may have happened. A failure of this lookup must not suggest that it should be repeated.
     const schedule = await session.client.schedules.get(scheduleId).catch(() => undefined);
     const zone = schedule === undefined ? 'UTC' : zoneOf(schedule.spec.timing);

@@ -1,5 +1,4 @@
 import type { Job, Parts } from '@synod/client';
-import { printable } from '../text/printable.js';
 import { isAwaitingRun } from './awaited-run-text.js';
 import { resourcesText } from './resources-text.js';
 import { awaitsOnlySignals } from './signal-text.js';
@@ -13,7 +12,7 @@ export function jobName({ jobId, parent, part }: Job): string {
 
 /** Like {@link jobName}, but from the outermost job on and with the items on the way, as in `ID.each.2.load (eu)`. */
 export function displayNameOf(job: Job): string {
-  return printable(job.displayName ?? jobName(job));
+  return job.displayName ?? jobName(job);
 }
 
 /** Returns the items on the way to a child job, as in `eu, customers`. Undefined if there are none. */

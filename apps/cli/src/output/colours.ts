@@ -1,4 +1,5 @@
 import type { CliIo, Sink } from '../io/io.js';
+import { withOwnCodes } from '../text/printable.js';
 
 export type Colour = 'red' | 'green' | 'yellow' | 'blue' | 'dim' | 'bold';
 
@@ -15,14 +16,14 @@ export type Paint = (colour: Colour, text: string) => string;
 
 /**
  * Returns a function that colours text. It leaves text plain if the sink isn't a terminal, NO_COLOR is set, or TERM is
- * `dumb`.
+ * `dumb`. Coloured text carries marks until it is printed, so measure or cut a text before you colour it.
  */
 export function painter(sink: Sink, env: CliIo['env']): Paint {
   const plain = sink.isTTY !== true || (env['NO_COLOR'] ?? '') !== '' || env['TERM'] === 'dumb';
   if (plain) return (_colour, text) => text;
   return (colour, text) => {
     const [on, off] = CODES[colour];
-    return `\u001b[${on}m${text}\u001b[${off}m`;
+    return withOwnCodes(`\u001b[${on}m`) + text + withOwnCodes(`\u001b[${off}m`);
   };
 }
 

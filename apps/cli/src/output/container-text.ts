@@ -1,6 +1,5 @@
 import type { JobSpec } from '@synod/client';
 import { mountText } from '@synod/job-file';
-import { printable } from '../text/printable.js';
 import { allStepsOf } from './definition-steps.js';
 
 /** Returns the lines that describe a command's container, or the distinct images of a workflow's steps. */
@@ -11,7 +10,7 @@ export function containerLines(spec: JobSpec): [string, string][] {
     ...[...new Set(images)].map((image) => ['image', image] as const),
     ['image', exec?.image],
     ['pull', exec?.pull],
-    ...(exec?.mounts ?? []).map((mount) => ['mount', printable(mountText(mount))] as const),
+    ...(exec?.mounts ?? []).map((mount) => ['mount', mountText(mount)] as const),
     ['network', exec?.network],
     ['pod template', exec?.podTemplate],
   ];

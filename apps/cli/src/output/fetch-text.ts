@@ -1,5 +1,4 @@
 import type { JobSpec } from '@synod/client';
-import { printable } from '../text/printable.js';
 
 const SHOWN_HASH_DIGITS = 12;
 
@@ -7,6 +6,6 @@ const SHOWN_HASH_DIGITS = 12;
 export function fetchLines({ exec }: JobSpec): [string, string][] {
   return (exec?.fetch ?? []).map(({ url, sha256, to }) => [
     'fetch',
-    printable(`${to} from ${url} (sha256 ${sha256.slice(0, SHOWN_HASH_DIGITS)})`),
+    `${to} from ${url} (sha256 ${sha256.slice(0, SHOWN_HASH_DIGITS)})`,
   ]);
 }

@@ -1,5 +1,4 @@
 import type { JobSpec } from '@synod/client';
-import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { allStepsOf } from './definition-steps.js';
 
@@ -10,7 +9,7 @@ export function filesLines(spec: JobSpec): [string, string][] {
   const bundles = spec.exec?.files ?? allStepsOf(spec).flatMap(({ job }) => job.exec?.files ?? []);
   const texts = bundles.map(({ sha256, paths = [] }) => {
     const id = `bundle ${sha256.slice(0, SHOWN_HASH_DIGITS)}`;
-    return paths.length === 0 ? id : printable(`${paths.map(shellWord).join(' ')} (${id})`);
+    return paths.length === 0 ? id : `${paths.map(shellWord).join(' ')} (${id})`;
   });
   return [...new Set(texts)].map((text) => ['files', text]);
 }

@@ -1,5 +1,4 @@
 import type { StepStatus } from '@synod/client';
-import { printable } from '../text/printable.js';
 
 /** A step of a run, with the workflows inside it if it is nested. */
 export type GraphStep = StepStatus & Partial<InnerWorkflows>;
@@ -23,7 +22,7 @@ export interface InnerWorkflow {
 
 /** Names an inner workflow without the id of its run, as in `each.2 (eu)`. */
 export function innerTitle({ name, item }: Pick<InnerWorkflow, 'name' | 'item'>): string {
-  return name.slice(name.indexOf('.') + 1) + (item === undefined ? '' : ` (${printable(item)})`);
+  return name.slice(name.indexOf('.') + 1) + (item === undefined ? '' : ` (${item})`);
 }
 
 /** Says how to see the workflows that a graph leaves out. Undefined if it has them all. */

@@ -1,5 +1,4 @@
 import type { StepStatus } from '@synod/client';
-import { printable } from '../text/printable.js';
 import { awaitedRunText, isAwaitingRun } from './awaited-run-text.js';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
@@ -47,7 +46,7 @@ function stepLines(given: readonly GraphStep[], paint: Paint): string[] {
     const word = step.awaitedSignal === undefined && !isAwaitingRun(step) ? step.state : 'waiting';
     const state = paintState(paint, word) + ' '.repeat('succeeded'.length - word.length);
     return [
-      `${own.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || rulesText(step)}`,
+      `${own.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason || rulesText(step)}`,
       ...innerLines(step, paint).map((line) => `${below.padEnd(drawnWidth)}    ${line}`),
     ];
   });
@@ -58,9 +57,8 @@ function innerLines(inner: Partial<InnerWorkflows>, paint: Paint): string[] {
     const steps = stepLines(workflow.steps, paint);
     const isItem = inner.omitted !== undefined;
     if (!isItem) return steps;
-    const failure = printable(workflow.failure ?? '');
     return [
-      `${innerTitle(workflow)}: ${paintState(paint, workflow.state)}  ${failure}`,
+      `${innerTitle(workflow)}: ${paintState(paint, workflow.state)}  ${workflow.failure ?? ''}`,
       ...steps.map((line) => `  ${line}`),
     ];
   });

@@ -1,7 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { Job, ProgressMark } from '@synod/client';
 import { counted } from '../text/counted.js';
-import { printable } from '../text/printable.js';
 import { outputsText, storedText } from '../values/value-text.js';
 import { localTime } from './times.js';
 
@@ -41,12 +40,12 @@ function progressText({ fraction, text }: ProgressMark): string {
   return `${Math.round(fraction * 1_000) / 10}% ${text}`.trimEnd();
 }
 
-/** Formats bytes as text that is safe for a terminal. Long text is cut, and binary data is only counted. */
+/** Formats bytes as text. Long text is cut, and binary data is only counted. */
 function bytesText(bytes: Uint8Array = new Uint8Array()): string {
   const size = counted(bytes.length, 'byte', 'bytes');
   if (!isUtf8(bytes)) return `(${size} of binary data; see --output json)`;
   const text = Buffer.from(bytes).toString().trimEnd();
   const lines = text.slice(0, MAX_CHARACTERS).split('\n').slice(0, MAX_LINES);
   const isCut = lines.join('\n').length < text.length;
-  return printable(lines).join('\n') + (isCut ? `… (${size} in all; see --output json)` : '');
+  return lines.join('\n') + (isCut ? `… (${size} in all; see --output json)` : '');
 }

@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { formatDuration } from '@synod/config';
-import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
@@ -169,14 +168,14 @@ function fieldText([name, value]: readonly [string, string]): string {
 /** Formats the last attempt of the child job that explains the failure of a workflow or an array. */
 export function failedChildText(name: string, job: Job, paint: Paint): string {
   const attempt = job.attempts.at(-1);
-  if (attempt === undefined) return `${name}: ${paintState(paint, job.state)}\n  ${printable(job.cancelReason)}\n`;
+  if (attempt === undefined) return `${name}: ${paintState(paint, job.state)}\n  ${job.cancelReason}\n`;
   return `${name}, ${attemptText(job, attempt, paint)}${tailText(outputTail(attempt))}`;
 }
 
 function tailText(words: OutputTail | undefined): string {
   return words === undefined
     ? ''
-    : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${printable(line)}\n`).join('')}`;
+    : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${line}\n`).join('')}`;
 }
 
 /**

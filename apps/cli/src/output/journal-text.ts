@@ -1,7 +1,6 @@
 import type { Job } from '@synod/client';
 import stringWidth from 'string-width';
 import { counted } from '../text/counted.js';
-import { printable } from '../text/printable.js';
 import { shortened } from '../text/shortened.js';
 import { storedText } from '../values/value-text.js';
 import { paintState, type Paint } from './colours.js';
@@ -147,8 +146,7 @@ function childLines({ children }: Entry, paint: Paint): string[] {
 
 function childText({ jobId, state, result, resultRef, error }: CalledJob, paint: Paint): string {
   if (jobId === '') return 'a job that the next attempt creates again';
-  // Control characters are removed from a job's texts before they get here, but not from bytes such as a result.
-  const value = resultRef ? storedText(resultRef) : printable(Buffer.from(result).toString());
+  const value = resultRef ? storedText(resultRef) : Buffer.from(result).toString().replaceAll('\n', ' ');
   const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : errorText(error);
   return `job ${jobId}: ${paintState(paint, state ?? 'unfinished')}${outcome && `, ${outcome}`}`;
 }

@@ -1,5 +1,4 @@
 import type { Job, Parameter, ParameterValue } from '@synod/client';
-import { printable } from '../text/printable.js';
 import type { Column } from './table.js';
 import { localTime } from './times.js';
 
@@ -67,13 +66,13 @@ function declarationText({ name, type = 'string', default: fallback, ...rules }:
     ...(rules.enum === undefined ? [] : [`one of ${rules.enum.map((choice) => valueText(choice)).join(' | ')}`]),
     ...(rules.pattern === undefined ? [] : [`matches ${rules.pattern}`]),
   ];
-  return printable(`${name} (${facts.join(', ')})${rules.description === undefined ? '' : `: ${rules.description}`}`);
+  return `${name} (${facts.join(', ')})${rules.description === undefined ? '' : `: ${rules.description}`}`;
 }
 
 /** Formats a value on one line. Anything but a plain word is quoted as JSON, and a long value is cut. */
 function valueText(value: ParameterValue, maxCharacters = MAX_CHARACTERS, cutMark = '… (see --output json)'): string {
   const text = String(value);
   const start = text.slice(0, maxCharacters);
-  const shown = /^[\w.:/@+-]+$/.test(start) ? start : printable(JSON.stringify(start));
+  const shown = /^[\w.:/@+-]+$/.test(start) ? start : JSON.stringify(start);
   return start === text ? shown : shown + cutMark;
 }

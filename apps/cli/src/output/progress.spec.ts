@@ -1,9 +1,10 @@
+import { printable } from '../text/printable.js';
 import { ProgressBar } from './progress.js';
 
 function bench(terminal: { isTTY?: boolean; columns?: number; env?: Record<string, string> }) {
   let text = '';
   const { env = {}, ...rest } = terminal;
-  const sink = { ...rest, write: (data: string | Uint8Array) => ((text += String(data)), true) };
+  const sink = { ...rest, write: (data: string | Uint8Array) => ((text += printable(String(data))), true) };
   return { bar: new ProgressBar(sink, env, 4, 'jobs have ended'), text: () => text };
 }
 

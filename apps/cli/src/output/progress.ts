@@ -1,8 +1,8 @@
 import type { CliIo, Sink } from '../io/io.js';
-import { printable } from '../text/printable.js';
+import { printableLine, withOwnCodes } from '../text/printable.js';
 
 const BAR_CELLS = 24;
-const CLEAR_LINE = '\r\u001b[K';
+const CLEAR_LINE = withOwnCodes('\r\u001b[K');
 
 /** A progress bar. It is drawn only on a terminal, so it never ends up in files or pipes. */
 export class ProgressBar {
@@ -24,7 +24,7 @@ export class ProgressBar {
     if (!this.isShown) return;
     const cells = Math.floor((Math.min(done, this.total) / this.total) * BAR_CELLS);
     const bar = `${'█'.repeat(cells)}${'░'.repeat(BAR_CELLS - cells)}`;
-    const text = `${bar} ${done}/${this.total} ${this.noun}${note === '' ? '' : `, ${printable(note)}`}`;
+    const text = `${bar} ${done}/${this.total} ${this.noun}${note === '' ? '' : `, ${printableLine(note)}`}`;
     this.sink.write(`${CLEAR_LINE}${text.slice(0, Math.max(1, (this.sink.columns ?? 80) - 1))}`);
     this.visible = true;
   }

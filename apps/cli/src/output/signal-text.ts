@@ -1,5 +1,4 @@
 import type { Job, Parts, Signal, StepStatus, WaitTaskSpec } from '@synod/client';
-import { printable } from '../text/printable.js';
 import { localTime } from './times.js';
 
 const MAX_SHOWN_STEPS = 10;
@@ -9,14 +8,14 @@ type InnerSignal = NonNullable<Parts['innerSignals']>[number];
 
 /** Formats a step's prompt in one line, with a leading separator. Empty if the step has no prompt. */
 export function promptText({ prompt }: WaitTaskSpec): string {
-  return prompt ? `: ${printable(JSON.stringify(prompt))}` : '';
+  return prompt ? `: ${JSON.stringify(prompt)}` : '';
 }
 
 /** Says what a signal decided and who gave it, such as `approved by anna: looks good`. */
 export function signalText({ rejected, principal, sender, reason }: Signal): string {
   const who = [principal, sender].filter((name) => name !== '').join(', ');
   const decision = rejected ? 'rejected' : 'approved';
-  return printable(`${decision}${who === '' ? '' : ` by ${who}`}${reason === '' ? '' : `: ${reason}`}`);
+  return `${decision}${who === '' ? '' : ` by ${who}`}${reason === '' ? '' : `: ${reason}`}`;
 }
 
 /** Says that a step waits for a signal, or which signal it was given. Empty for other steps. */
@@ -60,7 +59,7 @@ export function signalLines(job: Job): [string, string][] {
   const steps = parts?.steps ?? [];
   const named = (step: StepStatus) => [step.name, step] as const;
   const waiting = steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined).map(named);
-  const inner = parts?.innerSignals?.map((wait) => [printable(wait.displayName), asStep(wait)] as const) ?? [];
+  const inner = parts?.innerSignals?.map((wait) => [wait.displayName, asStep(wait)] as const) ?? [];
   const signalled = steps.filter((step) => step.signal !== undefined).map(named);
   return [...waiting, ...inner, ...signalled].slice(0, MAX_SHOWN_STEPS).map(([name, step]) => {
     const command = step.awaitedSignal === undefined ? '' : `\n${stepSignalCommand(jobId, step)}`;

@@ -1,4 +1,6 @@
 import stringWidth from 'string-width';
+import { printable } from '../text/printable.js';
+import { painter } from './colours.js';
 import { renderTable, type Column } from './table.js';
 
 interface Row {
@@ -25,6 +27,23 @@ const at = (width: number) =>
     .split('\n');
 
 describe('a table', () => {
+  it.each([100, 40])("stays aligned around a job's codes, and keeps only its own colours (%i columns)", (width) => {
+    const terminal = { isTTY: true, columns: width, write: () => true };
+    const paint = painter(terminal, {});
+    const painted: readonly Column<string>[] = [
+      { title: 'task', value: (task) => paint('red', task), shrinks: true },
+      { title: 'end', value: () => 'END' },
+    ];
+    const tasks = ['a\u001b[8m\u001b[2J\nb', `日本語😀\u009b${'x'.repeat(50)}`];
+    const lines = printable(renderTable(painted, tasks, terminal, paint))
+      .trimEnd()
+      .split('\n');
+    expect(lines).toHaveLength(3);
+    expect(new Set(lines.map((line) => stringWidth(line))).size).toBe(1);
+    expect(lines[1]).toContain('\u001b[31ma\ufffd[2J b\u001b[39m');
+    expect(lines[2]).toContain('\u001b[39m');
+  });
+
   it('in a pipe has everything, however long', () => {
     const text = renderTable(columns, rows, { write: () => true }, plain);
     for (const row of rows) expect(text).toContain(row.task);

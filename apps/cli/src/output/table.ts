@@ -1,6 +1,7 @@
 import Table from 'cli-table3';
 import stringWidth from 'string-width';
 import type { Sink } from '../io/io.js';
+import { printableLine, withOwnCodes } from '../text/printable.js';
 import type { Paint } from './colours.js';
 
 export interface Column<Row> {
@@ -18,7 +19,7 @@ export interface Column<Row> {
   readonly dispensable?: number;
 }
 
-/** The columns to print, with their cell texts and widths. */
+/** The columns to print, with their cell texts and widths. Cells are cleaned before they are measured. */
 interface Layout<Row> {
   readonly columns: readonly Column<Row>[];
   readonly cells: readonly (readonly string[])[];
@@ -58,7 +59,7 @@ export function renderTable<Row>(
 }
 
 function layout<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): Layout<Row> {
-  const cells = rows.map((row) => columns.map(({ value }) => value(row)));
+  const cells = rows.map((row) => columns.map(({ value }) => printableLine(value(row))));
   const widths = columns.map(({ title }, index) =>
     Math.max(title.length, ...cells.map((line) => stringWidth(line[index] ?? ''))),
   );
@@ -108,17 +109,14 @@ function fit<Row>(natural: Layout<Row>, terminal: number, least: number): Layout
 function tableText<Row>({ columns, cells, widths }: Layout<Row>, paint: Paint): string {
   const table = new Table({
     chars: NO_BORDERS,
-    head: columns.map(({ title }) => paint('bold', title.toUpperCase())),
+    head: columns.map(({ title }) => printableLine(paint('bold', title.toUpperCase()))),
     colWidths: widths.map((width) => width + GAP),
     colAligns: columns.map(({ align }) => align ?? 'left'),
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': GAP },
   });
   table.push(...cells.map((line) => [...line]));
-  return `${table
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd())
-    .join('\n')}\n`;
+  const lines = table.toString().split('\n');
+  return withOwnCodes(lines.map((line) => `${line.trimEnd()}\n`).join(''));
 }
 
 function leftOutText<Row>(
@@ -151,6 +149,8 @@ function wrapped(text: string, width: number): string[] {
 function recordsText<Row>({ columns, cells }: Layout<Row>, paint: Paint): string {
   const width = Math.max(...columns.map(({ title }) => title.length));
   const record = (line: readonly string[]) =>
-    columns.map(({ title }, index) => `${paint('bold', title.padEnd(width))}  ${line[index] ?? ''}\n`).join('');
+    columns
+      .map(({ title }, index) => `${paint('bold', title.padEnd(width))}  ${withOwnCodes(line[index] ?? '')}\n`)
+      .join('');
   return cells.map(record).join('\n');
 }

@@ -1,5 +1,5 @@
 import { hostname, userInfo } from 'node:os';
-import { SynodClient, type UnavailableNotice } from '@synod/client';
+import { SynodClient, type LogStreamName, type UnavailableNotice } from '@synod/client';
 import {
   addFlags,
   CONFIG_OPTIONS,
@@ -16,12 +16,14 @@ import {
 import { EXIT } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
 import { writeOut } from '../io/io.js';
+import { LogWriter } from '../io/log-writer.js';
+import { safeIo } from '../io/safe-io.js';
 import { painter, type Paint } from '../output/colours.js';
 import { toJson, toYaml } from '../output/json.js';
 import { ProgressBar } from '../output/progress.js';
 import { renderTable, type Column } from '../output/table.js';
 import { programIdentity } from '../sso/program-identity.js';
-import { printable } from '../text/printable.js';
+import { printableFields, printableLine, withOwnCodes } from '../text/printable.js';
 import { CONTEXT_NAME, Contexts } from './contexts.js';
 
 export const OUTPUT_FORMATS = ['table', 'json', 'yaml'] as const;
@@ -75,10 +77,12 @@ export type ContextFile = ReturnType<typeof readConfigFile>;
 /** How long to try to reach any coordinator before reporting an error. It is short because a user is waiting. */
 const CONNECT_DEADLINE_MS = 3_000;
 
-const CLEAR_SCREEN = '\u001b[H\u001b[2J';
+const CLEAR_SCREEN = withOwnCodes('\u001b[H\u001b[2J');
 
 /** The state that commands share during one run of the CLI: global flags, the client connection and the output. */
 export class CliSession {
+  /** The process. Its streams clean what is written to them, as {@link safeIo} describes. */
+  readonly io: CliIo;
   exitStatus = 0;
   /** The exit status for an error that has no more specific one. */
   failureStatus: number = EXIT.failure;
@@ -89,11 +93,15 @@ export class CliSession {
   private outageReported = false;
   private watches = false;
   private bar: ProgressBar | undefined;
+  private readonly logWriters: Readonly<Record<LogStreamName, LogWriter>>;
 
   constructor(
-    readonly io: CliIo,
+    io: CliIo,
     private readonly root: UsageCommand,
-  ) {}
+  ) {
+    this.io = safeIo(io);
+    this.logWriters = { stdout: new LogWriter(io.stdout), stderr: new LogWriter(io.stderr) };
+  }
 
   get globals(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
     return (this.resolved ??= this.resolve());
@@ -148,14 +156,14 @@ export class CliSession {
   }
 
   /** Serializes a value in the format of `--output`, JSON or YAML. */
-  document(value: unknown): string {
+  document(value: unknown): Buffer {
     if (this.watches) return this.item(value);
-    return this.globals.output === 'yaml' ? toYaml(value) : `${toJson(value)}\n`;
+    return Buffer.from(this.globals.output === 'yaml' ? toYaml(value) : `${toJson(value)}\n`);
   }
 
   /** Serializes one item of a stream, as a line of JSON or a YAML document. */
-  item(value: unknown): string {
-    return this.globals.output === 'yaml' ? `---\n${toYaml(value)}` : `${toJson(value, 0)}\n`;
+  item(value: unknown): Buffer {
+    return Buffer.from(this.globals.output === 'yaml' ? `---\n${toYaml(value)}` : `${toJson(value, 0)}\n`);
   }
 
   get paint(): Paint {
@@ -193,19 +201,26 @@ export class CliSession {
   /** Prints a message for the user on stderr. */
   note(line: string): void {
     this.bar?.hide();
-    this.io.stderr.write(`synod: ${printable(line)}\n`);
+    this.io.stderr.write(`synod: ${printableLine(line)}\n`);
   }
 
   /** Prints indented lines on stderr, such as a job's output quoted below a note. */
   quote(lines: readonly string[]): void {
     this.bar?.hide();
-    this.io.stderr.write(lines.map((line) => `  ${printable(line)}\n`).join(''));
+    this.io.stderr.write(lines.map((line) => `  ${printableLine(line)}\n`).join(''));
   }
 
-  print(text: string): Promise<void> {
+  /** Prints on stdout. A string is a description, and is cleaned. Bytes are data, and stay exact in files and pipes. */
+  print(content: string | Uint8Array): Promise<void> {
     this.bar?.hide();
     const { stdout } = this.io;
-    return writeOut(stdout, this.watches && stdout.isTTY === true ? `${CLEAR_SCREEN}${text}` : text);
+    if (this.watches && stdout.isTTY === true) stdout.write(CLEAR_SCREEN);
+    return writeOut(stdout, content);
+  }
+
+  /** Prints a chunk of a job's output, which keeps its colours on a terminal. */
+  printLog(stream: LogStreamName, chunk: Uint8Array): Promise<void> {
+    return this.logWriters[stream].write(chunk);
   }
 
   /** Switches to `--watch` mode. On a terminal, each new output then replaces the previous one on the screen. */
@@ -220,11 +235,16 @@ export class CliSession {
   }
 
   /**
-   * Prints a command's result in the format chosen by `--output`. For the default format, `text` formats the value.
-   * Control characters in the value are replaced first, so that they can't affect the terminal.
+   * Prints the description that `text` gives of a value. `text` gets a copy in which each string is one clean line, so
+   * that no field can forge a line or shift a column.
    */
+  describe<Value>(value: Value, text: (value: Value) => string): Promise<void> {
+    return this.print(text(printableFields(value)));
+  }
+
+  /** Prints a command's result in the format chosen by `--output`. The default format is {@link describe}'s. */
   async show<Value>(value: Value, text: (value: Value) => string): Promise<void> {
-    await this.print(this.structured ? this.document(value) : text(printable(value)));
+    await (this.structured ? this.print(this.document(value)) : this.describe(value, text));
   }
 
   /** Prints a list as a JSON or YAML array, or as a table. Instead of an empty table, prints `whenEmpty` on stderr. */

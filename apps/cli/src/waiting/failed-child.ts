@@ -1,5 +1,4 @@
 import { SynodClientError, type Job, type JobState, type SynodClient } from '@synod/client';
-import { printable } from '../text/printable.js';
 
 /** The most child jobs that are examined in one workflow or array. */
 const MAX_EXAMINED = 100;
@@ -42,7 +41,7 @@ async function search(client: SynodClient, { jobId, parts }: Job, path: string):
     const mayBeCause = child.attempts.length > 0 || (child.state === 'failed' && isInner);
     let found = await search(client, child, name);
     if (found === undefined && mayBeCause)
-      found = { name: printable(child.displayName ?? name), job: await client.get(child.jobId) };
+      found = { name: child.displayName ?? name, job: await client.get(child.jobId) };
     examined += 1;
     if (found !== undefined || examined === MAX_EXAMINED) return found;
   }

@@ -8,7 +8,6 @@ import { runCoordinator } from '../../cluster-admin/coordinator-process.js';
 import { verifyBackup } from '../../cluster-admin/verify-backup.js';
 import type { BackupSummary } from '../../cluster-admin/verify-backup.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeOut } from '../../io/io.js';
 import { isStandardOutput, refuseUnrelatedFile, writeOutputFile, type OutputKind } from '../../io/output-file.js';
 import { localTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
@@ -56,7 +55,11 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
   command.action(async (file: string, { force = false }: { readonly force?: boolean }) => {
     const passphrase = passphraseOf(session);
     if (isStandardOutput(file)) {
-      for await (const chunk of session.client.backup(passphrase)) await writeOut(session.io.stdout, chunk);
+      if (session.io.stdout.isTTY === true) {
+        const message = "a backup can't be written to a terminal: name a file, or redirect the output";
+        throw new UsageError({ code: 'invalidValue', option: '<file>' }, message);
+      }
+      for await (const chunk of session.client.backup(passphrase)) await session.print(chunk);
       return;
     }
     if (!force) await refuseUnrelatedFile(file, BACKUP);

@@ -5,7 +5,6 @@ import { MAX_TEXT_BYTES, UsageError, type UsageCommand } from '@synod/config';
 import { exportedFile, isExportedFile, isKnown } from '@synod/job-file';
 import { exportBundles } from '../../files/export-bundles.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeOut } from '../../io/io.js';
 import {
   isStandardOutput,
   isStream,
@@ -43,7 +42,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     ],
   ]);
   command.action(async (given: string | undefined, { force = false }: { readonly force?: boolean }) => {
-    const { client, io } = session;
+    const { client } = session;
     const file = given ?? '-';
     const isPrinted = isStandardOutput(file);
     if (!isPrinted && !force) await refuseUnrelatedFile(file, EXPORT);
@@ -65,7 +64,7 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       const message = 'a job has bytes that are no text, which JSON can’t hold: leave out --output json';
       throw new UsageError({ code: 'invalidCombination', option: '--output' }, message);
     }
-    if (isPrinted) await writeOut(io.stdout, text);
+    if (isPrinted) await session.print(Buffer.from(text));
     else {
       await writeOutputFile(file, [Buffer.from(text)], EXPORT);
       const shown = { file, queues: queues.length, schedules: schedules.length };

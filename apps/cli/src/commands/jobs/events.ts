@@ -4,7 +4,6 @@ import { checked, withExamples, words } from '../../flags/flags.js';
 import { paintState } from '../../output/colours.js';
 import { localTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
-import { printable } from '../../text/printable.js';
 import { shortened } from '../../text/shortened.js';
 
 const MAX_VALUE_CHARACTERS = 200;
@@ -64,7 +63,8 @@ async function watch(session: CliSession, flags: EventsFlags): Promise<void> {
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),
   });
   for await (const event of events) {
-    await session.print(session.structured ? session.item(event) : eventLine(session, printable(event)));
+    if (session.structured) await session.print(session.item(event));
+    else await session.describe(event, (shown) => eventLine(session, shown));
     left -= 1;
     if (left <= 0) return;
   }

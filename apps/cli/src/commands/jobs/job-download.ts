@@ -4,7 +4,6 @@ import { SynodClientError, type Job } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { CliError, describeFailure, EXIT } from '../../errors/failure.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeOut } from '../../io/io.js';
 import { stateOf } from '../../output/child-jobs-text.js';
 import type { CliSession } from '../../session/session.js';
 import { findOutputs, type JobOutput } from '../../values/job-outputs.js';
@@ -41,8 +40,8 @@ export function addDownload(job: UsageCommand, session: CliSession): void {
   command.action(async (jobId: string, flags: DownloadFlags) => {
     refuseConflicts(flags);
     const found = await session.client.get(jobId, { loadResult: false });
-    if (flags.payload) await writeOut(session.io.stdout, await payloadOf(session, found));
-    else if (flags.result) await writeOut(session.io.stdout, await resultOf(session, found));
+    if (flags.payload) await session.print(await payloadOf(session, found));
+    else if (flags.result) await session.print(await resultOf(session, found));
     else await saveOutputs(session, found, flags);
   });
 }

@@ -43,7 +43,7 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
-    await session.show(session.structured ? found : withoutColours(found), ({ lines }) =>
+    await session.show(session.structured ? found : withoutEscapeSequences(found), ({ lines }) =>
       lines.map((line) => lineText(line, flags)).join(''),
     );
     const { more, stdout, stderr, toCursor } = found;
@@ -55,8 +55,8 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   });
 }
 
-/** Removes colour codes, which would be printed as garbage because control characters never reach the terminal. */
-function withoutColours(found: JobLines): JobLines {
+/** Removes whole escape sequences. Programs print many, and a description would show the rest of each as garbage. */
+function withoutEscapeSequences(found: JobLines): JobLines {
   return { ...found, lines: found.lines.map((line) => ({ ...line, text: stripVTControlCharacters(line.text) })) };
 }
 

@@ -2,7 +2,6 @@ import type { LogChunk, LogOptions, LogStreamName } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { withChildName } from '@synod/wire';
 import { checked, withExamples } from '../../flags/flags.js';
-import { writeOut } from '../../io/io.js';
 import { findDurableJob, outputOfAllAttempts } from '../../output/durable-output.js';
 import { lastLines } from '../../output/last-lines.js';
 import { LogStamper } from '../../output/log-stamps.js';
@@ -29,7 +28,8 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .command('logs')
     .summary('print the output of a job')
     .description(
-      "Prints the output of a job's latest attempt, byte for byte: its stdout to stdout and its stderr to stderr. " +
+      "Prints the output of a job's latest attempt: its stdout to stdout and its stderr to stderr. A file or a " +
+        'pipe gets them byte for byte. ' +
         'For a job with durable steps, prints the output of all attempts, unless an attempt or a position is given. ' +
         'With --output json, prints one object per line: ' +
         '{"attempt","stream","position","data","truncated","times"}, with data in base64. To resume, pass position ' +
@@ -107,7 +107,7 @@ async function printChunk(
   }
   if (chunk.truncated) session.note(goneText(chunk));
   const data = stamper === undefined ? chunk.data : stamper.stamp(chunk);
-  await writeOut(chunk.stream === 'stdout' ? session.io.stdout : session.io.stderr, bytesToPrint({ ...chunk, data }));
+  await session.printLog(chunk.stream, bytesToPrint({ ...chunk, data }));
 }
 
 /** Returns a chunk's bytes. Lines from a workflow step or an array task get the name of that child job. */

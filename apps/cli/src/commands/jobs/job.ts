@@ -5,13 +5,12 @@ import { checked, withExamples } from '../../flags/flags.js';
 import { FORCE_CANCEL } from '../../job-options/force-flag.js';
 import { failedChildText, jobText } from '../../output/job-text.js';
 import type { CliSession } from '../../session/session.js';
-import { printable } from '../../text/printable.js';
 import { statusOfResult } from '../../values/result-status.js';
 import { failedChildOf } from '../../waiting/failed-child.js';
 import { reportOutcomeAndTail } from '../../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../../waiting/timed-wait.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
-import { changesText } from '../security/audit.js';
+import { changesText, latestChanges } from '../security/audit.js';
 import { addJobChangeCommands } from './job-change.js';
 import { addDelete } from './job-delete.js';
 import { addDownload } from './job-download.js';
@@ -48,17 +47,26 @@ function addShow(job: UsageCommand, session: CliSession): void {
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.get(jobId, { loadResult: false });
-      const changes = await changesText(session, 'job', found.jobId);
-      const child = session.structured ? undefined : await failedChildOf(session.client, found);
-      const failure = child === undefined ? '' : failedChildText(child.name, child.job, session.paint);
-      const hint = unsentFileHint(found, child?.job);
-      const advice = hint === undefined ? '' : `${printable(hint)}\n`;
       const progress = await latestProgress(session.client, found);
       const warning = await stepWarning(session.client, found);
-      const repairs = session.structured ? [] : await repairAdvice(session.client, outdatedDaysOf([found]));
-      await session.show(
-        { ...found, ...(progress && { progress }), ...(warning && { warning }) },
-        (shown) => jobText(shown, session.paint, shown.progress, shown.warning, repairs) + failure + advice + changes,
+      if (session.structured) return session.print(session.document({ ...found, progress, warning }));
+      const child = await failedChildOf(session.client, found);
+      const details = {
+        job: found,
+        progress,
+        warning,
+        child,
+        hint: unsentFileHint(found, child?.job),
+        repairs: await repairAdvice(session.client, outdatedDaysOf([found])),
+        changes: await latestChanges(session, 'job', found.jobId),
+      };
+      await session.describe(details, (shown) =>
+        [
+          jobText(shown.job, session.paint, shown.progress, shown.warning, shown.repairs),
+          shown.child === undefined ? '' : failedChildText(shown.child.name, shown.child.job, session.paint),
+          shown.hint === undefined ? '' : `${shown.hint}\n`,
+          changesText(shown.changes),
+        ].join(''),
       );
     }),
   );

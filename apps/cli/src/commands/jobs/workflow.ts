@@ -40,15 +40,15 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
       const reader = new GraphReader(session.client);
       const steps = await reader.stepsOf(job, jobId);
       const items = steps.length === 0 ? await reader.itemsOf(job, jobId) : undefined;
-      if (flags.svg) return session.print(items ? itemsSvg(items) : graphSvg(steps));
-      const graph = items ? itemsText(items, session.paint) : graphText(steps, session.paint);
-      const notes = [
-        ...stepWarnings(parts).map((warning) => `warning: ${warning}\n`),
-        ...signalCommands(job).map((command) => `to go on: ${command}\n`),
-      ];
-      await session.show(
-        { jobId, state, ...parts, steps, ...items },
-        () => `${graph}${notes.join('')}${stateOf(job)}: ${progressText(parts)}\n`,
+      if (flags.svg) return session.print(Buffer.from(items ? itemsSvg(items) : graphSvg(steps)));
+      if (session.structured) return session.print(session.document({ jobId, state, ...parts, steps, ...items }));
+      await session.describe({ job, parts, steps, items }, (shown) =>
+        [
+          shown.items ? itemsText(shown.items, session.paint) : graphText(shown.steps, session.paint),
+          ...stepWarnings(shown.parts).map((warning) => `warning: ${warning}\n`),
+          ...signalCommands(shown.job).map((command) => `to go on: ${command}\n`),
+          `${stateOf(shown.job)}: ${progressText(shown.parts)}\n`,
+        ].join(''),
       );
     }),
   );

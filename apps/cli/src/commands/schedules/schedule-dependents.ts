@@ -29,7 +29,8 @@ export function addDependents(schedule: UsageCommand, session: CliSession): void
     }
     const dependents = await session.client.schedules.dependents(scheduleId, { from, through });
     const lines = linesOf(dependents, from !== undefined);
-    await session.show({ scheduleId, ...dependents }, () => lines.map((line) => `${line}\n`).join(''));
+    if (session.structured) await session.print(session.document({ scheduleId, ...dependents }));
+    else await session.describe(lines, (shown) => shown.map((line) => `${line}\n`).join(''));
     const { hiddenSchedules } = dependents;
     if (hiddenSchedules !== undefined) {
       const hidden = counted(hiddenSchedules, 'schedule', 'schedules');

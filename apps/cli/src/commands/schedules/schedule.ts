@@ -9,7 +9,7 @@ import { localTime, shortLocalTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
 import { noteWarnings } from '../../session/warnings.js';
 import { addWatchFlag, watching, type WatchFlags } from '../../waiting/watch.js';
-import { changesText } from '../security/audit.js';
+import { changesText, latestChanges } from '../security/audit.js';
 import { outdatedDaysOf, repairAdvice } from '../cluster/repair-advice.js';
 import { addBackfill } from './schedule-backfill.js';
 import { addCalendar } from './schedule-calendar.js';
@@ -97,9 +97,13 @@ function addShow(schedule: UsageCommand, session: CliSession): void {
   addWatchFlag(command).action(async (id: string, flags: WatchFlags) =>
     watching(session, flags, async () => {
       const found = await session.client.schedules.get(id);
-      const changes = await changesText(session, 'schedule', id);
-      const outdated = session.structured ? [] : await outdatedLines(session, found);
-      await session.show(found, (shown) => scheduleText(shown, outdated) + changes);
+      if (session.structured) return session.print(session.document(found));
+      const changes = await latestChanges(session, 'schedule', id);
+      const outdated = await outdatedLines(session, found);
+      await session.describe(
+        { schedule: found, outdated, changes },
+        (shown) => scheduleText(shown.schedule, shown.outdated) + changesText(shown.changes),
+      );
     }),
   );
 }

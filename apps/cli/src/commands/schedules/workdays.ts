@@ -49,7 +49,7 @@ export function addWorkdaysCommand(root: UsageCommand, session: CliSession): voi
   withExamples(show, [['synod workdays show de', 'print its weekdays and dates']]);
   show.action(async (name: string) => {
     const found = await session.client.workdays.get(name);
-    await session.show(found, () => workdaysText(found));
+    await session.show(found, workdaysText);
   });
 
   const remove = workdays.command('delete').summary('delete a set').argument('<name>', 'name of the set');

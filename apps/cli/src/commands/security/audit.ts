@@ -9,7 +9,6 @@ import type { Column } from '../../output/table.js';
 import { localTime, shortLocalTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
 import { counted } from '../../text/counted.js';
-import { printable } from '../../text/printable.js';
 
 const SUBJECTS = Object.keys(ENUM_NAMES.AuditSubject) as [AuditSubject, ...AuditSubject[]];
 const number = option.integer({ summary: '', min: 1, max: 2 ** 48, unit: 'records' });
@@ -67,25 +66,28 @@ export function addAuditCommand(root: UsageCommand, session: CliSession): void {
   });
 }
 
-/**
- * Formats the latest audit events of a job or schedule, one per line. Returns an empty string for JSON or YAML output.
- */
-export async function changesText(session: CliSession, subject: 'job' | 'schedule', target: string): Promise<string> {
-  if (session.structured) return '';
+/** Returns the latest audit events of a job or schedule, the oldest first. */
+export async function latestChanges(
+  session: CliSession,
+  subject: 'job' | 'schedule',
+  target: string,
+): Promise<AuditRecord[]> {
   try {
-    const records = printable(await newest(session, { subject, target }, SHOWN_CHANGES));
-    const lines = records
-      .reverse()
-      .map(
-        ({ action, principal, address, atMs, detail }) =>
-          `${action}${principal && ` by ${principal}`} from ${address}, ${localTime(atMs)}${detail && `: ${detail}`}\n`,
-      );
-    return lines.length === 0 ? '' : `\n${lines.join('')}`;
+    return (await newest(session, { subject, target }, SHOWN_CHANGES)).reverse();
   } catch (error) {
     // Older coordinators have no audit log.
-    if (error instanceof SynodClientError && error.code === 'unimplemented') return '';
+    if (error instanceof SynodClientError && error.code === 'unimplemented') return [];
     throw error;
   }
+}
+
+/** Formats the audit events of a job or schedule, one per line. */
+export function changesText(records: readonly AuditRecord[]): string {
+  const lines = records.map(
+    ({ action, principal, address, atMs, detail }) =>
+      `${action}${principal && ` by ${principal}`} from ${address}, ${localTime(atMs)}${detail && `: ${detail}`}\n`,
+  );
+  return lines.length === 0 ? '' : `\n${lines.join('')}`;
 }
 
 async function newest(session: CliSession, filter: AuditFilter, limit: number): Promise<AuditRecord[]> {
@@ -108,7 +110,7 @@ async function printFormer(session: CliSession, sequence: number): Promise<void>
   const { target, formerQueue: settings, formerSchedule: spec } = record;
   const queues = settings ? [{ queue: target, settings, paused: false }] : [];
   const schedules = spec ? [{ scheduleId: target, spec, paused: false }] : [];
-  await session.print(exportedFile(queues, schedules) ?? '');
+  await session.print(Buffer.from(exportedFile(queues, schedules) ?? ''));
 }
 
 function auditEventText({ subject, target, action, detail, count }: AuditRecord): string {

@@ -35,7 +35,7 @@ export function addSsoCommand(root: UsageCommand, session: CliSession): void {
   withExamples(show, [['synod sso show > sso.yaml', 'get a file to edit; sso set keeps a hidden secret']]);
   show.action(async () => {
     const content = ssoFileContent(await session.client.sso.get());
-    await session.print(session.structured ? session.document(content) : toYaml(content));
+    await session.print(session.structured ? session.document(content) : Buffer.from(toYaml(content)));
   });
 
   const sessions = sso.command('sessions').summary('list who is signed in');

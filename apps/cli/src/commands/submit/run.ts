@@ -6,7 +6,6 @@ import { unsentFileHint } from '../../files/unsent-file-hint.js';
 import { noteSentFiles } from '../../files/sent-file-notices.js';
 import { uploadBundles } from '../../files/upload.js';
 import { withExamples } from '../../flags/flags.js';
-import { writeOut } from '../../io/io.js';
 import { readStdin } from '../../io/stdin.js';
 import { refuseDataFile } from '../../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../../job-file/folder.js';
@@ -130,7 +129,7 @@ class JobRun {
   private async printAnswer(job: Job): Promise<void> {
     const answer = job.spec.http === undefined ? undefined : readHttpResult(job.attempts.at(-1)?.result ?? NOTHING);
     if (answer === undefined || this.lossStatus !== undefined) return;
-    await writeOut(this.session.io.stdout, answer.body);
+    await this.session.printLog('stdout', answer.body);
     if (answer.truncated) this.reportMissing(`only the first ${answer.body.length} bytes of the answer are kept`);
   }
 
@@ -155,7 +154,7 @@ class JobRun {
   }
 
   private async copyOutput(idleTimeout: IdleTimeout): Promise<void> {
-    const { io, client, structured } = this.session;
+    const { client, structured } = this.session;
     const signal = AbortSignal.any([idleTimeout.signal, this.leaving.signal]);
     let attempt = 1;
     try {
@@ -166,9 +165,7 @@ class JobRun {
           this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
         attempt = chunk.attempt;
         if (chunk.truncated) this.reportMissing(goneText(chunk));
-        await idleTimeout.during(
-          writeOut(chunk.stream === 'stdout' && !structured ? io.stdout : io.stderr, bytesToPrint(chunk)),
-        );
+        await idleTimeout.during(this.session.printLog(structured ? 'stderr' : chunk.stream, bytesToPrint(chunk)));
       }
     } catch (error) {
       if (this.leaving.signal.aborted || this.lossStatus !== undefined) return;
