@@ -28,7 +28,7 @@ const SCOPES = {
   outbound: ['base', 'config'],
   // `client` is published on npm, so it must not depend on the projects of the `core` layer. `client` imports `rpc`, so
   // the same rule applies to `rpc`.
-  rpc: ['base', 'wire'],
+  rpc: ['base', 'wire', 'observability'],
   client: ['base', 'wire', 'rpc', 'bundles', 'observability'],
   bundles: ['base', 'wire'],
   'job-file': ['base', 'wire', 'contracts', 'client', 'config', 'cron'],

@@ -114,7 +114,10 @@ export interface SynodClientOptions {
    */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
-  /** The access token. Defaults to the environment variable `SYNOD_TOKEN`. An empty string sends no token. */
+  /**
+   * The access token. Defaults to the environment variable `SYNOD_TOKEN`. A client without any credentials finds the
+   * token of your own `synod dev` by itself. An empty string sends no token.
+   */
   readonly token?: string | undefined;
   /**
    * A file with an OpenID Connect token, such as that of a Kubernetes service account. Without a `token`, the client signs

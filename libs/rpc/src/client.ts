@@ -1,6 +1,7 @@
 import { connectivityState, Metadata, status } from '@grpc/grpc-js';
 import type {
   CallOptions,
+  ChannelCredentials,
   ChannelOptions,
   Client,
   ClientUnaryCall,
@@ -27,9 +28,11 @@ import {
   RECONNECT_BACKOFF_INITIAL_MS,
   RECONNECT_BACKOFF_MAX_MS,
 } from './limits.js';
+import { LocalClusterCredentials } from './local-cluster/credentials.js';
+import { mayBeLocalCluster } from './local-cluster/lookup.js';
 import { rpcError } from './rpc-error.js';
 import type { RpcError } from './rpc-error.js';
-import { channelCredentials } from './security.js';
+import { channelCredentials, localSecretOf } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { toRpcError } from './status-details.js';
 import { strictWhenNeeded } from './strict-calls.js';
@@ -52,6 +55,11 @@ export interface ConnectOptions {
   readonly keepalive?: boolean;
   /** If true, an open call doesn't keep the process alive. Such clients share a connection only with each other. */
   readonly inBackground?: boolean;
+  /**
+   * If true, the client also connects to a coordinator of a local cluster that isn't serving yet. The founders of a group
+   * need that, because none of them serves before all have answered.
+   */
+  readonly isFounding?: boolean;
 }
 
 const CHANNEL_OPTIONS: ChannelOptions = {
@@ -100,7 +108,8 @@ export function connect<C extends Client>(
     ...(security.tokenSource ? [withTokenFrom(security.tokenSource)] : []),
     limitWaitForConnection(() => client.getChannel().getTarget()),
   ];
-  const limited = new HandshakeLimitedCredentials(channelCredentials(address, security));
+  const checked = withLocalClusterCheck(channelCredentials(address, security), address, security, options);
+  const limited = new HandshakeLimitedCredentials(checked);
   const credentials = options.inBackground === true ? new BackgroundCredentials(limited) : limited;
   const client: C = new service(address, credentials, {
     ...channelOptions,
@@ -108,6 +117,18 @@ export function connect<C extends Client>(
     callInvocationTransformer: strictWhenNeeded(service.service as ServiceDefinition, interceptors),
   });
   return client;
+}
+
+/** Keeps a local cluster's token and its cluster key from whoever listens on the port of a dead coordinator. */
+function withLocalClusterCheck(
+  credentials: ChannelCredentials,
+  address: string,
+  security: RpcSecurity,
+  { isFounding }: ConnectOptions,
+): ChannelCredentials {
+  const secret = localSecretOf(security);
+  if (secret === undefined || isFounding === true || !mayBeLocalCluster(address)) return credentials;
+  return new LocalClusterCredentials(credentials, address, secret);
 }
 
 const OWN_CONNECTION: ChannelOptions = { 'grpc.use_local_subchannel_pool': 1 };

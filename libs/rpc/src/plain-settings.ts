@@ -1,6 +1,7 @@
 import { isLoopback, parseAddress } from './address.js';
 import { clusterKeyIn } from './cluster-key.js';
-import { needsServerIdentity, usesTls } from './security.js';
+import type { LocalSecret } from './local-cluster/lookup.js';
+import { localSecretOf, needsServerIdentity, usesTls } from './security.js';
 import type { RpcSecurity } from './security.js';
 import { tlsFilesOf } from './tls-files.js';
 
@@ -10,6 +11,8 @@ export interface PlainSettings {
   readonly addresses: readonly string[];
   /** The headers that authenticate each call. */
   readonly headers: Readonly<Record<string, string>>;
+  /** If set, each connection needs `checkLocalConnection`. A local cluster's token is not among the headers. */
+  readonly localSecret: LocalSecret | undefined;
   readonly tls: PlainTls | undefined;
 }
 
@@ -27,13 +30,15 @@ export function plainSettingsOf(allAddresses: readonly string[], security: RpcSe
   const files = usesTls(security) ? tlsFilesOf(security) : undefined;
   const addresses = allAddresses.filter((address) => mayCall(address, files !== undefined || security.insecure));
   const keyHeaders = clusterKeyIn(security)?.headers;
+  const localSecret = localSecretOf(security);
   return () => {
     const token = security.token || security.tokenSource?.latest;
     const headers = { ...keyHeaders, ...(token ? { authorization: `Bearer ${token.trim()}` } : {}) };
-    if (files === undefined) return { addresses, headers, tls: undefined };
+    if (files === undefined) return { addresses, headers, localSecret, tls: undefined };
     const { ca, cert, key } = files.material;
     const strict = security.allowUnidentified !== true && needsServerIdentity(files.material);
-    return { addresses, headers, tls: { ca: ca?.toString(), cert: cert?.toString(), key: key?.toString(), strict } };
+    const tls = { ca: ca?.toString(), cert: cert?.toString(), key: key?.toString(), strict };
+    return { addresses, headers, localSecret, tls };
   };
 }
 

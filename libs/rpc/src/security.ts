@@ -1,5 +1,6 @@
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { isLoopback, parseAddress } from './address.js';
+import type { LocalSecret } from './local-cluster/lookup.js';
 import { RenewedChannelCredentials, RenewedServerCredentials } from './renewed-credentials.js';
 import { RpcSetupError } from './rpc-error.js';
 import { checkServer } from './server-identity.js';
@@ -37,6 +38,8 @@ export interface RpcSecurity {
   readonly token?: string | undefined;
   /** Provides the token, if there is no fixed one. */
   readonly tokenSource?: TokenSource | undefined;
+  /** If true, calls to one of this user's local clusters carry that cluster's token. Set it only without other credentials. */
+  readonly usesLocalToken?: boolean | undefined;
 }
 
 /**
@@ -141,6 +144,12 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
  */
 export function needsServerIdentity({ own }: TlsMaterial): boolean {
   return own?.identity !== undefined && own.identity.role !== 'client';
+}
+
+/** The secret that a caller with these settings would send to a local cluster. A token that the user gave is not one. */
+export function localSecretOf({ usesLocalToken, clusterKeyFile }: RpcSecurity): LocalSecret | undefined {
+  if (usesLocalToken === true) return 'token';
+  return clusterKeyFile ? 'clusterKey' : undefined;
 }
 
 export function usesTls(security: RpcSecurity): boolean {

@@ -1,4 +1,4 @@
-"""Refuses calls and files that only Linux has, outside the worker's modules for Linux.
+"""Refuses calls and files that only Linux has, outside the modules that are meant for Linux.
 
 Ruff refuses `ctypes`, and with it the calls that the standard library doesn't wrap, such as prctl.
 
@@ -12,7 +12,7 @@ from pathlib import Path
 
 from lint import linux_only
 
-_LINUX_MODULES = ("worker/core/system/linux.py", "worker/core/system/cgroups.py")
+_LINUX_MODULES = ("worker/core/system/linux.py", "worker/core/system/cgroups.py", "_process_identity.py")
 
 
 def problems_in(package: Path) -> list[str]:

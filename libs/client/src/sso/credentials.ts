@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { RpcSecurity } from '@synod/rpc';
+import { usesTls, type RpcSecurity } from '@synod/rpc';
 import { Calls, type UnavailableNotice } from '../connection/calls.js';
 import { Channels, type ClientSecurity } from '../connection/channels.js';
 import { clientError } from '../errors.js';
@@ -30,14 +30,20 @@ const NAME_TOO_LONG = 'the name of the identity token file is too long: give the
 /** All clients and workers of a process share one session for each cluster and file. */
 const sharedSessions = new Map<string, IdentitySession>();
 
-/** An option takes precedence over a variable, and among those of one kind, a token takes precedence over a file. */
+/**
+ * An option takes precedence over a variable, and among those of one kind, a token takes precedence over a file. Only a
+ * program without any credentials uses the token of a local cluster.
+ */
 export function credentialsOf(addresses: readonly string[], options: CredentialOptions, own?: Identity): Credentials {
   const security = { insecure: false, ...options.security };
   const { SYNOD_TOKEN, SYNOD_IDENTITY_TOKEN_FILE } = process.env;
   const isGiven = options.token !== undefined || options.identityTokenFile !== undefined;
-  const token = isGiven ? options.token : SYNOD_TOKEN;
+  const token = isGiven ? options.token : SYNOD_TOKEN || undefined;
   const file = isGiven ? options.identityTokenFile : SYNOD_IDENTITY_TOKEN_FILE;
-  if (token || (!own && !file)) return { security: { ...security, token }, release: () => undefined };
+  if (token || (!own && !file)) {
+    const usesLocalToken = token === undefined && !security.clusterKeyFile && !usesTls(security);
+    return { security: { ...security, token, usesLocalToken }, release: () => undefined };
+  }
   const session = own ? sessionOf(addresses, security, own) : sharedSession(addresses, security, resolve(file ?? ''));
   return { security: { ...security, tokenSource: session }, release: session.hold() };
 }

@@ -29,7 +29,7 @@ export interface SynodWorkerOptions {
   /** The coordinators' addresses, as host:port. One is enough. The default is the same as for {@link SynodClient}. */
   readonly addresses?: readonly string[];
   readonly security?: ClientSecurity;
-  /** A token with the role `worker`, if the cluster requires tokens. Defaults to the variable `SYNOD_TOKEN`. */
+  /** A token with the role `worker`, if the cluster requires tokens. The default is the same as for {@link SynodClient}. */
   readonly token?: string | undefined;
   /** A file with an OpenID Connect token to sign in with, as for {@link SynodClient}. Its rule must give the role `worker`. */
   readonly identityTokenFile?: string | undefined;

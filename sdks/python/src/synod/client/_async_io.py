@@ -61,6 +61,7 @@ class AsyncConnection:
         self.idle_since = monotonic_seconds()
         self._stream = stream
         self._socket = stream.extra(SocketAttribute.raw_socket)
+        self.local_token = endpoint.local_token_for(self._socket)
 
     @classmethod
     async def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
@@ -69,7 +70,11 @@ class AsyncConnection:
                 stream = await _connect(endpoint)
         except _STREAM_ERRORS as error:
             raise _with_lateness(ConnectError(describe(error)), scope) from error
-        return cls(endpoint, stream)
+        try:
+            return cls(endpoint, stream)
+        except OSError as error:
+            await anyio.aclose_forcefully(stream)
+            raise ConnectError(describe(error)) from error
 
     @property
     def is_reusable(self) -> bool:

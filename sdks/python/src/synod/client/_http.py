@@ -1,5 +1,6 @@
 """Encodes HTTP/1.1 requests and parses responses. This module does no I/O."""
 
+import socket
 import sys
 import zlib
 from collections.abc import Mapping
@@ -8,6 +9,7 @@ from typing import NamedTuple
 
 import httptools
 
+from synod._local_cluster import local_token
 from synod.client._tls import TlsFiles
 from synod.errors import InvalidArgumentError
 
@@ -43,6 +45,11 @@ class Endpoint:
     base_path: str
     tls: TlsFiles | None
     """None if the endpoint doesn't use TLS."""
+    uses_local_token: bool = False
+
+    def local_token_for(self, connected: socket.socket) -> str:
+        """Return the token of the local cluster that a new connection has reached, if any. Raises `OSError`."""
+        return local_token(self.host, self.port, connected.getpeername()[0]) if self.uses_local_token else ""
 
 
 class HttpRequest(NamedTuple):
@@ -64,6 +71,11 @@ def encode_request(endpoint: Endpoint, method: str, target: str, headers: Mappin
     if body or method in _METHODS_WITH_BODY:
         lines.append(f"Content-Length: {len(body)}")
     return "\r\n".join(lines).encode("ascii") + b"\r\n\r\n" + body
+
+
+def with_token(request: bytes, token: str) -> bytes:
+    """Add the header with a token to an encoded request."""
+    return request.replace(b"\r\n", f"\r\nAuthorization: Bearer {token}\r\n".encode("ascii"), 1)
 
 
 class Response:

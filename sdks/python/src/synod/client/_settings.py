@@ -6,11 +6,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from urllib.parse import quote, urlsplit
 
+from synod._local_cluster import DEFAULT_ADDRESSES, without_unused_defaults
 from synod.client._http import Endpoint
 from synod.client._tls import FilePath, TlsFiles
 from synod.errors import InvalidArgumentError
 
-_DEFAULT_ADDRESS = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _HTTP_PORT_OFFSET = 100
 """Unless it has `--http-listen`, a coordinator serves HTTP this far above its gRPC port."""
 _MAX_PORT = 65_535
@@ -39,14 +39,16 @@ def resolve_settings(
     """Check the arguments. One that is None is taken from its environment variable.
 
     An argument takes precedence over a variable, and among those of one kind, a token takes precedence over a file.
+    Only a client without any credentials uses the token of a local cluster.
     """
     env = os.environ
     if address is None:
-        address = env.get("SYNOD_ADDRESS", "").strip() or _DEFAULT_ADDRESS
+        address = env.get("SYNOD_ADDRESS", "").strip() or DEFAULT_ADDRESSES
     if insecure is None:
         insecure = env.get("SYNOD_INSECURE", "").lower() in ("1", "true", "yes", "on")
     if token is None and identity_token_file is None:
-        token, identity_token_file = env.get("SYNOD_TOKEN"), env.get("SYNOD_IDENTITY_TOKEN_FILE")
+        token, identity_token_file = env.get("SYNOD_TOKEN") or None, env.get("SYNOD_IDENTITY_TOKEN_FILE")
+    uses_local_token = token is None and not identity_token_file
     token = "" if token is None else token
     tls_ca = env.get("SYNOD_TLS_CA") if tls_ca is None else tls_ca
     tls_cert = env.get("SYNOD_TLS_CERT") if tls_cert is None else tls_cert
@@ -59,14 +61,15 @@ def resolve_settings(
     token = header_value(token.strip(), "token")
 
     scheme = "https" if tls_ca or tls_cert or tls_key else "http"
-    urls = [_url_of(item.strip(), scheme, insecure) for item in _address_list(address) if item.strip()]
+    addresses = without_unused_defaults([item.strip() for item in _address_list(address) if item.strip()])
+    urls = [_url_of(item, scheme, insecure) for item in addresses]
     if not urls:
         raise InvalidArgumentError.for_field("address", "is empty: give at least one host:port")
 
     uses_tls = any(url.startswith("https:") for url in urls)
     tls = TlsFiles(tls_ca, tls_cert, tls_key) if uses_tls else None
     return Settings(
-        endpoints=[_endpoint_of(url, tls) for url in urls],
+        endpoints=[_endpoint_of(url, tls, uses_local_token) for url in urls],
         token=token,
         identity_token_file=os.path.abspath(identity_token_file) if identity_token_file and not token else "",
         tls_files=[os.path.abspath(path) for path in (tls_ca, tls_cert, tls_key) if path and uses_tls],
@@ -121,7 +124,7 @@ def _url_of(address: str, scheme: str, insecure: bool) -> str:
     return url.geturl().rstrip("/")
 
 
-def _endpoint_of(url: str, tls: TlsFiles | None) -> Endpoint:
+def _endpoint_of(url: str, tls: TlsFiles | None, uses_local_token: bool) -> Endpoint:
     parts = urlsplit(url)
     host = _ascii_host(parts.hostname or "")
     default_port = _DEFAULT_PORTS[parts.scheme]
@@ -134,6 +137,7 @@ def _endpoint_of(url: str, tls: TlsFiles | None) -> Endpoint:
         host_header=name if port == default_port else f"{name}:{port}",
         base_path=quote(parts.path, safe="/%:@!$&'()*+,;="),
         tls=tls if parts.scheme == "https" else None,
+        uses_local_token=uses_local_token and parts.scheme == "http",
     )
 
 

@@ -75,6 +75,7 @@ class Connection:
 
     def __init__(self, endpoint: Endpoint, connected: socket.socket, stream: socket.socket | TlsSocket) -> None:
         self.endpoint = endpoint
+        self.local_token = endpoint.local_token_for(connected)
         self.pid = os.getpid()
         self.idle_since = monotonic_seconds()
         self._socket = connected

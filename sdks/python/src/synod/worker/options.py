@@ -12,12 +12,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
+from synod._local_cluster import DEFAULT_ADDRESSES
 from synod.worker.core.options import WorkerOptions
 from synod.worker.core.system import host
 from synod.worker.safeguards import safeguard_names  # noqa: TID251 (imports no safeguard)
 from synod.worker.single_value import SingleValue
 
-_DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000
 _SAFEGUARDS_THAT_OVERRULE_CELERY = (
     "background-work",
@@ -195,7 +195,7 @@ def _add_connection_options(parser: argparse.ArgumentParser, environment: Mappin
         dest="addresses",
         type=_addresses,
         metavar="HOST:PORT,...",
-        default=address or _DEFAULT_ADDRESSES,
+        default=address or ",".join(DEFAULT_ADDRESSES),
         help="the coordinators' gRPC addresses (default: those of `synod dev`)",
     )
     add(

@@ -51,7 +51,7 @@ async function firstCall({ port }: ReturnType<typeof join>, headers: Record<stri
     hello: new Uint8Array(),
     stoppedHandlers: [],
     leader: undefined,
-    settings: { addresses: [address], headers, tls: undefined },
+    settings: { addresses: [address], headers, localSecret: undefined, tls: undefined },
   };
   port.postMessage(briefing);
   return new Promise<IncomingHttpHeaders>((resolve) => {

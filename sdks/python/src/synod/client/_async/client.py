@@ -70,7 +70,8 @@ class AsyncClient:
         address: The coordinators, as a list or separated by commas. `host:port` is a gRPC address, as `synod dev`
             prints it; the client calls the HTTP port, which is 100 higher. Give an http(s) URL for another port or a
             reverse proxy. Defaults to `SYNOD_ADDRESS`, or else to the ports of `synod dev`.
-        token: An access token. Defaults to `SYNOD_TOKEN`.
+        token: An access token. Defaults to `SYNOD_TOKEN`. A client without any credentials finds the token of your own
+            `synod dev` by itself. An empty string sends no token.
         identity_token_file: A file with an OpenID Connect token, such as a Kubernetes service account's. The client
             signs in with it, and renews its session. Defaults to `SYNOD_IDENTITY_TOKEN_FILE`. An argument takes
             precedence over a variable, and among those of one kind, a token takes precedence over a file.

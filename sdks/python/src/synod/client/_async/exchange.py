@@ -1,7 +1,7 @@
 """One HTTP request and its response."""
 
 from synod.client._async_io import AsyncConnection
-from synod.client._http import HttpRequest, Response, TransportError, TransportTimeout
+from synod.client._http import HttpRequest, Response, TransportError, TransportTimeout, with_token
 
 
 class AsyncExchange:
@@ -14,8 +14,10 @@ class AsyncExchange:
 
     async def start(self) -> None:
         """Send the request, and wait for the response's status and headers."""
+        token = self._connection.local_token
+        data = with_token(self._request.data, token) if token else self._request.data
         try:
-            await self._connection.send(self._request.data, self._request.send_seconds)
+            await self._connection.send(data, self._request.send_seconds)
         except TransportTimeout:
             raise
         except TransportError:

@@ -4,7 +4,7 @@
 """One HTTP request and its response."""
 
 from synod.client._sync_io import Connection
-from synod.client._http import HttpRequest, Response, TransportError, TransportTimeout
+from synod.client._http import HttpRequest, Response, TransportError, TransportTimeout, with_token
 
 
 class Exchange:
@@ -17,8 +17,10 @@ class Exchange:
 
     def start(self) -> None:
         """Send the request, and wait for the response's status and headers."""
+        token = self._connection.local_token
+        data = with_token(self._request.data, token) if token else self._request.data
         try:
-            self._connection.send(self._request.data, self._request.send_seconds)
+            self._connection.send(data, self._request.send_seconds)
         except TransportTimeout:
             raise
         except TransportError:

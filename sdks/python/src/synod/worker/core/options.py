@@ -56,14 +56,14 @@ class WorkerOptions:
 
     @property
     def client_arguments(self) -> dict[str, Any]:
-        """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
+        """The arguments of a `Client` for the worker's cluster. No variable fills in another value."""
         token, file = self.submit_token, self.submit_identity_token_file
         if not token and not file:
             token, file = self.token, self.identity_token_file
         files = {"identity_token_file": file, "tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
         return {
             "address": self.submit_addresses or self.addresses,
-            "token": token or "",
+            "token": token or None,
             "insecure": self.insecure,
             # A handler may change the working directory before the client reads the files.
             **{name: os.path.abspath(path) if path else "" for name, path in files.items()},

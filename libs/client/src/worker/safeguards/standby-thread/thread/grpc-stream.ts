@@ -1,5 +1,10 @@
-import { connect, type IncomingHttpHeaders, type SecureClientSessionOptions } from 'node:http2';
-import { checkServer, type PlainSettings } from '@synod/rpc';
+import {
+  connect,
+  type ClientHttp2Session,
+  type IncomingHttpHeaders,
+  type SecureClientSessionOptions,
+} from 'node:http2';
+import { checkLocalConnection, checkServer, findLocalCluster, type PlainSettings } from '@synod/rpc';
 
 export interface GrpcCall {
   readonly address: string;
@@ -22,12 +27,14 @@ const PREFIX_BYTES = 5;
 export function openGrpcStream(call: GrpcCall): GrpcStream {
   const { address, method, settings } = call;
   const connection = connect(`${settings.tls ? 'https' : 'http'}://${address}`, tlsOptions(settings));
+  const localToken = checkWhenConnected(connection, call);
   const stream = connection.request({
     ':method': 'POST',
     ':path': `/synod.v1.AgentService/${method}`,
     'content-type': 'application/grpc',
     te: 'trailers',
     ...settings.headers,
+    ...(localToken !== undefined && { authorization: `Bearer ${localToken}` }),
   });
   let status: number | undefined;
   const noteStatus = (headers: IncomingHttpHeaders): void => {
@@ -55,6 +62,24 @@ export function openGrpcStream(call: GrpcCall): GrpcStream {
     },
     cancel: () => connection.destroy(),
   };
+}
+
+/**
+ * Returns the token of the local cluster at the call's address, if the call needs one. A request's headers are sent only
+ * once the connection is open, and the connection is destroyed first unless it has reached that cluster.
+ */
+function checkWhenConnected(connection: ClientHttp2Session, { address, settings }: GrpcCall): string | undefined {
+  const { localSecret } = settings;
+  if (localSecret === undefined) return undefined;
+  const token = localSecret === 'token' ? findLocalCluster(address)?.cluster.token : undefined;
+  connection.once('connect', (_session, socket) => {
+    try {
+      if (checkLocalConnection(address, socket.remoteAddress, localSecret) !== token) connection.destroy();
+    } catch {
+      connection.destroy();
+    }
+  });
+  return token;
 }
 
 function tlsOptions({ tls }: PlainSettings): SecureClientSessionOptions {

@@ -16,7 +16,7 @@ const BRIEFING: Briefing = {
   hello: Session.requestSerialize({ hello: { workerId: 'w1' } }),
   stoppedHandlers: [],
   leader: { round: '2', priority: 0, nodeId: 'c1' },
-  settings: { addresses: ['c1:1', 'c2:1'], headers: {}, tls: undefined },
+  settings: { addresses: ['c1:1', 'c2:1'], headers: {}, localSecret: undefined, tls: undefined },
 };
 
 const refOf = (token: number) => ({ jobId: `j${token}`, attempt: 1, fencingToken: String(token) });

@@ -3,7 +3,8 @@
 import asyncio
 import zlib
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+from contextlib import aclosing, asynccontextmanager, suppress
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Generic, TypeVar
 
@@ -11,6 +12,7 @@ import grpc
 from google.protobuf.message import DecodeError, Message
 
 from synod._identity import ENDED_TOKEN_REASONS, IdentitySession
+from synod._local_cluster import HOST, local_token, without_unused_defaults
 from synod.errors import SynodError, UnauthenticatedError, UnavailableError
 from synod.worker.core.options import WorkerOptions
 from synod.worker.generated import wire
@@ -86,13 +88,27 @@ class Stream(Generic[Response]):
             await self._call.done_writing()
 
 
+@dataclass(frozen=True)
+class Channel:
+    """A channel to one coordinator. It connects with its first call."""
+
+    address: str
+    grpc_channel: grpc.aio.Channel
+    local_token: str = field(repr=False)
+    """The token of the local cluster that served at the address when the channel was opened, if any."""
+
+    async def aclose(self) -> None:
+        await self.grpc_channel.close(None)
+
+
 class Connector:
     """Knows the coordinators' addresses. Its calls raise `CallError`."""
 
     def __init__(self, options: WorkerOptions) -> None:
-        self.addresses = options.addresses
+        self.addresses = without_unused_defaults(options.addresses)
         self.signs_in = options.identity_token_file is not None
         self._options = options
+        self._uses_local_token = not (options.token or self.signs_in or options.uses_tls)
         self._sign_in_address = self.first_address()
         self._identity: IdentitySession | None = None
         if file := options.identity_token_file:
@@ -110,26 +126,32 @@ class Connector:
     async def call(self, address: str, method: str, response_type: type[Response]) -> AsyncIterator[Stream[Response]]:
         """Starts a streaming call of AgentService, and cancels it at the end of the block."""
         async with (
-            self.open_channel(address) as channel,
+            aclosing(self.open_channel(address)) as channel,
             self.start(channel, f"AgentService/{method}", response_type) as stream,
         ):
             yield stream
 
-    def open_channel(self, address: str) -> grpc.aio.Channel:
+    def open_channel(self, address: str) -> Channel:
         if self._options.uses_tls:
-            return grpc.aio.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS)
-        return grpc.aio.insecure_channel(address, _CHANNEL_OPTIONS)
+            return Channel(address, grpc.aio.secure_channel(address, self._credentials(), _CHANNEL_OPTIONS), "")
+        token = self._local_token(address)
+        # gRPC doesn't tell which IP address it has reached, so it must not resolve `localhost` for a local cluster.
+        target = f"{HOST}:{address.rpartition(':')[2]}" if token else address
+        return Channel(address, grpc.aio.insecure_channel(target, _CHANNEL_OPTIONS), token)
 
     @asynccontextmanager
     async def start(
-        self, channel: grpc.aio.Channel, path: str, response_type: type[Response]
+        self, channel: Channel, path: str, response_type: type[Response]
     ) -> AsyncIterator[Stream[Response]]:
         """Like `call`, on the caller's channel. `path` is `SERVICE/METHOD`."""
-        token = await self._token()
-        call: Any = channel.stream_stream(f"/synod.v1.{path}")(metadata=_metadata(token))
+        self._check_is_current(channel)
+        token = channel.local_token or await self._token()
+        call: Any = channel.grpc_channel.stream_stream(f"/synod.v1.{path}")(metadata=_metadata(token))
         try:
             yield Stream(call, response_type)
         except CallError as error:
+            if error.code == grpc.StatusCode.UNAUTHENTICATED:
+                self._check_is_current(channel)
             if self._identity is None or error.reason not in ENDED_TOKEN_REASONS:
                 raise
             # The caller tries again, and then gets a new session.
@@ -147,6 +169,18 @@ class Connector:
 
     def sign_out(self, token: str) -> None:
         self._call_sso("SignOut", b"", token)
+
+    def _local_token(self, address: str) -> str:
+        host, _, port = address.rpartition(":")
+        try:
+            return local_token(host, int(port)) if self._uses_local_token else ""
+        except OSError as error:
+            raise CallError(str(error)) from error
+
+    def _check_is_current(self, channel: Channel) -> None:
+        """A channel reconnects by itself, so the process at its address may have changed since it was opened."""
+        if self._local_token(channel.address) != channel.local_token:
+            raise CallError(f"the local cluster at {channel.address} has just started or stopped")
 
     async def _token(self) -> str:
         if self._identity is None:

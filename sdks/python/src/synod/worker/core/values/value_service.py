@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, TypeVar
 import grpc
 
 from synod._journal.entries import ProblemKind, ValueProblem, ValueRef
-from synod.worker.core.session.connector import CallError, Connector, Response, Stream
+from synod.worker.core.session.connector import CallError, Channel, Connector, Response, Stream
 from synod.worker.core.tasks import race
 from synod.worker.core.values.value import Value
 from synod.worker.generated import wire
@@ -37,8 +37,7 @@ _KINDS_BY_REASON: dict[str, ProblemKind] = {
 
 
 class _IdleChannel(NamedTuple):
-    address: str
-    channel: grpc.aio.Channel
+    channel: Channel
     since: float
 
 
@@ -107,7 +106,7 @@ class ValueService:
 
     async def close(self) -> None:
         while self._idle:
-            await self._idle.pop().channel.close(None)
+            await self._idle.pop().channel.aclose()
 
     async def _with_failover(self, transfer: Callable[[str], Awaitable[Result]]) -> Result | ValueProblem:
         """Even a missing value is asked of all coordinators, because the fault may lie with the host of one."""
@@ -141,16 +140,16 @@ class ValueService:
             async with self._connector.start(channel, f"ValueService/{method}", response_type) as stream:
                 yield stream
         except BaseException:
-            await channel.close(None)
+            await channel.aclose()
             raise
-        self._idle.append(_IdleChannel(address, channel, time.monotonic()))
+        self._idle.append(_IdleChannel(channel, time.monotonic()))
 
-    async def _take_channel(self, address: str) -> grpc.aio.Channel:
+    async def _take_channel(self, address: str) -> Channel:
         while self._idle:
             idle = self._idle.pop()
-            if idle.address == address and time.monotonic() - idle.since < _MAX_IDLE_SECONDS:
+            if idle.channel.address == address and time.monotonic() - idle.since < _MAX_IDLE_SECONDS:
                 return idle.channel
-            await idle.channel.close(None)
+            await idle.channel.aclose()
         return self._connector.open_channel(address)
 
 
