@@ -40,8 +40,9 @@ for (const name of scenes) await takeScene(name);
 async function takeScene(name) {
   const { flags, prepare } = SCENES[name];
   const data = values.data === undefined ? mkdtempSync(join(tmpdir(), 'synod-')) : join(values.data, name);
+  const place = ['--data', data, '--base-port', basePort, '--access', 'open'];
   // The IPC channel makes the cluster exit even if this script is killed.
-  const dev = spawn(process.execPath, [appMain('cli'), 'dev', ...flags, '--data', data, '--base-port', basePort], {
+  const dev = spawn(process.execPath, [appMain('cli'), 'dev', ...flags, ...place], {
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
   const exited = once(dev, 'exit');

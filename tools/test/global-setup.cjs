@@ -1,3 +1,6 @@
+const { mkdtempSync } = require('node:fs');
+const { tmpdir } = require('node:os');
+const { join } = require('node:path');
 const { startReaper } = require('./reaper.cjs');
 
 module.exports = () => {
@@ -6,5 +9,7 @@ module.exports = () => {
   delete process.env.NODE_EXTRA_CA_CERTS;
   // Many images set this variable. Every Python process that a test starts would then compile its libraries again.
   delete process.env.PYTHONDONTWRITEBYTECODE;
+  // Tests that start `synod dev` must not list their clusters in the developer's home, nor find the developer's own.
+  process.env.SYNOD_LOCAL_DIR = mkdtempSync(join(tmpdir(), 'synod-local-'));
   globalThis.killLeftoverProcesses = startReaper();
 };

@@ -5,6 +5,7 @@ import { createLogger, standardError, systemClock, systemTimers } from '@synod/o
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials, serverCredentials } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
+import { checkRequireTokens } from './api/access/access-options.js';
 import { Coordinator } from './coordinator.js';
 import { backupPlan } from './features/backup/backup-options.js';
 import { readAuthority } from './features/join/authority-files.js';
@@ -54,6 +55,7 @@ export async function bootstrap(
   checkAddresses(options, security);
   checkOwnIdentity(security, 'coordinator', options.id);
   checkAutoJoin(options, security);
+  checkRequireTokens(options, security);
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
   if (options.tokenListen !== undefined) serverCredentials(options.tokenListen, security);
@@ -91,6 +93,7 @@ export async function bootstrap(
 
     history: historyLimits(options.historyJobs, options.historyFor),
     access: options.access,
+    requireTokens: options.requireTokens,
     joining: joining(options),
     autoJoin,
     restore: options.restore,
@@ -134,6 +137,7 @@ export async function bootstrap(
     signingPlan: signing,
     keyring: new Keyring(keySource),
     foundingFlags: options,
+    requireTokens: options.requireTokens,
     autoJoin,
     featureLevel,
     die,

@@ -45,6 +45,8 @@ export interface CoordinatorOptions extends FeatureOptions {
   readonly httpAddress?: string | undefined;
   /** The address of the gRPC server that asks for no client certificate. If undefined, there is none. */
   readonly tokenAddress?: string | undefined;
+  /** If true, this coordinator requires tokens whatever the cluster's access mode is. */
+  readonly requireTokens?: boolean | undefined;
   /** The highest feature level (version of the log's command set) that this coordinator supports. */
   readonly featureLevel: number;
   /** How much of the replicated log is kept so that lagging members can catch up. */
@@ -111,7 +113,7 @@ export class Coordinator {
     });
 
     const metrics = guardedMetrics(createMetrics(), kernel.components.get('metrics'));
-    const accessCheck = createAccessCheck(kernel, { directory, security });
+    const accessCheck = createAccessCheck(kernel, { directory, security, requireTokens: options.requireTokens });
     const propose = proposeForCallers(timedProposals(kernel.propose, metrics, clock), kernel.view);
     const ownUrl = () => this.ownUrl;
     const { leadership, identity } = kernel;

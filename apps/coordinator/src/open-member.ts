@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { LogIdentity } from '@synod/storage';
-import { foundedWithTokens } from './api/access/access-options.js';
+import { checkRestoredAccess, foundedWithTokens } from './api/access/access-options.js';
 import type { FoundingAccess } from './api/access/access-options.js';
 import { loneIdentity, recoverGroup } from './features/backup/recover-group.js';
 import { BackupReader } from './features/backup/restore-backup.js';
@@ -120,7 +120,11 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
     const durable = await openDurable({ ...storage, identityIfNew }, options);
     const { begin, decode } = restoreModules(clock, featureLevel);
     const modules = { clock, begin, decode, logger: options.logger };
-    return backup.restoreInto(durable, modules, options.secretsKeyFile).finally(() => closeDurable(durable));
+    const restored = await backup
+      .restoreInto(durable, modules, options.secretsKeyFile)
+      .finally(() => closeDurable(durable));
+    checkRestoredAccess(options, restored.access.mode());
+    return restored;
   });
   return { ...(await openDurable(storage, options)), checkpointed };
 }

@@ -210,7 +210,7 @@ describe('synod on a cluster (1 coordinator, 2 agents)', () => {
     const coordinator = new AppProcess(
       'coordinator',
       'extra',
-      [...args, ...listen, '--data', join(cluster.directory, data)],
+      [...args, ...listen, '--access', 'open', '--data', join(cluster.directory, data)],
       join(cluster.directory, 'logs', 'extra.log'),
     );
     expect((await coordinator.waitForExit()).code).toBe(status);
@@ -220,7 +220,7 @@ describe('synod on a cluster (1 coordinator, 2 agents)', () => {
   });
 
   async function createDirectoryOf(id: string, directory: string): Promise<void> {
-    const args = ['--id', id, '--listen', '127.0.0.1:0', '--data', directory];
+    const args = ['--id', id, '--listen', '127.0.0.1:0', '--access', 'open', '--data', directory];
     const coordinator = new AppProcess('coordinator', id, args, join(cluster.directory, 'logs', `${id}.log`));
     await coordinator.ready();
     await coordinator.end('SIGTERM');

@@ -6,7 +6,6 @@ import { appMain, AppProcess, freePorts, hasEnded, killOnExit, ROOT, runToEnd, u
 import { createWorkDirectory } from '../harness/work-directory.js';
 
 interface ClusterFile {
-  readonly adminToken?: string;
   readonly processes: readonly {
     readonly role: string;
     readonly id: string;
@@ -62,7 +61,7 @@ describe('synod dev', () => {
 
     // Start again right away. This must work, because killing `synod dev` also ends all the processes and jobs that it
     // started.
-    const second = startDev(data, ['--access', 'tokens']);
+    const second = startDev(data);
     await second.line('ready');
     expect((await client.get(jobId)).state).toBe('succeeded');
     expect((await client.get(after.jobId)).state).toBe('succeeded');
@@ -73,25 +72,6 @@ describe('synod dev', () => {
     expect(again.attempts[0]?.state).toBe('lost');
     client.close();
     expect((await second.end('SIGTERM')).code).toBe(0);
-    // An existing cluster keeps its access mode.
-    expect(second.stderr).toContain('still has the mode "open". To change that, run: synod cluster access tokens');
-  });
-
-  it('with --access tokens has an admin token in cluster.json, and refuses callers without one', async () => {
-    const data = join(directory, 'closed');
-    const dev = startDev(data, ['--access', 'tokens', '--coordinators', '1', '--agents', '1']);
-    await dev.line('ready');
-    const { adminToken } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
-    const args = [appMain('cli'), 'run', '--address', `127.0.0.1:${String(basePort + 1)}`, '--', 'echo', 'hi'];
-    const [admin, stranger] = await Promise.all(
-      [adminToken, ''].map((SYNOD_TOKEN) => runToEnd(process.execPath, args, { env: { SYNOD_TOKEN } })),
-    );
-    await dev.end('SIGTERM');
-    expect(dev.stderr).not.toContain('warning');
-    expect([admin, stranger]).toMatchObject([
-      { status: 0, stdout: 'hi\n' },
-      { status: 1, stdout: '' },
-    ]);
   });
 
   it('on a host like macOS, runs commands, cleans up after a dead guard, and names what is weaker', async () => {
@@ -102,16 +82,19 @@ describe('synod dev', () => {
     killOnExit(other);
     mkdirSync(data);
     writeFileSync(join(data, 'dev.lock'), String(other.pid));
-    const dev = startDev(data, ['--coordinators', '1', '--agents', '1'], likeMacos(directory));
+    const onMacos = likeMacos(directory);
+    const dev = startDev(data, ['--coordinators', '1', '--agents', '1'], onMacos);
     await dev.line('ready');
     other.kill();
     expect(readFileSync(join(data, 'logs', 'w1.log'), 'utf8')).toContain('some guarantees are weaker');
 
     const address = `127.0.0.1:${String(basePort + 1)}`;
-    const run = await runToEnd(process.execPath, [appMain('cli'), 'run', '--address', address, '--', 'echo', 'hi']);
-    expect(run).toMatchObject({ status: 0, stdout: 'hi\n' });
+    const synod = (...args: string[]) =>
+      runToEnd('env', [...onMacos, process.execPath, appMain('cli'), '--address', address, ...args]);
+    expect(await synod('run', '--', 'echo', 'hi')).toMatchObject({ status: 0, stdout: 'hi\n' });
 
-    const client = new SynodClient({ addresses: [address] });
+    // This process has /proc, so it can't recognize the processes that such a host has listed.
+    const client = new SynodClient({ addresses: [address], token: (await synod('token', 'print')).stdout });
     const startChild = async (name: string) => {
       const file = join(directory, name);
       const script = `sleep 600 & echo $! > ${file}; wait`;
@@ -132,7 +115,7 @@ describe('synod dev', () => {
     expect((await dev.end('SIGTERM')).code).toBe(0);
   });
 
-  it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
+  it('the built coordinator and agent run when copied elsewhere: an open cluster of one, if that is asked for', async () => {
     const copies = join(directory, 'copies');
     for (const app of ['coordinator', 'worker-agent'] as const) {
       cpSync(dirname(appMain(app)), join(copies, app), { recursive: true });
@@ -141,7 +124,10 @@ describe('synod dev', () => {
     const address = `127.0.0.1:${String(port)}`;
     const log = join(directory, 'copies.log');
     const listen = ['--listen', address, '--http-listen', '127.0.0.1:0'];
-    const coordinator = new AppProcess('coordinator', 'c1', listen, log, [], copies);
+    const refusing = new AppProcess('coordinator', 'c1', listen, log, [], copies);
+    expect((await refusing.waitForExit()).code).toBe(2);
+    expect(refusing.stderr).toMatch(/--access tokens.*--access open/);
+    const coordinator = new AppProcess('coordinator', 'c1', [...listen, '--access', 'open'], log, [], copies);
     const { httpAddress = '' } = await coordinator.ready();
     const viewer = await fetch(`http://${httpAddress}/docs/swagger-ui-bundle.js`);
     expect(viewer.status).toBe(200);
@@ -152,6 +138,25 @@ describe('synod dev', () => {
     expect(run).toMatchObject({ status: 0, stdout: 'copied\n' });
     expect((await agent.end('SIGTERM')).code).toBe(0);
     expect((await coordinator.end('SIGTERM')).code).toBe(0);
+
+    // The data directory keeps its mode.
+    const restarted = new AppProcess('coordinator', 'c1', listen, log, [], copies);
+    await restarted.ready();
+    const backup = join(directory, 'open.backup');
+    const saved = await runToEnd(process.execPath, [appMain('cli'), 'cluster', 'backup', backup, '--address', address]);
+    expect(saved.status).toBe(0);
+    await restarted.end('SIGTERM');
+
+    // A restore founds a cluster too. Its refusal leaves the directory ready for the next try.
+    const restore = [...listen, '--restore', backup, '--data', join(directory, 'restored')];
+    const unchosen = new AppProcess('coordinator', 'c1', restore, log);
+    expect((await unchosen.waitForExit()).code).toBe(2);
+    expect(unchosen.stderr).toMatch(/backup of an open cluster.*--access tokens.*--access open/);
+    const closed = new AppProcess('coordinator', 'c1', [...restore, '--access', 'tokens'], log);
+    await closed.ready();
+    const refused = await runToEnd(process.execPath, [appMain('cli'), 'jobs', '--address', address]);
+    expect(refused.stderr).toContain('needs a token');
+    await closed.end('SIGTERM');
   });
 
   it('a change in libs/hashing concerns its dependents only', async () => {

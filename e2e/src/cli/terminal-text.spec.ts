@@ -302,6 +302,7 @@ const OTHER_COMMANDS = [
   'token bootstrap',
   'token create',
   'token list',
+  'token print',
   'token revoke',
   'whoami',
   'workdays delete',

@@ -355,6 +355,12 @@ export class LocalCluster {
     return this.network.coordinatorIds.map((id) => this.network.memberAddress(id));
   }
 
+  /** Such a coordinator must be told that it is meant. A variable says that, because the first release lacks the flag. */
+  private foundsOpenCluster(args: readonly string[]): boolean {
+    const isOpen = this.options.needsTokens !== true && this.token === '';
+    return isOpen && args.some((arg) => arg === '--initial-members' || arg === '--restore');
+  }
+
   private async launch(app: 'coordinator' | 'worker-agent', id: string, args: readonly string[]): Promise<AppProcess> {
     const wrapper =
       app === 'coordinator'
@@ -372,6 +378,7 @@ export class LocalCluster {
       logFile,
       wrapper,
       this.apps,
+      this.foundsOpenCluster(args) ? { SYNOD_ACCESS: 'open' } : {},
     );
     this.processes.set(id, process);
     const { httpAddress } = await process.ready(this.options.startLimitMs);

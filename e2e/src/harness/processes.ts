@@ -49,11 +49,13 @@ export class AppProcess {
      * then the app's subfolder there.
      */
     apps?: string,
+    /** Environment variables besides those of the tests. */
+    env: NodeJS.ProcessEnv = {},
   ) {
     const main = apps === undefined ? appMain(app) : join(apps, app, 'main.cjs');
     const [command = '', ...rest] = [...wrapper, NODE, main, ...args];
     this.child = spawn(command, rest, {
-      env: ownEnv(),
+      env: { ...ownEnv(), ...env },
       ...(apps === undefined ? {} : { cwd: join(apps, app) }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -103,7 +105,8 @@ export class AppProcess {
     await this.lineThat((line) => line === text);
   }
 
-  private lineThat(matches: (line: string) => boolean, limitMs = HANG_LIMIT_MS): Promise<string> {
+  /** Resolves with the first line on stdout that matches. */
+  lineThat(matches: (line: string) => boolean, limitMs = HANG_LIMIT_MS): Promise<string> {
     return new Promise((settle, reject) => {
       const hangTimer = setTimeout(() => {
         reject(new Error(`${this.app} ${this.id} was not ready after ${String(limitMs)} ms: ${this.stderr}`));

@@ -9,6 +9,7 @@ import { ROOT } from './processes.js';
  * each block. The words after the opening fence say how a block is treated:
  * - `sh` is run and must exit with status 0, or with the status given as in `sh status=4`.
  * - `sh background` keeps running while the later blocks run.
+ * - `sh definitions` defines variables or functions, and so is run before each later block of its page.
  * - `sh elsewhere` needs a host or program that tests don't have, so only its syntax is checked.
  * - `sh on=a,b` is run on each of these hosts by `deployment.release.spec.ts`.
  * - `text output` is the expected stdout of the previous block. `…` matches anything.
@@ -27,7 +28,7 @@ export interface Snippet {
 
 const DISPLAY_ONLY = new Set(['text', 'mermaid']);
 /** Matches the options that may follow `sh` on the opening line of a Markdown code block. */
-const PLACE = /^(background|elsewhere|status=\d+|on=[a-z,]+)$/;
+const PLACE = /^(background|definitions|elsewhere|status=\d+|on=[a-z,]+)$/;
 
 const FENCE = /^```(.*)$/;
 
@@ -114,6 +115,7 @@ export class SnippetRun {
     let printed = '';
     let count = 0;
     let heading = '';
+    let definitions = '';
     let words: Readonly<Record<string, string>> = {};
     for (const snippet of snippetsOf(readFileSync(join(ROOT, document), 'utf8'))) {
       if (snippet.heading !== heading) words = (await arrange[snippet.heading]?.()) ?? {};
@@ -124,8 +126,10 @@ export class SnippetRun {
           throw new Error(`${where}: shown is\n${snippet.text}printed was\n${printed}`);
       } else if (fileOf(snippet) !== undefined) {
         writeFileSync(join(this.place.directory, fileOf(snippet) ?? ''), snippet.text);
+      } else if (snippet.language === 'sh' && snippet.words[0] === 'definitions') {
+        definitions += snippet.text;
       } else if (snippet.language === 'sh') {
-        printed = await this.run(snippet, where, words);
+        printed = await this.run({ ...snippet, text: definitions + snippet.text }, where, words);
         count += 1;
       } else if (!DISPLAY_ONLY.has(snippet.language)) {
         throw new Error(`${where}: say what this block is: sh, text, or file=NAME behind its language`);

@@ -8,6 +8,7 @@ import {
   onlyFor,
   serverStream,
   unary,
+  usesTls,
   writeWithBackpressure,
 } from '@synod/rpc';
 import type { CallContext, CallGuard, Handlers, RpcSecurity } from '@synod/rpc';
@@ -59,14 +60,16 @@ export function registryServiceHandlers(
 }
 
 const CHANGES = ['/synod.v1.RegistryService/RegisterNode', '/synod.v1.RegistryService/DeregisterNode'];
+const READS = ['/synod.v1.RegistryService/ListNodes', '/synod.v1.RegistryService/WatchNodes'];
 
 /**
- * Returns the access guard for a RegistryService method path. Anyone may read, but only cluster processes may register
- * or deregister.
+ * Returns the access guard for a RegistryService method path. Only cluster processes may register or deregister.
+ * Anyone who can connect may read, unless a cluster key takes the place of TLS: reading then needs that key.
  */
 export function registryGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
   const guard = onlyFor(['coordinator', 'agent', 'registry'], security);
-  return (path) => (CHANGES.includes(path) ? guard : undefined);
+  const guardedPaths = usesTls(security) ? CHANGES : [...CHANGES, ...READS];
+  return (path) => (guardedPaths.includes(path) ? guard : undefined);
 }
 
 /**

@@ -7,6 +7,6 @@ export { BOOT_ID, HAS_PROC, processLookup, readProcFile } from './process-lookup
 export { createMetrics } from './metrics.js';
 export type { ExposedMetrics, ObservedValue } from './metrics.js';
 export { standardError, standardOutput } from './standard-streams.js';
-export { reportFailure, runApp } from './run-app.js';
+export { reportFailure, runApp, STOPPING_MESSAGE } from './run-app.js';
 export type { AppContext, RunningApp } from './run-app.js';
 export { outliveTerminal } from './terminal.js';

@@ -46,6 +46,9 @@ export interface AppSettings {
   readonly stopDeadlineMs?: number;
 }
 
+/** What a process with a Node IPC channel sends to its parent when it begins to stop. */
+export const STOPPING_MESSAGE = 'stopping';
+
 const DEFAULT_STOP_DEADLINE_MS = 10_000;
 const ABANDON_DEADLINE_MS = 5_000;
 
@@ -69,6 +72,8 @@ export async function runApp(settings: AppSettings): Promise<void> {
     logger,
     stop: async () => {
       starting.abort();
+      // The parent must not direct anyone to ports that are about to close. It may be gone already.
+      process.send?.(STOPPING_MESSAGE, () => undefined);
       await app.then(
         (running) => running.stop(),
         () => undefined,

@@ -3,3 +3,4 @@ export { readJobSpec, readQueueSettings, readScheduleSpec } from './generated/co
 export { ENUM_NAMES } from './generated/words.js';
 export { messageShape } from './schema.js';
 export type { FieldShape } from './schema.js';
+export { LOCAL_CONSOLE_TOKEN_NAME } from './local-console.js';

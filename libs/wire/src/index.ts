@@ -7,6 +7,7 @@ export { ERRORS, usualStatus } from './errors/error-codes.js';
 export type { ErrorCode, ErrorCodeWith, GrpcErrorCode, StatusOf } from './errors/error-codes.js';
 export { HTTP_STATUSES, httpStatusOf } from './errors/http-statuses.js';
 export { FROZEN_FIELDS } from './generated/frozen_fields.js';
+export { LOCAL_CONSOLE_TOKEN_NAME } from './local-console.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageBytes } from './message-bytes.js';

@@ -38,7 +38,7 @@ def test_a_worker_that_cannot_start_shows_its_output(synod_worker: Callable[...,
 
 def test_a_cluster_ignores_the_users_settings_and_leaves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("SYNOD_TLS_CA", "missing.pem")
-    with LocalCluster(agents=0, args=["--access", "tokens"]) as cluster, cluster.client() as client:
+    with LocalCluster(agents=0) as cluster, cluster.client() as client:
         assert list(client.list()) == []
         pid = cluster.pids["c1"]
     assert not cluster.directory.exists()

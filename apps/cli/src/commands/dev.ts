@@ -1,18 +1,18 @@
 import { delimiter, dirname, join, resolve } from 'node:path';
+import type { AccessMode } from '@synod/client';
 import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
 import { HAS_PROC } from '@synod/observability';
 import { proxySettings } from '@synod/outbound';
 import { CAPACITY_MAX } from '@synod/wire';
 import { Option } from 'commander';
 import { Demo } from '../demo/demo.js';
-import { accessModeWarning } from '../dev/access-mode.js';
+import { banner } from '../dev/banner.js';
 import { checkPlatform } from '../dev/checks.js';
 import { DevCluster } from '../dev/dev-cluster.js';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { checked, withExamples } from '../flags/flags.js';
 import type { CliIo } from '../io/io.js';
 import type { CliSession } from '../session/session.js';
-import { shellWord } from '../text/shell-word.js';
 
 const coordinators = option.integer({ summary: '', min: 1, max: 9, unit: 'coordinators' });
 const agents = option.integer({ summary: '', min: 0, max: 100, unit: 'agents' });
@@ -37,7 +37,7 @@ interface DevFlags {
   readonly nodeStore: 'embedded' | 'consul' | 'zookeeper';
   readonly consul: string;
   readonly zookeeper: string;
-  readonly access?: string;
+  readonly access: AccessMode;
   readonly taskStore?: string;
   readonly recordCache?: string;
   readonly valueStore?: string;
@@ -128,8 +128,9 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--allow-host-network', 'let containers use the network of this machine')
     .option(
       '--access <choice>',
-      'access mode of a new cluster: open (default) or tokens; with tokens, cluster.json holds an adminToken',
+      'tokens: only you get in, and your programs find the token by themselves; open: any user of this machine gets in',
       checked('--access', access),
+      'tokens',
     )
     .option('--restart', 'restart processes that exit, with exponential backoff');
   withExamples(command, [
@@ -168,7 +169,6 @@ async function runDev(
     valueStore: flags.valueStore ?? env['SYNOD_VALUE_STORE'] ?? resolve(flags.data, 'values'),
     keepValuesFor: flags.keepValuesFor,
     valueBudget: flags.valueBudget,
-    access: flags.access,
     smtp,
     smtpCa: flags.smtpCa && resolve(flags.smtpCa),
     smtpHello: flags.smtpHello,
@@ -211,7 +211,7 @@ async function runDev(
     stopped();
   });
   try {
-    const starting = cluster.start().then(() => demo?.start(cluster.connection));
+    const starting = cluster.start().then(() => demo?.start(cluster.addresses));
     starting.catch(() => undefined);
     await Promise.race([starting, stopAsked]);
     if (!stopping) {
@@ -221,9 +221,7 @@ async function runDev(
           `without Linux's /proc, the agents supervise commands less strictly; the start of ${log} says how`,
         );
       }
-      const warning = flags.access && (await accessModeWarning(flags.access, cluster.connection));
-      if (warning) session.note(warning);
-      await session.print(banner(cluster, resolve(flags.data), demo));
+      await session.print(banner(cluster, resolve(flags.data), demo?.folder));
       await stopAsked;
     }
   } finally {
@@ -242,24 +240,4 @@ function toFlags(values: Readonly<Record<string, string | undefined>>): readonly
   return Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${kebabCase(name)}`, value],
   );
-}
-
-function banner(cluster: DevCluster, data: string, demo: Demo | undefined): string {
-  const { processes } = cluster;
-  const idWidth = Math.max(...processes.map(({ id }) => id.length));
-  const addressWidth = Math.max(...processes.map(({ address }) => address.length));
-  const lines = processes.map(({ role, id, address, httpAddress }) => {
-    const http = httpAddress === undefined ? '' : `http://${httpAddress}`;
-    return `  ${role.padEnd(12)}  ${id.padEnd(idWidth)}  ${address.padEnd(addressWidth)}  ${http}`.trimEnd() + '\n';
-  });
-  const coordinators = processes.filter(({ role }) => role === 'coordinator');
-  const addresses = coordinators.map(({ address }) => address);
-  const usual = addresses.join(',') === '127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403';
-  const address = usual ? '' : `--address ${addresses.join(',')} `;
-  const url = `http://${coordinators[0]?.httpAddress ?? ''}`;
-  const api = `  the console: ${url}/\n  the HTTP API, to read and to try: ${url}/docs\n`;
-  const read = `require(${JSON.stringify(join(data, 'cluster.json'))}).adminToken`;
-  const token = cluster.needsTokens ? `  it needs tokens: export SYNOD_TOKEN=$(node -p ${shellWord(read)})\n` : '';
-  const jobFiles = demo === undefined ? '' : `  the demo's job files: ${demo.folder}\n`;
-  return `${lines.join('')}  data and logs in ${data}\n${jobFiles}${api}${token}  try: npx --no-install synod run ${address}-- echo hello\nready\n`;
 }

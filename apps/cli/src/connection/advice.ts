@@ -1,12 +1,19 @@
 import { SynodClientError } from '@synod/client';
+import { findLocalCluster } from '@synod/rpc';
 import { probe, type Finding, type ProbeSecurity } from './probe.js';
+
+type Cause = Finding | 'localClusterDown';
 
 /**
  * For each possible result of probing a coordinator address: a description and advice for the user. The most
  * informative results come first. If several addresses give different results, only the advice for the result listed
  * first is printed.
  */
-const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => string; readonly advice: string }>> = {
+const FINDINGS: Readonly<Record<Cause, { readonly what: (where: string) => string; readonly advice: string }>> = {
+  localClusterDown: {
+    what: (where) => `the local cluster is not serving at ${where}`,
+    advice: 'wait until npm start or synod dev prints "ready", or restart it',
+  },
   webServer: {
     what: (where) => `a web server answers at ${where}, not the gRPC port of a coordinator`,
     advice: 'give that port with --address or SYNOD_ADDRESS (7401, 7402 and 7403 unless changed)',
@@ -77,16 +84,22 @@ export function isUnreachable(error: unknown): error is SynodClientError {
  */
 export async function unreachableLine(error: SynodClientError, security: ProbeSecurity): Promise<string> {
   const { addresses } = error.facts;
-  const found = await Promise.all(addresses.map((address) => probe(address, security)));
+  const found = await Promise.all(addresses.map((address) => causeAt(address, security)));
   // The address is right, and the library's message says what was too slow.
   if (found.includes('answers') && hasTimedOut(error)) return error.message;
-  const order = Object.keys(FINDINGS) as Finding[];
+  const order = Object.keys(FINDINGS) as Cause[];
   const present = order.filter((finding) => found.includes(finding));
   const parts = present.map((finding) =>
     FINDINGS[finding].what(addresses.filter((_, index) => found[index] === finding).join(', ')),
   );
   const [first = 'refused'] = present;
   return `no coordinator reachable: ${parts.join('; ')}; ${FINDINGS[first].advice}`;
+}
+
+async function causeAt(address: string, security: ProbeSecurity): Promise<Cause> {
+  const local = findLocalCluster(address);
+  const isDown = local !== undefined && (!local.isServing || local.cluster.token === undefined);
+  return isDown ? 'localClusterDown' : probe(address, security);
 }
 
 function hasTimedOut({ cause }: SynodClientError): boolean {

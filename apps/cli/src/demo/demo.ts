@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { SynodClient, SynodWorker, type Definition } from '@synod/client';
 import { readDefinitions } from '../apply/file-definitions.js';
-import type { DevConnection } from '../dev/dev-cluster.js';
 import type { CliSession } from '../session/session.js';
 import { DEMO_HANDLERS } from './handlers.js';
 import { DEMO_SET, seedDemo } from './seed.js';
@@ -21,10 +20,12 @@ export class Demo {
   ) {}
 
   /** Resolves when the first jobs are submitted. */
-  async start(connection: DevConnection): Promise<void> {
+  async start(addresses: readonly string[]): Promise<void> {
     const { definitions } = await readDefinitions(this.session, [this.folder], { set: DEMO_SET, isBuiltIn: true });
     if (this.stopped) return;
     // The session's client is not used, because a saved login or SYNOD_ADDRESS may point it at another cluster.
+    // The empty file name keeps the library from reading SYNOD_TOKEN, so that it uses the local cluster's own token.
+    const connection = { addresses, identityTokenFile: '' };
     this.client = new SynodClient({ ...connection, submitter: 'demo' });
     this.worker = new SynodWorker({
       ...connection,

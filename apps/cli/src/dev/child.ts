@@ -1,11 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync, statSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { STOPPING_MESSAGE } from '@synod/observability';
 import { CliError } from '../errors/failure.js';
 
 /**
  * Environment variables that the development cluster's processes must not inherit. Some are settings meant only for the
- * CLI. The others are present if `synod dev` itself runs as a Synod job.
+ * CLI, or would contradict its `--access`. The others are present if `synod dev` itself runs as a Synod job.
  */
 const NOT_INHERITED = [
   'SYNOD_JOB_ID',
@@ -14,7 +15,6 @@ const NOT_INHERITED = [
   'SYNOD_ARRAY_INDEX',
   'SYNOD_WORKER_ID',
 ].concat([
-  'SYNOD_ADDRESS',
   'SYNOD_TOKEN',
   'SYNOD_IDENTITY_TOKEN_FILE',
   'SYNOD_CONTEXT',
@@ -23,6 +23,8 @@ const NOT_INHERITED = [
   'SYNOD_CONFIG',
   'SYNOD_COORDINATORS',
   'SYNOD_ID',
+  'SYNOD_ALLOW_UNIDENTIFIED',
+  'SYNOD_REQUIRE_TOKENS',
 ]);
 
 export interface ChildOptions {
@@ -31,6 +33,8 @@ export interface ChildOptions {
   readonly args: readonly string[];
   readonly logFile: string;
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** The coordinators' addresses. Jobs inherit them as SYNOD_ADDRESS, so that their calls reach their own cluster. */
+  readonly addresses: readonly string[];
 }
 
 /** How a process ended, such as `exit status 2` or `SIGKILL`. */
@@ -44,18 +48,21 @@ export class Child {
   readonly pid: number;
   /** Resolves when the process prints its ready line. Rejects with `childFailed` if it exits first. */
   readonly ready: Promise<void>;
+  /** Resolves when the process begins to stop, or ends without notice. */
+  readonly stopping: Promise<void>;
   readonly ended: Promise<ChildEnd>;
   private readonly process: ChildProcess;
   private end: ChildEnd | undefined;
 
   constructor(private readonly options: ChildOptions) {
-    const { main, args, logFile, env } = options;
+    const { main, args, logFile, env, addresses } = options;
+    const inherited = Object.entries(env).filter(([name]) => !NOT_INHERITED.includes(name));
     const logFd = openSync(logFile, 'a');
     const logStart = statSync(logFile).size;
     const child = spawn(process.execPath, [main, ...args], {
       detached: true,
       stdio: ['ignore', 'pipe', logFd, 'ipc'],
-      env: Object.fromEntries(Object.entries(env).filter(([name]) => !NOT_INHERITED.includes(name))),
+      env: { ...Object.fromEntries(inherited), SYNOD_ADDRESS: addresses.join(',') },
     });
     closeSync(logFd);
     this.process = child;
@@ -67,6 +74,10 @@ export class Child {
       };
       child.once('error', (error) => finish(error.message));
       child.once('exit', (code, signal) => finish(signal ?? `exit status ${code}`));
+    });
+    this.stopping = new Promise((resolve) => {
+      child.on('message', (message) => message === STOPPING_MESSAGE && resolve());
+      void this.ended.then(() => resolve());
     });
     this.ready = this.watchReady(logStart);
     this.ready.catch(() => undefined);

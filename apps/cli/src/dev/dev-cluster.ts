@@ -3,6 +3,7 @@ import { CliError } from '../errors/failure.js';
 import { awaitLeftovers, checkConsul, checkPorts, mainOf } from './checks.js';
 import { Child } from './child.js';
 import { DevFiles } from './files.js';
+import { Listing } from './listing.js';
 import { planCluster, type DevOptions, type DevRole, type PlannedProcess } from './plan.js';
 import type { ClusterProbe } from './probe.js';
 
@@ -38,13 +39,6 @@ export interface DevModules {
   readonly note: (line: string) => void;
 }
 
-/** What a client or worker needs to reach the development cluster. */
-export interface DevConnection {
-  readonly addresses: readonly string[];
-  /** The admin token. Empty if the cluster needs none, which keeps a client from reading `SYNOD_TOKEN`. */
-  readonly token: string;
-}
-
 interface Member {
   readonly plan: PlannedProcess;
   child: Child;
@@ -57,6 +51,7 @@ interface Member {
 export class DevCluster {
   readonly processes: readonly PlannedProcess[];
   private readonly files: DevFiles;
+  private readonly listing: Listing;
   private readonly members: Member[] = [];
   private readonly ending = new AbortController();
   private locked = false;
@@ -68,17 +63,17 @@ export class DevCluster {
   ) {
     this.processes = planCluster(options);
     this.files = new DevFiles(options.data);
+    this.listing = new Listing(options, this.processes, modules);
   }
 
-  get needsTokens(): boolean {
-    return this.files.listed().adminToken !== undefined;
+  /** The coordinators' gRPC addresses. */
+  get addresses(): readonly string[] {
+    return this.processes.filter(({ role }) => role === 'coordinator').map(({ address }) => address);
   }
 
-  get connection(): DevConnection {
-    return {
-      addresses: this.processes.filter(({ role }) => role === 'coordinator').map(({ address }) => address),
-      token: this.files.listed().adminToken ?? '',
-    };
+  /** The token for the console's link. Undefined in an open cluster. */
+  get consoleToken(): string | undefined {
+    return this.listing.consoleToken;
   }
 
   /** Resolves when the cluster is ready for jobs. On failure, stops every process that was started. */
@@ -91,8 +86,10 @@ export class DevCluster {
       this.files.checkShape(this.options);
       await Promise.all([checkPorts(this.options), checkConsul(this.options)]);
       this.files.recordShape(this.options);
-      this.files.ensureKeys();
+      this.files.ensureIgnored();
+      this.files.ensureKeys(this.options);
       if (this.ending.signal.aborted) return;
+      this.listing.publish();
       this.processes.forEach((plan, index) => this.members.push(this.spawn(plan, mains[index] ?? '')));
       this.writeList();
       await this.awaitReady();
@@ -105,11 +102,13 @@ export class DevCluster {
 
   private spawn(plan: PlannedProcess, main: string): Member {
     const start = () => {
-      const { env } = this.modules;
-      return new Child({ id: plan.id, main, args: plan.args, logFile: this.files.logFile(plan.id), env });
+      const { id, args } = plan;
+      const logFile = this.files.logFile(id);
+      return new Child({ id, main, args, logFile, env: this.modules.env, addresses: this.addresses });
     };
     const member: Member = { plan, child: start(), startedAtMs: Date.now(), restartMs: FIRST_RESTART_MS };
     const watch = (child: Child) => {
+      this.listing.follow(plan.id, child);
       void child.ended.then((end) => {
         if (this.ready && !this.ending.signal.aborted)
           this.died(member, end, () => {
@@ -182,11 +181,13 @@ export class DevCluster {
     const of = (role: DevRole) => this.processes.filter((process) => process.role === role);
     await this.modules.probe(
       {
-        coordinators: of('coordinator').map(({ address }) => address),
+        coordinators: this.addresses,
         workerIds: of('worker-agent').map(({ id }) => id),
         firstData: join(this.options.data, of('coordinator')[0]?.id ?? ''),
         adminToken: this.files.listed().adminToken,
+        access: this.options.access,
         keepToken: (token) => this.files.list(this.files.listed().processes, token),
+        admitOwner: (tokens) => this.listing.admitOwner(tokens),
       },
       signal,
     );
@@ -218,6 +219,7 @@ export class DevCluster {
         }),
       );
     }
+    this.listing.withdraw();
     if (this.locked && this.members.length > 0) this.files.list([]);
     if (this.locked) this.files.unlock();
     this.locked = false;

@@ -71,6 +71,7 @@ let leftoversMs: number | undefined;
 function dev(...argv: string[]): Promise<number> {
   const flags = ['--data', data, '--base-port', String(basePort)];
   const modules = { appsDir: apps.directory, probe, ...(leftoversMs === undefined ? {} : { leftoversMs }) };
+  io.env['SYNOD_LOCAL_DIR'] ??= join(directory, 'local');
   const run = runCli(['dev', ...flags, ...argv], io, modules);
   runs.push(run);
   ios.add(io);
@@ -142,6 +143,14 @@ describe('synod dev', () => {
     expect(io.stderr.text).toMatch(/in use by another synod dev \(pid \d+\)/);
     first.pressCtrlC();
     await ended;
+  });
+
+  it('starts nothing if the file for its token can’t be written, and says where else it can go', async () => {
+    writeFileSync(join(directory, 'file'), '');
+    io.env['SYNOD_LOCAL_DIR'] = join(directory, 'file', 'local');
+    await expect(dev()).resolves.toBe(1);
+    expect(io.stderr.text).toMatch(/can't be written \(ENOTDIR\); set SYNOD_LOCAL_DIR/);
+    expect(apps.lines('started')).toEqual([]);
   });
 
   it('--demo without an agent is refused before anything is started', async () => {
@@ -278,6 +287,7 @@ describe('plan', () => {
     basePort: 7_400,
     nodeStore: 'consul',
     zookeeper: '',
+    access: 'tokens',
     coordinatorArgs: [],
     consul: 'http://127.0.0.1:8500',
     capacity: 3,
@@ -285,14 +295,20 @@ describe('plan', () => {
 
   it('gives each process the flags of its app', () => {
     const [c1, , r1, w1] = planCluster(options).map(({ args }) => args.join(' '));
-    const key = '--cluster-key-file /d/cluster.key --allow-unidentified';
+    const key = '--cluster-key-file /d/cluster.key';
     const store = '--node-store consul --consul http://127.0.0.1:8500';
     expect(c1).toBe(
-      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${key} ${store} --secrets-key-file /d/secrets.key`,
+      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${key} --access tokens --require-tokens ${store} --secrets-key-file /d/secrets.key`,
     );
     expect(r1).toBe(`--id r1 --listen 127.0.0.1:7400 --coordinators 127.0.0.1:7401,127.0.0.1:7402 ${key} ${store}`);
     expect(w1).toContain('--id w1 --data /d/w1 --coordinators 127.0.0.1:7401,127.0.0.1:7402 --registry 127.0.0.1:7400');
     expect(w1).toContain(`--capacity 3 ${key} --consul http://127.0.0.1:8500`);
+  });
+
+  it('lets processes without the cluster key in only if the cluster is open', () => {
+    const open = planCluster({ ...options, access: 'open' }).map(({ args }) => args.join(' '));
+    expect(open.every((args) => args.includes('--allow-unidentified'))).toBe(true);
+    expect(open[0]).toContain('--access open --node-store');
   });
 
   it('needs the registry’s port, those of the coordinators and their HTTP ports', () => {

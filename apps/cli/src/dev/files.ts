@@ -17,10 +17,23 @@ export interface ListedProcess {
 
 interface Listed {
   readonly processes: readonly ListedProcess[];
-  /** An access token with admin rights. Undefined if the cluster doesn't require tokens. */
+  /** The owner's token, which lasts across restarts. Undefined if the cluster has never required tokens. */
   readonly adminToken: string | undefined;
 }
 
+/** What `synod dev` puts into its directory, which may hold the user's own files too. */
+const OWN_ENTRIES = [
+  '.gitignore',
+  KEY_FILE,
+  SECRETS_KEY_FILE,
+  'cluster.json',
+  'dev.json',
+  'dev.lock',
+  'logs/',
+  'values/',
+  'c[1-9]/',
+  'w[1-9]*/',
+];
 /** A log larger than this is rotated at the next start, so each process has at most two log files. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024;
 
@@ -86,10 +99,18 @@ export class DevFiles {
     }
   }
 
+  /** Keeps the directory's keys and its token out of git, and out of a folder that is sent with a job. */
+  ensureIgnored(): void {
+    const file = join(this.directory, '.gitignore');
+    if (!existsSync(file)) writeFileSync(file, OWN_ENTRIES.map((name) => `/${name}\n`).join(''));
+  }
+
   /** Creates the cluster key and the key for named secrets, and keeps those that exist. */
-  ensureKeys(): void {
+  ensureKeys({ access }: DevOptions): void {
     const clusterKey = join(this.directory, KEY_FILE);
-    if (!existsSync(clusterKey)) writeAtomically(clusterKey, `${randomBytes(32).toString('base64')}\n`);
+    // Before the owner has a token, the key may have gone to another user's server on one of the cluster's ports.
+    const isExposed = access === 'tokens' && this.listed().adminToken === undefined;
+    if (isExposed || !existsSync(clusterKey)) writeAtomically(clusterKey, `${randomBytes(32).toString('base64')}\n`);
     const secretsKey = join(this.directory, SECRETS_KEY_FILE);
     if (!existsSync(secretsKey)) writeAtomically(secretsKey, newSecretsKey(), { flush: true });
   }
@@ -130,7 +151,7 @@ export class DevFiles {
   }
 }
 
-function writeAtomically(file: string, text: string, { flush = false } = {}): void {
+export function writeAtomically(file: string, text: string, { flush = false } = {}): void {
   const fresh = `${file}.${process.pid}.new`;
   writeFileSync(fresh, text, { mode: 0o600, flush });
   renameSync(fresh, file);

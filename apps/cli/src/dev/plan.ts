@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { AccessMode } from '@synod/client';
 import { SECRETS_KEY_FILE } from '../setup/secrets-key.js';
 
 export type DevRole = 'registry' | 'coordinator' | 'worker-agent';
@@ -22,6 +23,7 @@ export interface DevOptions {
   /** The absolute path of the data directory. */
   readonly data: string;
   readonly basePort: number;
+  readonly access: AccessMode;
   readonly nodeStore: 'embedded' | 'consul' | 'zookeeper';
   readonly consul: string;
   readonly zookeeper: string;
@@ -54,9 +56,10 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   const coordinators = members.map(({ address }) => address).join(',');
   const initialMembers = members.map(({ id, address }) => `${id}=${address}`).join(',');
   const outside = nodeStore === 'embedded' ? [] : [`--${nodeStore}`, options[nodeStore]];
-  // Give the processes a cluster key, so that they keep working if the user later makes the cluster require access
-  // tokens. Until tokens are required, `--allow-unidentified` also admits processes without the key.
-  const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
+  const isOpen = options.access === 'open';
+  // An open cluster admits processes without the key too. It has a key so that it can require tokens while it runs.
+  const key = ['--cluster-key-file', join(data, KEY_FILE), ...(isOpen ? ['--allow-unidentified'] : [])];
+  const access = ['--access', options.access, ...(isOpen ? [] : ['--require-tokens'])];
   const secretsKey = ['--secrets-key-file', join(data, SECRETS_KEY_FILE)];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];
@@ -68,6 +71,7 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
         '--initial-members',
         initialMembers,
         ...key,
+        ...access,
         ...store,
         ...secretsKey,
         ...options.coordinatorArgs,

@@ -1,51 +1,41 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SynodClient, SynodClientError } from '@synod/client';
+import { ownerToken, setUpAccess, type AccessSetup } from './access.js';
+import type { ListedTokens } from './listing.js';
 
 /** Waits until the whole cluster is ready for jobs. */
 export type ClusterProbe = (cluster: ProbedCluster, signal: AbortSignal) => Promise<void>;
 
-export interface ProbedCluster {
-  readonly coordinators: readonly string[];
+export interface ProbedCluster extends AccessSetup {
   /** Ids of the agents that must be online. */
   readonly workerIds: readonly string[];
-  /** Data directory of the first coordinator. */
-  readonly firstData: string;
-  /** The admin token that an earlier run of `synod dev` saved, if any. */
-  readonly adminToken: string | undefined;
-  /** Called with a newly created admin token, if the cluster requires tokens and no valid one was saved. */
-  readonly keepToken: (adminToken: string) => void;
+  /** Called last, with the tokens for the owner's programs and browser. An open cluster has none. */
+  readonly admitOwner: (tokens: ListedTokens) => void;
 }
 
 /** The feature level from which a cluster can have a value store. */
 const VALUES_LEVEL = 14;
 const POLL_INTERVAL_MS = 50;
 const CALL_DEADLINE_MS = 2_000;
+/** Shorter than the time limit of a start, so that a failure is reported with the cluster's own reason. */
+const ACCESS_DEADLINE_MS = 50_000;
 
 /**
- * Waits until the cluster is ready for jobs: it has a leader, it runs at the leader's highest feature level, it has
- * its value store, and all worker agents are online. Also resolves when `signal` aborts.
+ * Waits until the cluster is ready for jobs: it has a leader and its access mode, it runs at the leader's highest
+ * feature level, it has its value store, and all worker agents are online. Rejects when `signal` aborts.
  */
 export const awaitServing: ClusterProbe = async (cluster, signal) => {
-  const connect = (token = '') =>
-    new SynodClient({ addresses: cluster.coordinators, deadlineMs: CALL_DEADLINE_MS, token });
-  let client = connect(cluster.adminToken);
+  const options = { signal, deadlineMs: ACCESS_DEADLINE_MS };
+  const token = await ownerToken(cluster, options);
+  const client = new SynodClient({ addresses: cluster.coordinators, deadlineMs: CALL_DEADLINE_MS, token });
   try {
-    while (!signal.aborted) {
-      const found = await isServing(client, cluster.workerIds, signal).catch(codeOf);
-      if (found === true) return;
-      if (found === 'unauthenticated') {
-        const created = await client.access.bootstrapToken(cluster.firstData, { signal }).catch(codeOf);
-        if (typeof created === 'object') {
-          cluster.keepToken(created.token);
-          client.close();
-          client = connect(created.token);
-        }
-      }
-      await pause(POLL_INTERVAL_MS);
+    while (!(await isServing(client, cluster.workerIds, signal).catch(notYet))) {
+      await pause(POLL_INTERVAL_MS, undefined, { signal });
     }
   } finally {
     client.close();
   }
+  cluster.admitOwner(await setUpAccess(cluster, token, options));
 };
 
 async function isServing(client: SynodClient, workerIds: readonly string[], signal: AbortSignal): Promise<boolean> {
@@ -59,7 +49,7 @@ async function isServing(client: SynodClient, workerIds: readonly string[], sign
   return workerIds.every((workerId) => online.has(workerId));
 }
 
-function codeOf(error: unknown): SynodClientError['code'] {
-  if (error instanceof SynodClientError) return error.code;
+function notYet(error: unknown): false {
+  if (error instanceof SynodClientError) return false;
   throw error;
 }

@@ -42,6 +42,7 @@ export type CliErrorCode =
   | 'callerWentOn'
   | 'jobUnknown'
   | 'contextUnknown'
+  | 'localClusterUnknown'
   | 'recordUnknown'
   | 'signInFailed'
   | 'tokenUnknown'

@@ -13,6 +13,7 @@ import {
   UsageError,
   type ResolvedOptions,
 } from '@synod/config';
+import { localClusterAt } from '../connection/local-cluster.js';
 import { EXIT } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
 import { writeOut } from '../io/io.js';
@@ -109,9 +110,8 @@ export class CliSession {
 
   private resolve(): ResolvedOptions<typeof GLOBAL_OPTIONS> {
     const { env } = this.io;
-    const { config } = resolveFlags(this.root, CONFIG_OPTIONS, { env });
-    const ofConfig = config === undefined ? [] : readConfigFile(config, KEYS_OF_FILE);
-    const plain = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: new Map(ofConfig) });
+    const ofConfig = this.configFile();
+    const plain = resolveFlags(this.root, GLOBAL_OPTIONS, { env, file: ofConfig });
     const name = plain.context ?? this.contexts.current();
     if (name === undefined) return plain;
     const saved = readConfigFile(this.contexts.fileOf(name), KEYS_OF_FILE);
@@ -124,6 +124,16 @@ export class CliSession {
     if (plain.context === undefined) return plain;
     const message = `the context ${name} is for ${known.join(',')}, not ${merged.address.join(',')}: leave out --address and SYNOD_ADDRESS, or --context`;
     throw new UsageError({ code: 'invalidCombination', option: '--context' }, message);
+  }
+
+  /** The coordinators' addresses by flags, variables and `--config` alone, whatever the current context is. */
+  get addressesWithoutContext(): readonly string[] {
+    return resolveFlags(this.root, GLOBAL_OPTIONS, { env: this.io.env, file: this.configFile() }).address;
+  }
+
+  private configFile(): ContextFile {
+    const { config } = resolveFlags(this.root, CONFIG_OPTIONS, { env: this.io.env });
+    return config === undefined ? new Map() : readConfigFile(config, KEYS_OF_FILE);
   }
 
   get contexts(): Contexts {
@@ -177,18 +187,26 @@ export class CliSession {
 
   /** The client for the cluster, created on first use. */
   get client(): SynodClient {
-    this.opened ??= new SynodClient(
+    return (this.opened ??= this.openClient());
+  }
+
+  private openClient(): SynodClient {
+    const { address, token } = this.globals;
+    const local = localClusterAt(address, this.io.env);
+    const isStarting = local !== undefined && local.token === undefined;
+    return new SynodClient(
       {
-        addresses: this.globals.address,
+        addresses: address,
         security: this.security,
-        token: this.globals.token ?? '',
+        token,
+        // The variables are among the global options already, so the library must not read them again.
+        identityTokenFile: '',
         submitter: whoAndWhere(),
-        connectDeadlineMs: CONNECT_DEADLINE_MS,
+        ...(isStarting ? {} : { connectDeadlineMs: CONNECT_DEADLINE_MS }),
         onUnavailable: (notice) => this.reportOutage(notice),
       },
       { minTryMs: this.io.minTryMs, identity: programIdentity(this.io.env, this.globals) },
     );
-    return this.opened;
   }
 
   private reportOutage({ sinceMs, addresses, said }: UnavailableNotice): void {

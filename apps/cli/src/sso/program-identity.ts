@@ -1,5 +1,6 @@
 // The identity with which the command line signs in when no person runs it.
 import { readIdentityToken, type Identity, type SsoClient, SynodClientError } from '@synod/client';
+import { localClusterAt } from '../connection/local-cluster.js';
 import type { CliIo } from '../io/io.js';
 import { claimsOf, sessionCache } from './session-cache.js';
 
@@ -16,7 +17,8 @@ export function programIdentity(env: CliIo['env'], settings: IdentitySettings): 
   const { address, identityTokenFile: file, identityAudience } = settings;
   const { ACTIONS_ID_TOKEN_REQUEST_URL: url, ACTIONS_ID_TOKEN_REQUEST_TOKEN: secret } = env;
   if (file) return { read: () => readIdentityToken(file), ...sessionCache(env, address) };
-  if (!url || !secret) return undefined;
+  // A job on GitHub may test with a local cluster, which has a token of its own.
+  if (!url || !secret || localClusterAt(address, env) !== undefined) return undefined;
   return { read: (sso) => gitHubToken(sso, url, secret, identityAudience), ...sessionCache(env, address) };
 }
 

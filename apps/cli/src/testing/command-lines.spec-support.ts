@@ -108,7 +108,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'import crontab': ['-', '--pin', 'any'],
 };
 
-/** Commands that call no cluster: they start one, check files, print a script, manage contexts or create certificates. */
+/** Commands that call no cluster: they start one, read local files, print a script, manage contexts or create certificates. */
 export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'dev',
   'cluster restore',
@@ -122,6 +122,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'logout',
   'context list',
   'context use',
+  'token print',
   'tls init',
   'tls issue',
   'tls join',

@@ -5,6 +5,8 @@ import type { Member } from './types.js';
 const PROBE_TIMEOUT_MS = 4_000;
 const LOOPBACK = /^(127(\.\d+){3}|\[::1\]|(.+\.)?localhost)$/;
 
+/** Whether the page comes from the user's own machine, as that of a local cluster does. */
+export const isLocalPage = LOOPBACK.test(location.hostname);
 /** The origin of the coordinator that the page currently sends its requests to. */
 export const current = signal(location.origin);
 /**
@@ -39,7 +41,7 @@ function originOf(httpAddress: string): string | undefined {
   const url = new URL(text);
   // Ignore a coordinator's loopback address if this page was loaded from another host. The address would point to the
   // user's own machine, and the access token must not be sent to whatever listens there.
-  if (LOOPBACK.test(url.hostname) && !LOOPBACK.test(location.hostname)) return undefined;
+  if (LOOPBACK.test(url.hostname) && !isLocalPage) return undefined;
   // Cookies are scoped by host name, so keep using `localhost` if the page was loaded from there.
   if (url.hostname === '127.0.0.1' && location.hostname === 'localhost') url.hostname = 'localhost';
   return url.origin;

@@ -1,3 +1,4 @@
+import { LOCAL_CONSOLE_TOKEN_NAME } from '@synod/wire/browser';
 import { withBase } from '../api/public-url.js';
 import { caller } from '../api/session.js';
 import type { Cluster, WorkerList } from '../api/types.js';
@@ -10,6 +11,8 @@ import { SubmitLink } from '../start/submit-link.js';
 export function FirstJob({ cluster }: { cluster: Cluster }) {
   const workers = useLive<WorkerList>('/v1/workers', ['workers']);
   const needsAgent = workers.data?.workers.some(({ runsExec }) => runsExec) === false;
+  const token = caller.value?.token;
+  const needsLogin = token && token.name !== LOCAL_CONSOLE_TOKEN_NAME;
   const addresses = cluster.members.map(({ address }) => address).join(',');
   return (
     <Card title="Run your first job" actions={<SubmitLink />}>
@@ -18,7 +21,7 @@ export function FirstJob({ cluster }: { cluster: Cluster }) {
           In a terminal, select this cluster.
           <Copyable text={`export SYNOD_ADDRESS=${addresses}`} />
         </li>
-        {caller.value?.token && (
+        {needsLogin && (
           <li>
             Sign in with your token.
             <Copyable text="synod login" />

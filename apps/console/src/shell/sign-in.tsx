@@ -1,10 +1,28 @@
 import { useEffect, useState } from 'preact/hooks';
+import { isLocalPage } from '../api/coordinators.js';
 import { notSignedOutAt, signIn } from '../api/session.js';
 import { Action, useWork } from '../components/action.js';
+import { Copyable } from '../components/copyable.js';
 import { Field, Form } from '../components/fields.js';
 import { Failure, Page } from '../components/layout.js';
 import { Brand } from './frame.js';
 import { beginSignIn, isFinishing, listProviders, refusal } from './single-sign-on.js';
+
+/** The HTTP ports of a local cluster that the command line finds without `--address`. */
+const DEFAULT_PORTS = ['7501', '7502', '7503'];
+
+function LocalLinkHint() {
+  const address = DEFAULT_PORTS.includes(location.port) ? '' : ` --address ${location.host}`;
+  return (
+    <div class="card stack">
+      <p>
+        If you started this cluster with <code class="whole">npm start</code> or <code class="whole">synod dev</code>,
+        open the link that it printed. This command prints the link again:
+      </p>
+      <Copyable text={`npx --no-install synod token print --link${address}`} />
+    </div>
+  );
+}
 
 export function SignIn() {
   const [token, setToken] = useState('');
@@ -37,6 +55,7 @@ export function SignIn() {
             ))}
           </div>
         )}
+        {isLocalPage && <LocalLinkHint />}
         <Form class="card stack" submit={start}>
           <Field label="Token" type="password" required value={token} set={setToken} />
           <Failure text={error} />

@@ -6,7 +6,8 @@ export const ACCESS_ERRORS = {
     status: 'UNAUTHENTICATED',
     retry: 'no',
     meaning: 'The cluster needs a [token](../operating/access.md), and the request has none.',
-    action: 'Provide one with `synod login`, `SYNOD_TOKEN` or the header `Authorization: Bearer`.',
+    action:
+      'Provide one with `synod login`, `SYNOD_TOKEN` or the header `Authorization: Bearer`. For a local cluster, `synod token print` prints it.',
   },
   TOKEN_INVALID: {
     status: 'UNAUTHENTICATED',
@@ -74,6 +75,12 @@ export const ACCESS_ERRORS = {
     retry: 'no',
     meaning: "Tokens can't be required yet, because the coordinators would then refuse each other.",
     action: 'Restart them one at a time, with a certificate or the cluster key.',
+  },
+  TOKENS_REQUIRED: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning: "The cluster can't be opened, because the coordinator runs with `--require-tokens`.",
+    action: 'Restart the coordinators without that flag. For a local cluster, run `synod dev --access open`.',
   },
   PROOF_MISSING: {
     status: 'PERMISSION_DENIED',

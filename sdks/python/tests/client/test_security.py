@@ -151,8 +151,8 @@ def test_a_workers_tls_flags_serve_its_default_client_in_any_directory(
 
 
 def test_tokens_are_sent_with_calls_and_streams(monkeypatch: pytest.MonkeyPatch) -> None:
-    with LocalCluster(agents=0, args=["--access", "tokens"]) as cluster:
-        with Client(cluster.addresses) as anonymous:
+    with LocalCluster(agents=0) as cluster:
+        with Client(cluster.addresses, token="") as anonymous:
             with pytest.raises(errors.UnauthenticatedError):
                 anonymous.submit(LATER)
             with pytest.raises(errors.UnauthenticatedError):

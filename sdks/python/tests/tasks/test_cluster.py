@@ -123,7 +123,7 @@ def test_tasks_run_from_delay_workflows_schedules_scripts_and_the_command_line(
 def test_a_task_submits_with_the_workers_flags_and_is_told_which_token_it_needs(
     folder: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    with LocalCluster(agents=0, args=["--access", "tokens"]) as cluster, cluster.client() as client:
+    with LocalCluster(agents=0) as cluster, cluster.client() as client:
         created = httpx.post(
             f"{cluster.http_urls[0]}/v1/tokens",
             json={"role": "worker", "name": "dates"},

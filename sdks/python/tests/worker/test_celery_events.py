@@ -73,7 +73,7 @@ def listening(routing_key: str = "#") -> Iterator[Monitor]:
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[LocalCluster]:
-    with LocalCluster(coordinators=3, agents=0, args=["--access", "tokens"]) as cluster:
+    with LocalCluster(coordinators=3, agents=0) as cluster:
         yield cluster
 
 

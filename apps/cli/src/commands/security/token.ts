@@ -5,6 +5,7 @@ import { checked, withExamples, words } from '../../flags/flags.js';
 import type { Column } from '../../output/table.js';
 import { localTime } from '../../output/times.js';
 import type { CliSession } from '../../session/session.js';
+import { addTokenPrintCommand } from './token-print.js';
 
 const role = option.choice({ summary: '', choices: Object.keys(ENUM_NAMES.TokenRole) as [TokenRole, ...TokenRole[]] });
 const lifetime = option.durationMs({ summary: '', minMs: 1_000, maxMs: TOKEN_TTL_MAX_MS });
@@ -28,6 +29,7 @@ const COLUMNS: readonly Column<AccessToken>[] = [
 
 export function addTokenCommand(root: UsageCommand, session: CliSession): void {
   const token = root.command('token').summary('create, list and revoke access tokens');
+  addTokenPrintCommand(token, session);
   const create = token
     .command('create')
     .summary('create an access token and print it once')
@@ -68,7 +70,7 @@ export function addTokenCommand(root: UsageCommand, session: CliSession): void {
     )
     .requiredOption('--data <dir>', 'data directory of the coordinator');
   withExamples(bootstrap, [
-    ['synod token bootstrap --data .synod/c1 | synod login', 'create a token and save it for later commands'],
+    ['synod token bootstrap --data /var/lib/synod | synod login', 'create a token and save it for later commands'],
   ]);
   bootstrap.action(async ({ data }: { readonly data: string }) =>
     showOnce(session, await session.client.access.bootstrapToken(data)),

@@ -8,6 +8,7 @@ export interface AccessCheckOptions {
   /** The coordinator's data directory. Calls that are denied access are logged to a file in it. */
   readonly directory: string;
   readonly security: RpcSecurity;
+  readonly requireTokens?: boolean | undefined;
 }
 
 /** The authorization check for all gRPC and HTTP calls, together with a record of the calls that it refused. */
@@ -21,11 +22,12 @@ export interface AccessCheck {
 /** The commands that may withdraw the authorization of calls in progress. */
 const ENDS_CALLS = new Set<CommandType>(['setAccess', 'revokeToken', 'revokeSessions', 'setSso']);
 
-export function createAccessCheck(kernel: Kernel, { directory, security }: AccessCheckOptions): AccessCheck {
+export function createAccessCheck(kernel: Kernel, options: AccessCheckOptions): AccessCheck {
+  const { directory, security, requireTokens } = options;
   const { view, reads, identity, clock, timers, logger } = kernel;
   const refusals = new Refusals(directory, { clock, logger });
   const firstMode = identity.needsTokens === true ? 'tokens' : 'open';
-  const gate = new Gate({ access: view.access, firstMode, security, reads, refusals, clock, timers });
+  const gate = new Gate({ access: view.access, firstMode, requireTokens, security, reads, refusals, clock, timers });
   kernel.onApplied((_applied, envelopes) => {
     if (envelopes.some(({ body }) => ENDS_CALLS.has(body.type))) gate.sweep();
   });

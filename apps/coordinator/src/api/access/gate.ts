@@ -21,6 +21,8 @@ export interface GateModules {
   readonly access: Pick<AccessView, 'mode' | 'token' | 'pod'>;
   /** The access mode (tokens required or not) to use until a mode has been set in the replicated state. */
   readonly firstMode: AccessMode;
+  /** If true, tokens are required whatever the replicated state says. */
+  readonly requireTokens?: boolean | undefined;
   readonly security: RpcSecurity;
   readonly reads: Pick<ReadGate, 'pass'>;
   readonly refusals: Pick<Refusals, 'count' | 'record'>;
@@ -93,7 +95,11 @@ export class Gate {
   }
 
   get mode(): AccessMode {
-    return this.modules.access.mode() ?? this.modules.firstMode;
+    return this.alwaysRequiresTokens ? 'tokens' : (this.modules.access.mode() ?? this.modules.firstMode);
+  }
+
+  get alwaysRequiresTokens(): boolean {
+    return this.modules.requireTokens === true;
   }
 
   /**

@@ -29,7 +29,7 @@ export interface Denial {
 
 const TOKEN_MISSING = unauthenticated(
   'TOKEN_MISSING',
-  'This cluster needs a token: provide it with `synod login`, SYNOD_TOKEN or the header Authorization: Bearer. Create the first token on the host of a coordinator: synod token bootstrap --data DIR',
+  'This cluster needs a token: provide it with `synod login`, SYNOD_TOKEN or the header Authorization: Bearer. If you started it with npm start or synod dev, `synod token print` prints yours. Otherwise, create the first token on the host of a coordinator: synod token bootstrap --data DIR',
 );
 const TOKEN_INVALID = unauthenticated(
   'TOKEN_INVALID',
@@ -37,7 +37,7 @@ const TOKEN_INVALID = unauthenticated(
 );
 const UNIDENTIFIED = unauthenticated(
   'UNIDENTIFIED',
-  'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may use a token with the role worker instead.',
+  'Processes of this cluster need a certificate that names them, or the cluster key (--cluster-key-file). A handler worker may use a token with the role worker instead, or in a local cluster that of `synod token print`.',
 );
 
 /**

@@ -5,7 +5,7 @@ import type { Refusals } from '../../api/access/refusals.js';
 
 export interface AccessReportModules {
   readonly coordinatorId: string;
-  readonly gate: Pick<Gate, 'mode' | 'tolerated'>;
+  readonly gate: Pick<Gate, 'mode' | 'alwaysRequiresTokens' | 'tolerated'>;
   readonly refusals: Pick<Refusals, 'count' | 'report'>;
   readonly canAuthenticateProcesses: () => boolean;
   readonly peerIds: () => readonly string[];

@@ -184,6 +184,12 @@ async function bootstrapToken(modules: AccessRpcModules, proof: string, call: Ca
  * authenticate each other, and creates an admin token if no valid one exists.
  */
 async function setAccess(modules: AccessRpcModules, mode: AccessMode, call: CallContext) {
+  if (mode === 'open' && modules.gate.alwaysRequiresTokens) {
+    throw apiError(
+      'TOKENS_REQUIRED',
+      `${modules.coordinatorId} runs with --require-tokens: restart the coordinators without that flag first. For a local cluster, run synod dev --access open.`,
+    );
+  }
   let adminToken = '';
   if (mode === 'tokens') {
     const { obstacles } = await clusterReport(modules);

@@ -54,17 +54,17 @@ export function accessFeature(kernel: Kernel, options: AccessOptions) {
         return callUnary(transport.accessClient(id), 'getAccessReport', {}, callOptions);
       },
     }),
-    leaderTasks: [{ runsWhileHeld: true, loops: [new LeaderLoop(() => recordFirstMode(kernel), kernel)] }],
+    leaderTasks: [{ runsWhileHeld: true, loops: [new LeaderLoop(() => recordMode(kernel, accessCheck.gate), kernel)] }],
   } satisfies Feature;
 }
 
 /**
- * A new cluster can be created with access tokens required. This copies that setting from the coordinator's local data
- * into the replicated state, so that backups include it. Returns the number of milliseconds until this function should
- * be called again.
+ * A coordinator can require tokens because it founded its cluster that way, or because it has `--require-tokens`. This
+ * copies that setting into the replicated state, so that it lasts and backups include it. Returns the number of
+ * milliseconds until this function should be called again.
  */
-function recordFirstMode({ identity, view, propose }: Kernel): number | Promise<number> {
-  if (identity.needsTokens !== true || view.access.mode() !== undefined) return Infinity;
+function recordMode({ view, propose }: Kernel, gate: AccessCheck['gate']): number | Promise<number> {
+  if (gate.mode === 'open' || view.access.mode() === 'tokens') return Infinity;
   const later = (): number => RETRY_MS;
-  return propose({ type: 'setAccess', mode: 'tokens', unlessSet: true }).then(later, later);
+  return propose({ type: 'setAccess', mode: 'tokens', unlessSet: !gate.alwaysRequiresTokens }).then(later, later);
 }

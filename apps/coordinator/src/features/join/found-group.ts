@@ -58,7 +58,7 @@ export async function foundGroup(
   if (members.length === 1) return foundedBy(modules, answers);
   const missing = (): Member[] => members.filter((member) => !answers.has(member.id));
   const server = await startFoundingServer(modules, missing);
-  const clients = new ClientPool(services.PaxosService, modules.security);
+  const clients = new ClientPool(services.PaxosService, modules.security, { isFounding: true });
   /** The last error from each member that hasn't answered, by member id. */
   const reasons = new Map<string, string>();
   try {

@@ -126,7 +126,7 @@ export class Site {
   async start(name: string, ...args: string[]): Promise<TestCoordinator> {
     const listen = args.includes('--listen') ? [] : ['--listen', await freeAddress()];
     const common = ['--data', this.path(name), '--http-listen', '127.0.0.1:0', '--log-level', 'silent', ...listen];
-    const app = await bootstrap([...common, ...args], {});
+    const app = await bootstrap([...common, ...args], { SYNOD_ACCESS: 'open' });
     this.apps.push(app);
     return new TestCoordinator(app);
   }

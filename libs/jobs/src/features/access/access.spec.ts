@@ -24,7 +24,7 @@ const schedule = (queue: string): Command => ({
  * Creates a test state machine that requires access tokens, and three tokens. `all` is valid for all queues, `red` only
  * for the queue "red", and `brief` expires after a second. `as('')` acts as a caller without a token.
  */
-function group() {
+function group(level = MAX_FEATURE_LEVEL) {
   const driver = new Driver();
   const envelope = (tokenId: string, body: Command) =>
     driver.envelope(body, { principal: tokenId, caller: { address: 'here', tokenId, trusted: false } });
@@ -42,8 +42,9 @@ function group() {
         ...changes,
       },
     });
-  driver.command({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+  driver.command({ type: 'setFeatureLevel', level });
   create('all');
+  create('admin', { role: 'admin' });
   create('red', { queues: ['red'] });
   create('brief', { expiresAtMs: START_MS + 1_000 });
   const [blueJob = '', redJob = ''] = driver.submit(aSpec({ queue: 'blue' }), aSpec({ queue: 'red' }));
@@ -108,6 +109,25 @@ describe('a worker with a token', () => {
     expect(as('all', close('agent'))).toEqual(taken('agent'));
     driver.command(close('agent'));
     expect(as('all', hello('agent', 'all'))).toEqual(taken('agent'));
+  });
+
+  it('keeps its id if the same process comes back as an admin, or without a token once the cluster is open', () => {
+    const { as } = group();
+    const withoutToken: Command = { type: 'openAgentSession', held: [], worker: aWorker('h', { runsExec: false }) };
+    const otherProcess = aWorker('h', { runsExec: false, incarnation: 2, token: { tokenId: 'admin', queues: [] } });
+    as('all', hello('h', 'all'));
+    expect(as('', withoutToken)).toEqual(refused({ code: 'tokenInvalid' }));
+    expect(as('admin', { type: 'openAgentSession', held: [], worker: otherProcess })).toEqual(taken('h'));
+    expect(as('admin', hello('h', 'admin'))).toEqual(OPENED);
+    expect(as('all', hello('h', 'all'))).toEqual(taken('h'));
+    as('admin', { type: 'setAccess', mode: 'open', unlessSet: false });
+    expect(as('', withoutToken)).toEqual(OPENED);
+  });
+
+  it('loses its id to no other token at level 18', () => {
+    const { as } = group(18);
+    as('all', hello('h', 'all'));
+    expect(as('admin', hello('h', 'admin'))).toEqual(taken('h'));
   });
 
   it('takes the id of another token once that worker has gone, or its token has ended', () => {

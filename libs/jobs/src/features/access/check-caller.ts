@@ -1,4 +1,5 @@
 import type { Command } from '../../model/commands/commands.js';
+import { WORKER_TOKEN_CHANGE_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { queuesOfSpec, allStepsOf } from '../../model/records/workflows/step-graph.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
@@ -46,7 +47,7 @@ function validToken(state: JobsState, tokenId = '', timeMs = state.timeMs): Toke
  * Refuses a command for a worker that was registered with a different access token than `tokenId`. The only exception
  * is opening a new session under the worker's id. That is allowed when two conditions hold. First, the registered
  * worker doesn't run `exec` tasks. Second, that worker is offline, or its token is no longer valid, or both tokens are
- * sessions of one subject under one rule.
+ * sessions of one subject under one rule, or the same process comes back with unlimited rights.
  */
 function checkWorker(state: JobsState, command: Command, tokenId: string | undefined): CommandRefusal | undefined {
   const workerId = 'worker' in command ? command.worker.workerId : 'workerId' in command ? command.workerId : '';
@@ -58,8 +59,19 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
     command.type === 'openAgentSession' &&
     !known.description.runsExec &&
     known.description.launcher === undefined &&
-    (isFree || isSameSignIn(state, owner, tokenId));
+    (isFree ||
+      isSameSignIn(state, owner, tokenId) ||
+      (command.worker.incarnation === known.incarnation && mayChangeToken(state, tokenId)));
   return mayTake ? undefined : { code: 'workerIdTaken', workerId };
+}
+
+/**
+ * The worker of a local cluster gains or loses its token when that cluster is restarted in the other access mode. Such a
+ * caller may do everything anyway: it has an admin's token, or it has none and the cluster is open.
+ */
+function mayChangeToken(state: JobsState, tokenId = ''): boolean {
+  if (state.featureLevel < WORKER_TOKEN_CHANGE_LEVEL) return false;
+  return tokenId === '' || validToken(state, tokenId)?.role === 'admin';
 }
 
 function isSameSignIn({ access }: JobsState, leftTokenId = '', rightTokenId = ''): boolean {

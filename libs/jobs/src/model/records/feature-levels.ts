@@ -219,7 +219,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       "a run's wait for a stopped handler ends with that handler, even if older runs are active",
     ],
   },
-  { level: 19, starts: ['nothing yet: the state machine decides as at level 18'] },
+  { level: 19, starts: ['a running handler worker keeps its id when the access mode changes'] },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -479,6 +479,9 @@ export const REDRIVE_RELEASES_USES_LEVEL = 18;
 
 /** The feature level from which a stopped handler's end wakes every run that waits for it, and not only the oldest. */
 export const ALL_RUNS_WAKE_LEVEL = 18;
+
+/** The feature level from which a running handler worker keeps its id when the cluster's access mode changes. */
+export const WORKER_TOKEN_CHANGE_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

@@ -18,6 +18,7 @@ from typing import Any
 
 from typing_extensions import Self
 
+from synod._local_cluster import test_folders
 from synod.client import Client
 from synod.testing.process import BackgroundProcess, StartError
 
@@ -30,8 +31,10 @@ _START_TRIES = 5
 class LocalCluster:
     """Runs `synod dev` on free ports, with its data in a temporary directory. Use it in a `with` statement.
 
-    `args` are further options of `synod dev`, such as `["--access", "tokens"]`. The `synod` command is taken from the
+    `args` are further options of `synod dev`, such as `["--access", "open"]`. The `synod` command is taken from the
     variable SYNOD_TEST_COMMAND, the nearest `node_modules/.bin`, or the PATH.
+
+    The cluster requires a token. This process's clients find it by themselves, and other processes need `env`.
     """
 
     directory: Path
@@ -75,7 +78,7 @@ class LocalCluster:
 
     @property
     def token(self) -> str | None:
-        """The admin token, if the cluster was started with `--access tokens`."""
+        """The admin token, unless the cluster was started with `--access open`."""
         token: str | None = self._listing().get("adminToken")
         return token
 
@@ -116,9 +119,12 @@ class LocalCluster:
         with contextlib.ExitStack() as cleanup:
             self.directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="synod-")))
             self._base_port = _free_base_port(self._coordinators)
+            listings = self.directory / "local"
+            test_folders.add(listings)
+            cleanup.callback(test_folders.discard, listings)
             dev = BackgroundProcess(
                 [*command, "dev", "--data", str(self.directory), "--base-port", str(self._base_port), *self._args],
-                _neutral_environment(),
+                {**_neutral_environment(), "SYNOD_LOCAL_DIR": str(listings)},
                 self.directory / "dev.log",
             )
             cleanup.callback(dev.stop)
