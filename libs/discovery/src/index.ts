@@ -6,6 +6,6 @@ export type { NodeRenewal, ReplicatedNodes } from './embedded/replicated-nodes.j
 export { mergeNodeStores } from './merge-node-stores.js';
 export { DEFAULT_TTL_MS, DiscoveryError, MAX_TTL_MS, MIN_TTL_MS } from './node-store.js';
 export type { DiscoveryModules, NodeKind, NodeStore, StoreHealth } from './node-store.js';
-export { registryGuard, registryServiceHandlers } from './registry-service.js';
+export { registrationGuard, registryGuard, registryServiceHandlers } from './registry-service.js';
 export { createZooKeeperNodeStore } from './zookeeper/zookeeper-node-store.js';
 export { createRemoteNodeStore } from './remote/remote-node-store.js';

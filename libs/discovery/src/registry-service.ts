@@ -62,14 +62,24 @@ export function registryServiceHandlers(
 const CHANGES = ['/synod.v1.RegistryService/RegisterNode', '/synod.v1.RegistryService/DeregisterNode'];
 const READS = ['/synod.v1.RegistryService/ListNodes', '/synod.v1.RegistryService/WatchNodes'];
 
+type GuardByPath = (path: string) => CallGuard | undefined;
+
+/** Returns the access guard for a RegistryService method path. Only cluster processes may register or deregister. */
+export function registrationGuard(security: RpcSecurity): GuardByPath {
+  return onlyProcessesAt(CHANGES, security);
+}
+
 /**
- * Returns the access guard for a RegistryService method path. Only cluster processes may register or deregister.
- * Anyone who can connect may read, unless a cluster key takes the place of TLS: reading then needs that key.
+ * Like {@link registrationGuard}, for a registry, which can't check tokens. Anyone who can connect may read, unless a
+ * cluster key takes the place of TLS: reading then needs that key.
  */
-export function registryGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
+export function registryGuard(security: RpcSecurity): GuardByPath {
+  return onlyProcessesAt(usesTls(security) ? CHANGES : [...CHANGES, ...READS], security);
+}
+
+function onlyProcessesAt(paths: readonly string[], security: RpcSecurity): GuardByPath {
   const guard = onlyFor(['coordinator', 'agent', 'registry'], security);
-  const guardedPaths = usesTls(security) ? CHANGES : [...CHANGES, ...READS];
-  return (path) => (guardedPaths.includes(path) ? guard : undefined);
+  return (path) => (paths.includes(path) ? guard : undefined);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { registryGuard } from '@synod/discovery';
+import { registrationGuard } from '@synod/discovery';
 import { onlyFor } from '@synod/rpc';
 import type { CallGuard, RpcSecurity } from '@synod/rpc';
 import { MEMBERS, WORK } from '../../api/access/permissions.js';
@@ -16,7 +16,7 @@ const ATTEMPT_TRANSFERS = [
  * either way.
  */
 export function foundingGuard(security: RpcSecurity): (path: string) => CallGuard | undefined {
-  const guardRegistry = registryGuard(security);
+  const guardRegistry = registrationGuard(security);
   return (path) => {
     if (path.startsWith('/synod.v1.PaxosService/')) return onlyFor(MEMBERS.processes, security);
     if (path.startsWith('/synod.v1.AgentService/') || ATTEMPT_TRANSFERS.includes(path)) {

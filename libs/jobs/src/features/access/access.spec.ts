@@ -24,7 +24,7 @@ const schedule = (queue: string): Command => ({
  * Creates a test state machine that requires access tokens, and three tokens. `all` is valid for all queues, `red` only
  * for the queue "red", and `brief` expires after a second. `as('')` acts as a caller without a token.
  */
-function group(level = MAX_FEATURE_LEVEL) {
+function group({ level = MAX_FEATURE_LEVEL, withAdmin = false } = {}) {
   const driver = new Driver();
   const envelope = (tokenId: string, body: Command) =>
     driver.envelope(body, { principal: tokenId, caller: { address: 'here', tokenId, trusted: false } });
@@ -44,7 +44,7 @@ function group(level = MAX_FEATURE_LEVEL) {
     });
   driver.command({ type: 'setFeatureLevel', level });
   create('all');
-  create('admin', { role: 'admin' });
+  if (withAdmin) create('admin', { role: 'admin' });
   create('red', { queues: ['red'] });
   create('brief', { expiresAtMs: START_MS + 1_000 });
   const [blueJob = '', redJob = ''] = driver.submit(aSpec({ queue: 'blue' }), aSpec({ queue: 'red' }));
@@ -112,7 +112,7 @@ describe('a worker with a token', () => {
   });
 
   it('keeps its id if the same process comes back as an admin, or without a token once the cluster is open', () => {
-    const { as } = group();
+    const { as } = group({ withAdmin: true });
     const withoutToken: Command = { type: 'openAgentSession', held: [], worker: aWorker('h', { runsExec: false }) };
     const otherProcess = aWorker('h', { runsExec: false, incarnation: 2, token: { tokenId: 'admin', queues: [] } });
     as('all', hello('h', 'all'));
@@ -125,7 +125,7 @@ describe('a worker with a token', () => {
   });
 
   it('loses its id to no other token at level 18', () => {
-    const { as } = group(18);
+    const { as } = group({ level: 18, withAdmin: true });
     as('all', hello('h', 'all'));
     expect(as('admin', hello('h', 'admin'))).toEqual(taken('h'));
   });
