@@ -13,7 +13,7 @@ interface Case {
   readonly refused: readonly string[];
 }
 
-const CASES = JSON.parse(readFileSync(join(__dirname, '../testdata/credentials.json'), 'utf8')) as Case[];
+const CASES = JSON.parse(readFileSync(join(__dirname, '../testdata/credential-cases.json'), 'utf8')) as Case[];
 
 async function refusedIn(directory: string, paths: readonly string[]): Promise<readonly string[]> {
   try {

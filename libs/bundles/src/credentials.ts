@@ -1,11 +1,13 @@
 // Decides which files hold credentials. The Python library has the same rule in `client/_files/credentials.py`. Both are
-// tested with `testdata/credentials.json`, and a test of the Python library compares their patterns.
+// tested with `testdata/credential-cases.json`, and a test of the Python library compares their patterns.
 import { open, realpath, stat } from 'node:fs/promises';
 import { join, posix, resolve, sep } from 'node:path';
 
 import { BundleError, listPaths } from './errors.js';
+import { BUNDLE_LIMITS } from './limits.js';
 import { parentOf } from './paths.js';
 import type { SelectedEntry, SelectedFile, Selection } from './select-files.js';
+import { readEntries, readHead } from './tar-format.js';
 
 /** How much of each file is searched. A private key may follow a long chain of certificates. */
 const SEARCHED_BYTES = 65_536;
@@ -13,8 +15,9 @@ const MAX_OPEN_FILES = 32;
 
 /** The paths of files that usually hold credentials. The last three patterns are for Synod's own. */
 const CREDENTIAL_PATHS = [
-  /\/(\.env\.[^/]+|[^/]*\.env|\.envrc)$/,
-  /\/(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token|\.aws\/credentials|\.kube\/config)$/,
+  /\/(\.env[._-][^/]+|\.env~|[^/]*\.env|\.envrc)$/,
+  /\/(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token)$/,
+  /\/(\.aws\/credentials|\.kube\/config|\.docker\/config\.json)$/,
   /\/(credentials|secrets)\.(json|ya?ml|toml)$/,
   /\.(p12|pfx)$/,
   /\/(cluster\.key|secrets\.key|\.synod\/cluster\.json)$/,
@@ -41,6 +44,23 @@ export async function refuseCredentials(baseDirectory: string, selection: Select
     { code: 'BUNDLE_HAS_CREDENTIALS', paths },
     `What looks like credentials is not sent with its folder: ${listPaths(paths)}. Leave that out with a .gitignore, ` +
       'and pass passwords as secrets. To send such a file anyway, name it in addition to its folder.',
+  );
+}
+
+/** Refuses the files with credentials in a ready archive, except those among `namedPaths`. @throws BundleError */
+export async function refuseArchivedCredentials(archive: Uint8Array, namedPaths: readonly string[]): Promise<void> {
+  const named = new Set(namedPaths.map((path) => posix.normalize(path)));
+  const paths: string[] = [];
+  for await (const entry of readEntries(archive, BUNDLE_LIMITS)) {
+    if (entry.kind !== 'file') continue;
+    const text = await readHead(entry.content, SEARCHED_BYTES);
+    if (!named.has(entry.path) && looksLikeCredentials(`/${entry.path}`, text)) paths.push(entry.path);
+  }
+  if (paths.length === 0) return;
+  throw new BundleError(
+    { code: 'BUNDLE_HAS_CREDENTIALS', paths: paths.sort() },
+    `What looks like credentials is not sent with its archive: ${listPaths(paths)}. Create the archive without that, ` +
+      'and pass passwords as secrets. To send such a file anyway, list it in paths, beside archive.',
   );
 }
 
@@ -90,14 +110,15 @@ async function holdsCredentials(
   const path = resolve(baseDirectory, file.path);
   const realPath = await realpath(path);
   const text = await readBeginning(path, Math.min(file.sizeBytes, SEARCHED_BYTES));
+  if (looksLikeCredentials(path, text)) return true;
+  return !hasPath(EXAMPLE_PATHS, path) && (hasPath(CREDENTIAL_PATHS, realPath) || linkTargets.has(realPath));
+}
+
+/** Judges a file by its absolute path and the beginning of its content. */
+function looksLikeCredentials(path: string, text: string): boolean {
   if (CREDENTIAL_VALUES.some((pattern) => pattern.test(text))) return true;
-  if (hasPath(EXAMPLE_PATHS, path)) return false;
-  return (
-    hasPath(CREDENTIAL_PATHS, path) ||
-    hasPath(CREDENTIAL_PATHS, realPath) ||
-    linkTargets.has(realPath) ||
-    CREDENTIAL_FORMS.some((pattern) => pattern.test(text))
-  );
+  if (text === '' || hasPath(EXAMPLE_PATHS, path)) return false;
+  return hasPath(CREDENTIAL_PATHS, path) || CREDENTIAL_FORMS.some((pattern) => pattern.test(text));
 }
 
 function hasPath(patterns: readonly RegExp[], absolutePath: string): boolean {

@@ -1,3 +1,4 @@
+export { refuseArchivedCredentials } from './credentials.js';
 export { BundleError } from './errors.js';
 export { fingerprintsOf } from './fingerprints.js';
 export { GitCheckouts } from './git/git-checkout.js';

@@ -162,3 +162,10 @@ function toEntry(path: string, header: Header, overrides: Overrides, reader: Chu
       throw pathRefused(path, 'is not a file, a directory or a symbolic link. Leave it out.');
   }
 }
+
+/** Reads an entry's content to its end, as an archive requires, and returns its beginning as Latin-1. */
+export async function readHead(content: AsyncIterable<Buffer>, sizeBytes: number): Promise<string> {
+  let head = '';
+  for await (const chunk of content) head += chunk.toString('latin1', 0, sizeBytes - head.length);
+  return head;
+}

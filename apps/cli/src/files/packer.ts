@@ -31,11 +31,13 @@ export class Packer implements FilePacker {
   /** Reads a ready archive for `bundle`, whose id it must have unless that is empty. @throws CliError `filesRefused` */
   async load(directory: string, name: string, bundle: Bundle, origin: Place): Promise<Bundle> {
     const { sha256, paths = [] } = bundle;
-    const { BUNDLE_LIMITS, inspectArchive, verifyBundle } = await import('@synod/bundles');
-    const content = await this.once([resolve(directory), name, sha256], origin, async () => {
+    const { BUNDLE_LIMITS, inspectArchive, refuseArchivedCredentials, verifyBundle } = await import('@synod/bundles');
+    const content = await this.once([resolve(directory), name, sha256, paths], origin, async () => {
       // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
       const archive = readInside(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin, USE_FETCH);
       const manifest = await verifyBundle(archive, { sha256: sha256 || undefined });
+      // An id stands for exactly this content. An export gives one, for files that a cluster has already held.
+      if (!sha256) await refuseArchivedCredentials(archive, paths);
       return { ...manifest, archive, inspection: await inspectArchive(archive, manifest) };
     });
     return localBundle(content, paths, origin);

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 
 import { BUNDLE_LIMITS } from '../limits.js';
 import { parentOf } from '../paths.js';
-import { readEntries } from '../tar-format.js';
+import { readEntries, readHead } from '../tar-format.js';
 import type { Finding } from './findings.js';
 
 export interface ContentFindings {
@@ -27,7 +27,7 @@ export async function inspectContents(archive: Uint8Array): Promise<ContentFindi
   for await (const entry of readEntries(archive, BUNDLE_LIMITS)) {
     if (entry.kind !== 'file') continue;
     const { path } = entry;
-    const head = await readHead(entry.content);
+    const head = await readHead(entry.content, HEAD_BYTES);
     const environment = environmentOf(path);
     if (environment !== undefined) findings.push({ kind: 'environment', path: environment });
     if (LFS_POINTER.test(head)) findings.push({ kind: 'lfsPointer', path });
@@ -45,11 +45,4 @@ export async function inspectContents(archive: Uint8Array): Promise<ContentFindi
 export function environmentOf(path: string): string | undefined {
   if (posix.basename(path) === 'pyvenv.cfg') return `${parentOf(path) || '.'}/`;
   return /(^|\/)conda-meta\/history$/.test(path) ? `${parentOf(parentOf(path)) || '.'}/` : undefined;
-}
-
-/** Reads the content to its end, as an archive requires, and returns its beginning. */
-async function readHead(content: AsyncIterable<Buffer>): Promise<string> {
-  let head = '';
-  for await (const chunk of content) head += chunk.toString('latin1', 0, HEAD_BYTES - head.length);
-  return head;
 }

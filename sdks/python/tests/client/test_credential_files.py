@@ -10,7 +10,7 @@ from synod.client._files import credentials
 from synod.client._files.pack import pack_files
 
 BUNDLES = Path(__file__).parents[4] / "libs/bundles"
-CASES = json.loads((BUNDLES / "testdata/credentials.json").read_text())
+CASES = json.loads((BUNDLES / "testdata/credential-cases.json").read_text())
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case["claim"])

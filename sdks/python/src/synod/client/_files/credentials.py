@@ -12,8 +12,9 @@ SEARCHED_BYTES = 65_536
 """How much of each file is searched. A private key may follow a long chain of certificates."""
 
 CREDENTIAL_PATHS = (
-    r"/(\.env\.[^/]+|[^/]*\.env|\.envrc)$",
-    r"/(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token|\.aws/credentials|\.kube/config)$",
+    r"/(\.env[._-][^/]+|\.env~|[^/]*\.env|\.envrc)$",
+    r"/(\.netrc|\.pgpass|\.pypirc|\.git-credentials|\.vault-token)$",
+    r"/(\.aws/credentials|\.kube/config|\.docker/config\.json)$",
     r"/(credentials|secrets)\.(json|ya?ml|toml)$",
     r"\.(p12|pfx)$",
     r"/(cluster\.key|secrets\.key|\.synod/cluster\.json)$",
