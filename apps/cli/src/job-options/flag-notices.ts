@@ -1,18 +1,12 @@
 import type { JobSpec, ScheduleSpec } from '@synod/client';
-import {
-  endedText,
-  jobFindings,
-  jobKeyFindings,
-  scheduleFindings,
-  webhookKeyFindings,
-  type JobOrigin,
-} from '@synod/job-file';
+import { endedText, jobFindings, jobKeyFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
 import type { RulesFlags } from '../schedule-options/schedule-options.js';
 import { engineRunNotices } from './engine-run-notices.js';
 
 /**
- * Returns the notices for a job from the command line, which are the findings that it would have in a job file. None
- * of them is an error here, because the user's shell has already expanded what was not quoted.
+ * Returns the notices for a job from the command line, which are the findings that it would have in a job file. The
+ * flags for keys refuse a placeholder themselves. In a secret it is no error here, because a secret from a variable or a
+ * file is data, which may look like anything.
  */
 export function jobNotices(job: JobSpec, origin: JobOrigin = { parameterVariables: [] }): string[] {
   const ofOnFailure = job.onFailure ? findingsOf(job.onFailure, { ...origin, isOnFailure: true }) : [];
@@ -32,7 +26,7 @@ export function scheduleNotices({ timing, ...rules }: ScheduleSpec, { until }: R
   const definition = 'onRequest' in timing ? rules : { ...timing, ...rules };
   const nowMs = Date.now();
   const findings = scheduleFindings(definition, { nowMs, untilText: until?.text });
-  const texts = [...webhookKeyFindings(rules.webhook), ...findings].map(({ text }) => text);
+  const texts = findings.map(({ text }) => text);
   const ended = endedText(rules, nowMs);
   if (ended !== undefined) texts.push(ended);
   // Only job files declare parameters, and their uses are checked there.

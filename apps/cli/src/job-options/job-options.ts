@@ -17,6 +17,7 @@ import {
 import { Option, type Command } from 'commander';
 import { CliError, EXIT } from '../errors/failure.js';
 import { checked, keyValue } from '../flags/flags.js';
+import { keyWithoutPlaceholder } from '../flags/key-flags.js';
 import { timeFlag } from '../flags/time-flags.js';
 import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
@@ -129,7 +130,11 @@ export function addJobFlags(command: Command): Command {
       .choices(Object.keys(ENUM_NAMES.PlacementPolicy))
       .helpGroup(GROUP),
   );
-  add('--placement-key <key>', 'jobs with the same key run on the same worker, as long as it has room');
+  add(
+    '--placement-key <key>',
+    'jobs with the same key run on the same worker, as long as it has room',
+    keyWithoutPlaceholder('--placement-key'),
+  );
   addCount(command, '--choices <count>', 'for powerOfChoices: number of workers to sample, 2 to 16 (default 2)');
   addCount(
     command,
@@ -141,6 +146,7 @@ export function addJobFlags(command: Command): Command {
   add(
     '--idempotency-key <key>',
     'submitting again with the same key returns the first job instead of creating another',
+    keyWithoutPlaceholder('--idempotency-key'),
   );
   add(
     '--idempotency-key-lifetime <duration>',
@@ -217,7 +223,7 @@ function addTimingFlags(command: Command): void {
   add(
     '--limit-key <key>',
     "key, such as a customer, for the queue's --max-running-per-key, --rate-per-key and --fair",
-    (text) => text,
+    keyWithoutPlaceholder('--limit-key'),
   );
   add(
     '--on-failure <line>',

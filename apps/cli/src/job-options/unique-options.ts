@@ -2,6 +2,7 @@ import { option } from '@synod/config';
 import { DELAY_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked, parseKey } from '../flags/flags.js';
+import { keyWithoutPlaceholder } from '../flags/key-flags.js';
 
 /** The cluster would read 0 as if the flag were not given. */
 const positiveDuration = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
@@ -12,7 +13,7 @@ export function addUniqueFlags(command: Command): void {
     new Option(
       '--unique-key <key>',
       "of a queue's jobs with this key, at most one runs and at most one waits",
-    ).argParser(parseKey),
+    ).argParser((text) => keyWithoutPlaceholder('--unique-key')(parseKey(text))),
     new Option(
       '--on-duplicate <policy>',
       'keep or replace the waiting job with the same key, drop the submission even while that job runs, or allow both jobs; cancel is like replace, and also cancels the started job; replace with --delay is a debounce (default keep)',

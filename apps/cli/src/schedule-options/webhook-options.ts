@@ -1,6 +1,7 @@
 import type { SetScheduleResult, WebhookSkipAnswer, WebhookSpec, WebhookVerification } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { newWebhookKey } from '@synod/contracts';
+import { placeholderInSecret } from '@synod/job-file';
 import { ENUM_NAMES, WEBHOOK_KEY_GRACE_MAX_MS } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked } from '../flags/flags.js';
@@ -78,7 +79,9 @@ async function keyOf(io: CliIo, { webhookKeyFile, newWebhookKey: isNew }: Webhoo
   if (isNew === true) return newWebhookKey();
   if (webhookKeyFile === undefined) return undefined;
   const key = (await readText(io, webhookKeyFile)).replace(/\r?\n$/, '');
-  if (key !== '') return key;
-  const message = `--webhook-key-file ${webhookKeyFile} is empty: put the key into it`;
+  const placeholder = placeholderInSecret(key);
+  if (key !== '' && placeholder === undefined) return key;
+  const problem = placeholder === undefined ? 'is empty' : `has ${placeholder}, which nothing expands`;
+  const message = `--webhook-key-file ${webhookKeyFile} ${problem}: put the key into it`;
   throw new UsageError({ code: 'invalidValue', option: '--webhook-key-file' }, message);
 }

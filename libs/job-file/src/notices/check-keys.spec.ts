@@ -154,16 +154,41 @@ it.each(PLACEHOLDERS)('%j is a placeholder in a key and in a secret', (text) => 
   expect([placeholderInKey(text), placeholderInSecret(text)]).toEqual([expect.any(String), expect.any(String)]);
 });
 
-it.each(['run-$date-1', 'run$DATE', 'run-`date`', 'run-$((DAY + 1))'])('%j is a placeholder in a key', (text) => {
-  expect(placeholderInKey(text)).toBeDefined();
-});
-
-it.each(['price-$5', 'Outer$Inner', '{user:1}:cart', 'caf%C3%A9%E2ABC%20', '<1@example.org>', '{"a":{"b":1}}'])(
-  '%j is a real key',
+it.each(['run-$date-1', 'run$DATE', 'run-`date`', 'run-$((DAY + 1))', 'run%DATE%'])(
+  '%j is a placeholder in a key',
   (text) => {
-    expect(placeholderInKey(text)).toBeUndefined();
+    expect(placeholderInKey(text)).toBeDefined();
   },
 );
+
+it.each([
+  '$DeployKey',
+  '$deploy_key2',
+  '%deploy_key%',
+  '{DEPLOY_KEY}',
+  '{env:KEY}',
+  '@DEPLOY_KEY@',
+  '<YOUR_KEY_1>',
+  '<path:secret/data/app#key>',
+  '((deploy-key))',
+  '[[ .key ]]',
+  '<< parameters.key >>',
+])('%j is a placeholder if it is the whole secret', (text) => {
+  expect(placeholderInSecret(text)).toBeDefined();
+  expect(placeholderInSecret(`x7${text}q`)).toBeUndefined();
+});
+
+it.each([
+  'price-$5',
+  'caf%C3%AAB%20',
+  'Outer$Inner',
+  '{user:1}:cart',
+  'caf%C3%A9%E2ABC%20',
+  '<1@example.org>',
+  '{"a":{"b":1}}',
+])('%j is a real key', (text) => {
+  expect(placeholderInKey(text)).toBeUndefined();
+});
 
 it.each([
   '$2b$10$N9qo8uLOickgx2ZMRZoMyeIjZAgcfl7p92ldGxad68LJZdL17lhWy',
@@ -174,6 +199,8 @@ it.each([
   'Z9rSlT%IREE%qz81',
   'pbkdf2_sha256$600000$SALT$HASH=',
   'pa$$word',
+  '$ecretf0rt3st',
+  '[true]',
   'x-$ABC-1',
   '$Tr0ub4dor&3',
   'k9$Qz{7(%a`',

@@ -29,6 +29,8 @@ const KEY_FORMS = [
   ...DELIMITED_FORMS,
   // `$name`, but not the inner class in `Outer$Inner`
   /(?<![A-Za-z\d])\$[A-Za-z_]\w*|\$[A-Z][A-Z\d_]+(?!\w)/,
+  // `%NAME%` inside a word, unless its end begins an escape of a URL
+  /%[A-Z_]{3,200}%(?![\dA-F]{2})/,
   /\$[{(][^\n]{1,400}[)}]|`[^`\n]{1,400}`/,
 ];
 
@@ -40,6 +42,10 @@ const SECRET_FORMS = [
   /\$[A-Z][A-Z\d]{1,80}(?:_[A-Z\d]{2,80}){1,10}(?![\w$])/,
   // `$name`, PowerShell's `$env:NAME` or a command in backquotes, as the whole secret or after a word such as `Bearer`
   /(?<=^|^\w{1,20} )(?:\$(?:[a-z][A-Za-z_]{0,200}|[A-Z]|env:\w{1,200})|`[a-z]{2,20} [^`\n]{1,400}`)(?=\n?$)/,
+  // `$Name` or `$two_words2` as the whole secret
+  /^\$[A-Za-z]{1,200}(?:_\w{1,200})?\n?$/,
+  // A name between the delimiters of any template language, as the whole secret: `{NAME}`, `((name))` or `@NAME@`
+  /^(?:[{<%@]|<<|\(\(|\[\[) ?[A-Za-z_.][\w.:/#-]{2,200} ?(?:[}>%@]|>>|\)\)|\]\])\n?$/,
 ];
 
 /** A password hash in the format of `crypt`, such as bcrypt's. Its parts may look like variables. */
@@ -65,6 +71,6 @@ export function placeholderInSecret(text: string): string | undefined {
 }
 
 function firstMatch(forms: readonly RegExp[], text: string): string | undefined {
-  if (!/[$%{<`[]|^__/.test(text)) return undefined;
+  if (!/[$%{<`[]|^(?:__|[@(])/.test(text)) return undefined;
   return forms.map((form) => form.exec(text)?.[0]).find((found) => found !== undefined);
 }

@@ -5,6 +5,7 @@ import { anyDelay } from '@synod/job-file';
 import { PRIORITY_MAX } from '@synod/wire';
 import { CliError } from '../../errors/failure.js';
 import { checked, withExamples } from '../../flags/flags.js';
+import { keyWithoutPlaceholder } from '../../flags/key-flags.js';
 import { duplicateText } from '../../output/duplicate-text.js';
 import { explanationText } from '../../output/explanation-text.js';
 import { parameterFlag } from '../../job-options/parameter-flag.js';
@@ -169,7 +170,11 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     .command('resubmit')
     .summary('submit a copy of a job and print the new id')
     .argument('<id>', 'id of the job to copy; it may have finished long ago')
-    .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
+    .option(
+      '--idempotency-key <key>',
+      'repeating the command with the same key returns the same job',
+      keyWithoutPlaceholder('--idempotency-key'),
+    );
   withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
     const original = await session.client.get(likeId, { loadResult: false });

@@ -1,6 +1,7 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../../flags/flags.js';
+import { keyWithoutPlaceholder } from '../../flags/key-flags.js';
 import type { CliIo } from '../../io/io.js';
 import { readText } from '../../io/text-file.js';
 import { keyOptions } from '../../job-options/job-options.js';
@@ -31,7 +32,11 @@ export function addSend(job: UsageCommand, session: CliSession): void {
     .argument('<topic>', 'topic of the message')
     .option('--data <json>', 'data of the message')
     .option('--data-file <file>', 'read the data from this file; - reads standard input')
-    .option('--idempotency-key <key>', 'repeating the command with the same key adds no second message')
+    .option(
+      '--idempotency-key <key>',
+      'repeating the command with the same key adds no second message',
+      keyWithoutPlaceholder('--idempotency-key'),
+    )
     .option('--handler <name>', 'send by unique key, and create a job for this handler if the key has none')
     .option('--queue <name>', 'with --handler: queue of the job (default "default")')
     .option('--payload <text>', 'with --handler: input for the handler, if the job is created');
@@ -67,7 +72,7 @@ async function dataOf(io: CliIo, { data, dataFile }: SendFlags): Promise<string 
 function recipientOf(id: string, { handler, queue, payload, uniqueFor, consumer }: SendFlags): string | JobSpec {
   if (handler !== undefined) {
     return {
-      uniqueKey: id,
+      uniqueKey: keyWithoutPlaceholder('the unique key')(id),
       handler: { handler, payload: Buffer.from(payload ?? '') },
       ...(queue !== undefined && { queue }),
       ...(uniqueFor !== undefined && { uniqueForMs: uniqueFor }),

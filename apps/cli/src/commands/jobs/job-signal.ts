@@ -1,6 +1,7 @@
 import { SynodClientError, type Job, type SignalOutcome, type SignalResult } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../../flags/flags.js';
+import { keyWithoutPlaceholder } from '../../flags/key-flags.js';
 import { awaitedRunText } from '../../output/awaited-run-text.js';
 import { purposeText } from '../../output/parameter-text.js';
 import type { CliSession } from '../../session/session.js';
@@ -27,7 +28,11 @@ export function addSignal(job: UsageCommand, session: CliSession): void {
     .option('--data <json>', "JSON that becomes the step's result, or that waitForSignal returns")
     .option('--reject', 'fail the step, or make waitForSignal throw')
     .option('--reason <text>', 'reason to record')
-    .option('--idempotency-key <key>', 'repeating the command with the same key has no effect, even after a retry');
+    .option(
+      '--idempotency-key <key>',
+      'repeating the command with the same key has no effect, even after a retry',
+      keyWithoutPlaceholder('--idempotency-key'),
+    );
   withExamples(command, [
     ['synod jobs --awaiting-signal', 'list the steps and jobs that wait for a signal'],
     [`synod job signal ID.approve --data '{"replicas": 3}'`, 'approve, and pass data to later steps'],

@@ -4,6 +4,7 @@ import { isDate, readPeriod } from '@synod/cron';
 import { plainValues, type ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
 import { checked, withExamples } from '../../flags/flags.js';
+import { keyWithoutPlaceholder } from '../../flags/key-flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../../flags/time-flags.js';
 import { parameterFlag } from '../../job-options/parameter-flag.js';
 import { backfillPlanText } from '../../output/backfill-plan-text.js';
@@ -52,7 +53,11 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
     .option('--missing', 'fire only the times that have no successful or unfinished run')
     .option('--downstream', 'also run again all that this makes outdated, in the schedules that wait for this one')
     .option('--dry-run', 'print the runs that would fire, and fire nothing')
-    .option('--idempotency-key <key>', 'repeating the command with the same key within 24h fires no run twice')
+    .option(
+      '--idempotency-key <key>',
+      'repeating the command with the same key within 24h fires no run twice',
+      keyWithoutPlaceholder('--idempotency-key'),
+    )
     .option(
       '--max-running <n>',
       'how many of these runs may be active at once, up to 1000; default 1',

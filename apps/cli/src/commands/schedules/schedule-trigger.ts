@@ -2,6 +2,7 @@ import { SynodClientError, type OverlapPolicy, type Parameter } from '@synod/cli
 import { UsageError, type UsageCommand } from '@synod/config';
 import { plainDate, plainValues, type ParameterFlags } from '@synod/job-file';
 import { checked, withExamples } from '../../flags/flags.js';
+import { keyWithoutPlaceholder } from '../../flags/key-flags.js';
 import { parameterFlag } from '../../job-options/parameter-flag.js';
 import { addOverlapFlag } from '../../schedule-options/schedule-options.js';
 import type { CliSession } from '../../session/session.js';
@@ -34,7 +35,11 @@ export function addTrigger(schedule: UsageCommand, session: CliSession): void {
     )
     .option('--wait', 'wait for the job to finish')
     .option('--timeout <duration>', 'with --wait: maximum time to wait, such as 30s', checked('--timeout', waitTimeout))
-    .option('--idempotency-key <key>', 'triggering again with the same key within 24h returns the first job');
+    .option(
+      '--idempotency-key <key>',
+      'triggering again with the same key within 24h returns the first job',
+      keyWithoutPlaceholder('--idempotency-key'),
+    );
   addOverlapFlag(command, "default: the schedule's own policy");
   withExamples(command, [
     ['synod schedule trigger backup', 'fire now and print the job id'],
