@@ -178,7 +178,7 @@ const COMMANDS_THAT_SHOW_JOBS: Readonly<Record<string, readonly Use[]>> = {
     { args: () => [text('id')], shows: ['id'], status: 2 },
   ],
   'job logs': [{ args: () => [failedCommand], shows: ['stdout', 'stderr'], prints: 'log' }],
-  'job lines': [{ args: () => [failedCommand], shows: ['stdout', 'stderr'], prints: 'data' }],
+  'job lines': [{ args: () => [failedCommand], shows: ['stdout', 'stderr'], prints: 'log' }],
   'job download': [
     { args: () => [succeededHandler, '--result'], shows: ['result'], prints: 'data' },
     { args: () => [waitingHandler, '--payload'], shows: ['payload'], prints: 'data' },
@@ -398,6 +398,13 @@ describe('a job with terminal codes in each field (1 coordinator, 1 agent, 1 han
     const jobId = await finished(await submit({ exec: { command: 'printf', args: ['%s', output] } }));
     expect((await onTerminal(['job', 'logs', jobId])).sent).toBe(output);
     expect((await onTerminal(['run', '--', 'printf', '%s', output])).sent).toContain(output);
+  });
+
+  it('job lines keeps tabs and colours, in a pipe and on a terminal', async () => {
+    const output = 'name\tcount\n\u001b[32mtea\u001b[0m\t2\n';
+    const jobId = await finished(await submit({ exec: { command: 'printf', args: ['%s', output] } }));
+    expect((await cluster.cli(['job', 'lines', jobId])).stdout).toBe(output);
+    expect((await onTerminal(['job', 'lines', jobId])).sent).toBe(output);
   });
 
   it('a backup is not written to a terminal', async () => {

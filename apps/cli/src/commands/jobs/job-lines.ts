@@ -1,4 +1,3 @@
-import { stripVTControlCharacters } from 'node:util';
 import type { JobLines, LinesQuery, LogLine } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { LINES_MAX, withChildName } from '@synod/wire';
@@ -43,9 +42,8 @@ export function addLines(job: UsageCommand, session: CliSession): void {
   ]);
   command.action(async (jobId: string, flags: LinesQuery) => {
     const found = await gather(session, jobId, flags);
-    await session.show(session.structured ? found : withoutEscapeSequences(found), ({ lines }) =>
-      lines.map((line) => lineText(line, flags)).join(''),
-    );
+    if (session.structured) await session.print(session.document(found));
+    else await session.printLog('stdout', Buffer.from(found.lines.map((line) => lineText(line, flags)).join('')));
     const { more, stdout, stderr, toCursor } = found;
     if (stdout.truncated || stderr.truncated)
       session.note(toCursor === undefined ? 'older output is no longer kept' : 'some output of child jobs is missing');
@@ -53,11 +51,6 @@ export function addLines(job: UsageCommand, session: CliSession): void {
     if (flags.attempt === undefined && found.attempt > 1 && (await findDurableJob(session, jobId)))
       session.note(`this is only attempt ${found.attempt}; for the output of all attempts: synod job logs ${jobId}`);
   });
-}
-
-/** Removes whole escape sequences. Programs print many, and a description would show the rest of each as garbage. */
-function withoutEscapeSequences(found: JobLines): JobLines {
-  return { ...found, lines: found.lines.map((line) => ({ ...line, text: stripVTControlCharacters(line.text) })) };
 }
 
 function lineText({ text, partial, part }: LogLine, { search }: LinesQuery): string {
