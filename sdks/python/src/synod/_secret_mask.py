@@ -7,7 +7,7 @@ and again without its escapes. The time of a search depends only on the length o
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 
@@ -102,6 +102,23 @@ class SecretMask:
                     end = min(end + _PIECE_BYTES, len(data))
                 yield start, end
                 next_start = end - _PIECE_BYTES + 1
+
+
+class _CombinedMask(SecretMask):
+    """One mask after another would not do, because the first could cut the secret of the second into short parts."""
+
+    def __init__(self, masks: Sequence[SecretMask]) -> None:
+        self._masks = masks
+
+    def _find_pieces(self, data: bytes) -> Iterator[tuple[int, int]]:
+        for mask in self._masks:
+            yield from mask._find_pieces(data)
+
+
+def combine_masks(masks: Iterable[SecretMask | None]) -> SecretMask | None:
+    """Returns a mask for the secrets of all `masks`, or None if there are none."""
+    present = [mask for mask in masks if mask is not None]
+    return _CombinedMask(present) if present else None
 
 
 def _values_of(payload: str) -> Iterator[str]:

@@ -200,3 +200,26 @@ def spell(password: str) -> None:
     subprocess.run(["echo", "echoed", password], check=True)
     for letter in password:
         print(letter, end="", flush=True)
+
+
+@synod.handler("blab_later", secret_payload=True)
+def blab_later(order: dict[str, str]) -> None:
+    """Leaves a thread or a program, which prints the password once another job has started."""
+
+    def blab() -> None:
+        while not Path("started").exists():
+            time.sleep(0.01)
+        print("late", order["password"])
+        Path("printed").touch()
+
+    if order["leave"] == "program":
+        script = 'until [ -e started ]; do sleep 0.01; done; echo late "$0"; touch printed'
+        subprocess.Popen(["sh", "-c", script, order["password"]])
+    else:
+        threading.Thread(target=blab, daemon=order["leave"] == "daemon").start()
+
+
+@synod.handler("repeat")
+def repeat(text: str, context: synod.Context) -> None:
+    print(text)
+    context.progress(1, value=text)

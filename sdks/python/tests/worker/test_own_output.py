@@ -7,10 +7,11 @@ import subprocess
 import pytest
 
 from synod._secret_mask import MASK
+from synod.models import Attempt
 from synod.worker.core.output.own_output import LineWriter
 
 from . import tasks
-from .harness import HANG_LIMIT, Harness
+from .harness import HANG_LIMIT, Harness, until
 
 JSON_LOGGING = """
 import logging, logging.handlers, queue, sys
@@ -84,3 +85,44 @@ def test_a_slow_reader_learns_how_many_lines_were_dropped() -> None:
         assert b"dropped 2 lines" in reader.readline()
     writer.flush(HANG_LIMIT.total_seconds())
     os.close(write_fd)
+
+
+def test_the_program_of_a_secret_job_is_masked_while_attempts_share_its_process(
+    harness: Harness, capfd: pytest.CaptureFixture[str]
+) -> None:
+    harness.start("--concurrency=2")
+    harness.submit_and_await_start(tasks.hold.job("a"))
+    harness.wait(harness.submit(tasks.spell.job("open sesame")))
+    harness.release()
+    output = harness.stop_and_read(capfd)
+    assert f"echoed {MASK}" in output
+    assert "sesame" not in output
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+@pytest.mark.parametrize("leftover", ["thread", "daemon", "program"])
+def test_what_a_secret_job_has_left_running_is_masked_during_a_later_job(
+    harness: Harness, capfd: pytest.CaptureFixture[str], leftover: str, concurrency: int
+) -> None:
+    harness.start(f"--concurrency={concurrency}")
+    harness.run(tasks.blab_later.job({"leave": leftover, "password": "open sesame"}))
+    job_id = harness.submit_and_await_start(tasks.hold.job("a"))
+    until((harness.directory / "printed").exists)
+    harness.release()
+    assert b"sesame" not in harness.wait(job_id).attempts[0].stdout_tail
+    output = harness.stop_and_read(capfd)
+    assert f"late {MASK}" in output
+    assert "sesame" not in output
+
+
+def test_the_mask_for_leftover_work_spares_the_progress_of_other_jobs_and_ends_with_that_work(harness: Harness) -> None:
+    def repeat() -> Attempt:
+        return harness.wait(harness.submit(tasks.repeat.job("blue"))).attempts[0]
+
+    harness.start()
+    harness.run(tasks.blab_later.job({"leave": "thread", "password": "blue"}))
+    attempt = repeat()
+    assert attempt.stdout_tail.startswith(MASK.encode())
+    assert attempt.progress_value == '"blue"'
+    (harness.directory / "started").touch()
+    until(lambda: repeat().stdout_tail.startswith(b"blue"))

@@ -2,12 +2,14 @@
 
 import math
 import time
+from collections.abc import Iterable
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, Literal
 
 from synod._journal.entries import OpenTry
 from synod._retries import JobTries
-from synod._secret_mask import SecretMask
+from synod._secret_mask import SecretMask, combine_masks
 from synod._value_limits import MAX_INLINE_RESULT_BYTES
 from synod.context import CancelReason
 from synod.serialization import parse_number
@@ -78,10 +80,17 @@ class Attempt:
         return self._process is not None and self._process.is_signalled
 
     @cached_property
-    def author(self) -> Author:
+    def secret_mask(self) -> SecretMask | None:
         task = self.assignment.spec.handler
-        mask = SecretMask(task.payload) if task.secret_payload else None
-        return Author(self.assignment.job_id, self.assignment.attempt, mask)
+        return SecretMask(task.payload) if task.secret_payload else None
+
+    @cached_property
+    def author(self) -> Author:
+        return Author(self.assignment.job_id, self.assignment.attempt, self.secret_mask)
+
+    def also_mask(self, masks: Iterable[SecretMask]) -> None:
+        """Hides the secrets of other jobs in this attempt's output. Call it before the attempt starts."""
+        self.author = replace(self.author, secret_mask=combine_masks([self.secret_mask, *masks]))
 
     def __str__(self) -> str:
         return f"attempt {self.assignment.attempt} of job {self.assignment.job_id}"
@@ -118,7 +127,7 @@ class Attempt:
 
     def open_log(self) -> AttemptLog:
         if self.log is None:
-            self.log = AttemptLog(self.author.secret_mask)
+            self.log = AttemptLog(self.author.secret_mask, masks_progress=self.secret_mask is not None)
         return self.log
 
     def start(self, key: int, process: SharedState) -> Run:

@@ -15,12 +15,14 @@ from contextlib import suppress
 from functools import partial
 
 from synod._journal.entries import OpenTry, ValueProblem, ValueRef
+from synod._secret_mask import SecretMask, combine_masks
 from synod.worker.core import messages, outcome, shared_state
 from synod.worker.core.attempt import Attempt, StopCause
 from synod.worker.core.events import Events, Recipient
 from synod.worker.core.fork_server import ForkServer
 from synod.worker.core.outcome import ProcessExit
 from synod.worker.core.output.output_relay import OutputRelay
+from synod.worker.core.output.own_output import OwnOutput
 from synod.worker.core.pipe import Pipe
 from synod.worker.core.process_limits import ProcessLimits
 from synod.worker.core.session.journal_outbox import OnAnswer
@@ -61,7 +63,7 @@ class ChildProcess:
         fork_server: ForkServer | None,
         lease: Lease,
         limits: ProcessLimits,
-        relay: OutputRelay,
+        output: OwnOutput,
         events: Events,
         transfers: Transfers,
         *,
@@ -97,7 +99,9 @@ class ChildProcess:
         self._concurrency = load.concurrency
         self._lease = lease
         self._limits = limits
-        self._relay = relay
+        self._relay = OutputRelay(output, self._mask_of_process)
+        self._leftover_masks: dict[int, SecretMask] = {}
+        """The masks of the ended attempts whose work still runs, by their keys."""
         self._reloads = load.reload
         self._on_sources = on_sources
         self._on_ready = on_ready
@@ -155,6 +159,8 @@ class ChildProcess:
     def run(self, attempt: Attempt) -> None:
         if not self.attempts:
             self._relay.end_lines_of(None)
+        if self._leftover_masks and self._concurrency == 1:
+            attempt.also_mask(self._leftover_masks.values())
         self._last_key += 1
         self.attempts[self._last_key] = attempt
         self._shared.deadline = min(self._shared.deadline, attempt.lease_end(self._lease.renewed_at))
@@ -361,6 +367,8 @@ class ChildProcess:
                     self._upload(message)
                 case messages.Cleared():
                     self._cleared(message.key)
+                case messages.SecretWork():
+                    self._keep_masks(message.keys)
                 case messages.Retire():
                     self._retire_requested(message)
                 case messages.Note() if message.key in self.attempts:
@@ -470,6 +478,9 @@ class ChildProcess:
             self._release(key, attempt.deferred_end)
 
     def _release(self, key: int, end: wire.AttemptEnd) -> None:
+        if self.attempts[key].secret_mask is not None:
+            # An unfinished line of one of its programs still needs the mask.
+            self._relay.end_lines_of(None)
         attempt = self.attempts.pop(key)
         self.update_deadline()
         # An attempt without a log has printed nothing.
@@ -544,7 +555,23 @@ class ChildProcess:
 
     def _process_output(self, data: bytes, *, is_stderr: bool) -> None:
         owner = next(iter(self.attempts.values())) if len(self.attempts) == 1 else None
+        if self._leftover_masks and self._concurrency > 1:
+            # The log of that attempt doesn't mask the secrets of the attempts that have shared the process with it.
+            owner = None
         self._log(owner, data, is_stderr)
+
+    def _mask_of_process(self) -> SecretMask | None:
+        """Covers each secret payload that code in the process may still print."""
+        running = (attempt.secret_mask for attempt in self.attempts.values())
+        return combine_masks([*running, *self._leftover_masks.values()])
+
+    def _keep_masks(self, keys: list[int]) -> None:
+        # What the work that is over has printed still needs its mask.
+        self._read_output()
+        self._relay.end_lines_of(None)
+        masks = {key: attempt.secret_mask for key, attempt in self.attempts.items() if attempt.secret_mask}
+        masks |= self._leftover_masks
+        self._leftover_masks = {key: masks[key] for key in keys}
 
     def _log(self, attempt: Attempt | None, data: bytes, is_stderr: bool, key: int | None = None) -> None:
         """Output that belongs to no attempt, such as what an import prints, goes only to the worker's own output."""

@@ -271,6 +271,12 @@ class Cleared(NamedTuple):
     key: int
 
 
+class SecretWork(NamedTuple):
+    """Names all ended attempts with a secret payload whose threads, tasks or programs still run, and so may print."""
+
+    keys: list[int]
+
+
 class Retire(NamedTuple):
     """The child is not fit for further attempts."""
 
@@ -317,6 +323,7 @@ Message = (
     | Output
     | Finished
     | Cleared
+    | SecretWork
     | Retire
     | Note
     | Exit

@@ -18,7 +18,6 @@ from synod.worker.core.errors import WorkerError
 from synod.worker.core.events import Events
 from synod.worker.core.fork_server import ForkServer
 from synod.worker.core.options import WorkerOptions
-from synod.worker.core.output.output_relay import OutputRelay
 from synod.worker.core.output.own_output import OwnOutput
 from synod.worker.core.pool import Pool
 from synod.worker.core.process_limits import ProcessLimits
@@ -306,7 +305,7 @@ class Supervisor:
             self._fork_server,
             self._lease,
             self._limits,
-            OutputRelay(self._output),
+            self._output,
             self._events,
             self._transfers,
             on_sources=self._watcher.watch,

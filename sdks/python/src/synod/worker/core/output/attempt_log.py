@@ -69,12 +69,12 @@ class StreamBuffer:
 
 
 class AttemptLog:
-    def __init__(self, secret_mask: SecretMask | None = None) -> None:
+    def __init__(self, secret_mask: SecretMask | None = None, *, masks_progress: bool = True) -> None:
         self.stdout = StreamBuffer(wire.LOG_STREAM_STDOUT)
         self.stderr = StreamBuffer(wire.LOG_STREAM_STDERR)
         self._masked_streams: dict[StreamBuffer, MaskedStream] = {}
         if secret_mask is not None:
-            self._masked_streams = {buffer: MaskedStream(secret_mask) for buffer in (self.stdout, self.stderr)}
+            self._masked_streams = {buffer: MaskedStream(secret_mask, masks_progress=masks_progress) for buffer in (self.stdout, self.stderr)}
         self._closed = False
         self._changed = asyncio.Event()
 

@@ -3,6 +3,7 @@
 import json
 import re
 from contextlib import suppress
+from functools import partial
 
 from synod._progress_values import MAX_VALUE_BYTES, VALUE_MARKER
 from synod._secret_mask import MASK, SecretMask
@@ -18,8 +19,9 @@ _PROGRESS_LINE = re.compile(rb"^(\[progress [\d.]+%\])(.*)", re.MULTILINE)
 class MaskedStream:
     """Each line of a secret is masked by itself, so a line that has ended can be passed on."""
 
-    def __init__(self, mask: SecretMask) -> None:
+    def __init__(self, mask: SecretMask, *, masks_progress: bool = True) -> None:
         self._mask = mask
+        self._mask_lines = partial(mask_lines, mask=mask, masks_progress=masks_progress)
         self._held = bytearray()
         self._passed_bytes = 0
         """How much of `_held` was already passed on. The rest of a long line needs these bytes for its search."""
@@ -44,16 +46,16 @@ class MaskedStream:
         if start:
             # The search of the long line's rest ends with that line.
             line, line_break, held = held.partition(b"\n")
-            return self._mask.apply_to_bytes(line, start) + line_break + mask_lines(held, self._mask)
-        return mask_lines(held, self._mask)
+            return self._mask.apply_to_bytes(line, start) + line_break + self._mask_lines(held)
+        return self._mask_lines(held)
 
 
-def mask_lines(output: bytes, mask: SecretMask) -> bytes:
+def mask_lines(output: bytes, mask: SecretMask, *, masks_progress: bool = True) -> bytes:
     """Masks whole lines. A progress line keeps its percentage, and its value stays JSON."""
     ordinary, *rest = _PROGRESS_LINE.split(output)
     parts = [mask.apply_to_bytes(ordinary)]
     for percentage, update, following in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
-        parts += [percentage, _mask_update(update, mask), mask.apply_to_bytes(following)]
+        parts += [percentage, _mask_update(update, mask) if masks_progress else update, mask.apply_to_bytes(following)]
     return b"".join(parts)
 
 

@@ -1,6 +1,7 @@
 """Copies a child's output to the worker's own, in whole lines that name their job."""
 
 import json
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from synod._secret_mask import SecretMask
@@ -17,7 +18,7 @@ class Author:
     job_id: str
     attempt: int
     secret_mask: SecretMask | None
-    """None unless the payload is secret."""
+    """None unless the output may show a secret payload."""
 
 
 @dataclass
@@ -29,8 +30,10 @@ class _OpenLine:
 class OutputRelay:
     """Serves one child. A line belongs to the attempt that has started it."""
 
-    def __init__(self, output: OwnOutput) -> None:
+    def __init__(self, output: OwnOutput, mask_of_process: Callable[[], SecretMask | None]) -> None:
+        """`mask_of_process` gives the mask for lines without an author."""
         self._output = output
+        self._mask_of_process = mask_of_process
         self._open_lines: dict[tuple[int | None, bool], _OpenLine] = {}
 
     def write(self, author: Author | None, data: bytes, *, is_stderr: bool, key: int | None = None) -> None:
@@ -43,7 +46,7 @@ class OutputRelay:
                 self._close(source)
         lines, line_break, rest = data.rpartition(b"\n")
         if line_break:
-            self._output.write(_labelled(lines, author), is_stderr=is_stderr)
+            self._write_lines(lines, author, is_stderr)
         if rest:
             self._open_lines[source] = _OpenLine(author, bytearray(rest))
 
@@ -58,7 +61,12 @@ class OutputRelay:
 
     def _close(self, source: tuple[int | None, bool]) -> None:
         line = self._open_lines.pop(source)
-        self._output.write(_labelled(bytes(line.data), line.author), is_stderr=source[1])
+        self._write_lines(bytes(line.data), line.author, source[1])
+
+    def _write_lines(self, lines: bytes, author: Author | None, is_stderr: bool) -> None:
+        if author is None and (mask := self._mask_of_process()):
+            lines = mask.apply_to_bytes(lines)
+        self._output.write(_labelled(lines, author), is_stderr=is_stderr)
 
 
 def _labelled(lines: bytes, author: Author | None) -> bytes:

@@ -113,6 +113,12 @@ class Tracker(ChildSafeguard):
             return []
         return [it for it, owner in self._claims() if owner is work and _is_alive(it) and not _is_daemon(it)]
 
+    def has_live_work(self, work: Work) -> bool:
+        """Whether anything that the attempt has started still runs, even a daemon thread."""
+        if work.has_activities and any(owner is work and _is_alive(it) for it, owner in self._claims()):
+            return True
+        return work.has_programs and any(self.programs_of(work))
+
     def programs_of(self, work: Work) -> tuple[list[int], list[int]]:
         """Returns the ids of the processes that the attempt has started, and of those that it may have started."""
         own: list[int] = []

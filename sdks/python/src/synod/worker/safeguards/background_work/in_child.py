@@ -1,13 +1,13 @@
-"""Waits for the background work of successful attempts, and keeps its crashes from counting against other jobs."""
+"""Waits for the background work of successful attempts, and keeps its crashes and its secrets from other jobs."""
 
 import os
 import time
 
 from synod.worker.core.child import event_loop
 from synod.worker.core.child.process import Call, Process
-from synod.worker.core.messages import Exit, Retire
+from synod.worker.core.messages import Exit, Retire, SecretWork
 from synod.worker.core.safeguard import ChildSafeguard
-from synod.worker.safeguards._ownership.tracker import Tracker
+from synod.worker.safeguards._ownership.tracker import Tracker, Work
 from synod.worker.safeguards._wrap import Function, wrap
 
 _POLL_SECONDS = 0.25
@@ -21,11 +21,25 @@ class BackgroundWork(ChildSafeguard):
     def __init__(self, process: Process, tracker: Tracker) -> None:
         self._process = process
         self._tracker = tracker
+        self._secret_work: list[Work] = []
+        """The work that the last `SecretWork` message has named."""
         wrap(os, "_exit", self._exit)
 
     def attempt_started(self, call: Call) -> None:
         if self._tracker.has_claims and len(self._process.calls) == 1:
             self._process.shared.has_background_work = self._tracker.has_background_activities()
+
+    def attempt_ended(self, call: Call) -> None:
+        if not (call.run.secret_payload or self._secret_work):
+            return
+        if call.task is not None:
+            self._tracker.disown(call.task)
+        own = [self._tracker.work_of(call)] if call.run.secret_payload else []
+        live = [work for work in self._secret_work + own if self._tracker.has_live_work(work)]
+        if live != self._secret_work:
+            self._secret_work = live
+            self._process.output.flush()
+            self._process.link.send(SecretWork([work.key for work in live]))
 
     def process_stopping(self, request: Exit) -> None:
         """The supervisor limits this wait."""
