@@ -26,6 +26,7 @@ const careless = (mistake) => async ({ signal }) => {
   await once(signal, 'abort');
 };
 const handlers = {
+  quote: ({ payload }) => { console.log(payload); throw new URIError(payload); },
   timer: careless(() => throwLater(new TypeError('in a timer'))),
   callback: careless(() => throwLater(new RangeError('in a callback'))),
   promise: careless(() => Promise.reject(new SyntaxError('in a promise'))),
@@ -271,4 +272,13 @@ describe('examples/node-app, with the client from its package', () => {
       expect(sentryErrors().sort()).toEqual(expected.sort());
     },
   );
+
+  it('gives Sentry the type of an error, but nothing of a secret payload', async () => {
+    writeFileSync(join(app, 'careless.mjs'), CARELESS_WORKER);
+    start(['--import', './src/monitoring.mjs', 'careless.mjs', 'never']);
+    const handler = { handler: 'quote', json: 'open sesame', secretPayload: true };
+    const { jobId } = await cluster.client.submit({ handler, workerLabels: { crash: 'never' }, waitForWorker: true });
+    await until('the error to be reported', () => sentryErrors().includes(`URIError in ${jobId}`) || undefined);
+    expect(services.all.filter(({ body }) => body.includes('sesame'))).toEqual([]);
+  });
 });

@@ -11,6 +11,16 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import ConsoleSpanExporter, SimpleSpanProcessor
 
 
+def hide_secrets(context, event):
+    """Messages, local variables and breadcrumbs may quote a secret payload."""
+    if not context.spec["handler"].get("secret_payload"):
+        return event
+    if "exception" not in event:
+        return None
+    types = [{"type": error["type"]} for error in event["exception"]["values"]]
+    return {"event_id": event["event_id"], "tags": event["tags"], "exception": {"values": types}}
+
+
 def report_errors():
     if not os.environ.get("SENTRY_DSN"):
         return
@@ -22,6 +32,7 @@ def report_errors():
             scope.clear_breadcrumbs()
             scope.set_tag("job_id", context.job_id)
             scope.set_tag("handler", context.handler)
+            scope.add_event_processor(lambda event, hint: hide_secrets(context, event))
             try:
                 return next()
             except Exception:

@@ -26,10 +26,23 @@ export function stopSentry() {
   return Sentry.close(FLUSH_TIMEOUT_MS);
 }
 
-export function reportToSentry({ jobId, attempt, handler, queue }, next) {
+/** Messages, local variables and breadcrumbs may quote a secret payload. */
+function withoutDetails({ event_id, environment, release, tags, exception }) {
+  if (exception === undefined) return null;
+  return {
+    event_id,
+    environment,
+    release,
+    tags,
+    exception: { values: exception.values.map(({ type }) => ({ type })) },
+  };
+}
+
+export function reportToSentry({ jobId, attempt, handler, queue, spec }, next) {
   // Each attempt gets its own tags and breadcrumbs, although attempts run side by side.
   return Sentry.withIsolationScope(async (scope) => {
     scope.setTags({ 'synod.job': jobId, 'synod.attempt': attempt, 'synod.handler': handler, 'synod.queue': queue });
+    if (spec.handler.secretPayload) scope.addEventProcessor(withoutDetails);
     try {
       return await next();
     } catch (error) {

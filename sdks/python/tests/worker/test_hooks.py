@@ -229,3 +229,20 @@ def test_the_manuals_recipe_gives_sentry_one_event_for_each_failure(
     breadcrumbs = [crumb for crumb in by_job[second]["breadcrumbs"]["values"] if crumb["type"] != "http"]
     assert [crumb["message"] for crumb in breadcrumbs] == ["second"]
     assert by_job[raised]["exception"]["values"][0]["type"] == "KeyError"
+
+
+def test_the_manuals_recipe_gives_sentry_nothing_of_a_secret_payload(
+    harness: Harness, sentry_events: list[Any]
+) -> None:
+    copy_examples(harness)
+    harness.start("sentry_jobs", "hooked")
+    raised = harness.submit(tasks.blab.job({"password": "open sesame"}, secret_payload=True))
+    harness.wait(raised)
+    late = job("hold", "open sesame", timeout=timedelta(milliseconds=50), kill_grace=timedelta(milliseconds=50))
+    late["handler"]["secret_payload"] = True
+    timed_out = harness.submit(late)
+    until(lambda: timed_out in [event["tags"]["job_id"] for event in sentry_events])
+
+    assert sentry_events[0]["tags"] == {"job_id": raised, "handler": "blab"}
+    assert sentry_events[0]["exception"]["values"] == [{"type": "ValueError"}]
+    assert "sesame" not in json.dumps(sentry_events)
