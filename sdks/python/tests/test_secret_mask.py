@@ -9,7 +9,7 @@ import pytest
 
 import synod
 from synod._progress_values import last_progress_value
-from synod._secret_mask import MASK, SecretMask
+from synod._secret_mask import MASK, SecretMask, combine_masks
 from synod.testing import TestClient
 from synod.worker.core.output.masked_stream import MaskedStream, mask_lines
 
@@ -47,13 +47,24 @@ def test_a_payload_that_is_not_json_counts_as_one_string() -> None:
     assert SecretMask(b"open sesame\n").apply(shlex.join(["say", "open sesame"])) == f"say '{MASK}'"
 
 
+def test_a_binary_payload_is_masked_in_its_repr() -> None:
+    payload = bytes(range(200, 232))
+    assert SecretMask(payload).apply(repr(payload)) == f"b'{MASK}'"
+
+
+def test_a_combined_mask_hides_a_secret_that_contains_the_secret_of_another_payload() -> None:
+    mask = combine_masks([mask_of(2024), None, mask_of("pw-2024-x")])
+    assert mask is not None
+    assert mask.apply("use pw-2024-x") == f"use {MASK}"
+
+
 def test_overlapping_secrets_become_one_mask_which_a_second_pass_leaves_alone() -> None:
     mask = mask_of(["top secret", "secret plan", "synod"])
     assert mask.apply(mask.apply("a top secret plan")) == f"a {MASK}"
 
 
 def test_a_mask_never_splits_a_character() -> None:
-    assert mask_of("0123456789aä").apply("0123456789aö!") == f"{MASK}!"
+    assert mask_of("012345678ä").apply("012345678ö!") == f"{MASK}!"
 
 
 def test_a_payload_with_many_values_leaves_other_text_readable() -> None:

@@ -54,8 +54,8 @@ export const SECRET_CASES = {
         String.raw`\xc3\xb6"\\ +%41\xf0\x9f\x99\x82`,
         encodeURIComponent(PASSWORD),
         new URLSearchParams({ p: PASSWORD }).toString().slice(2),
-        KEY.slice(0, 12),
-        KEY.slice(-12),
+        KEY.slice(0, 10),
+        KEY.slice(-10),
         'line two',
         'hunter2',
       ];

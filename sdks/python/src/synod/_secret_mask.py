@@ -1,6 +1,6 @@
 """Hides the values of a secret payload in a job's log and error messages.
 
-The rule is that of the TypeScript library's `SecretMask`. A value of at least 4 bytes is masked, and so are any 12
+The rule is that of the TypeScript library's `SecretMask`. A value of at least 4 bytes is masked, and so are any 10
 consecutive bytes of a longer one, because libraries shorten the values that they quote. A text is searched as it is,
 and again without its escapes. The time of a search depends only on the length of the text.
 """
@@ -15,7 +15,8 @@ MASK = "[synod:secret]"
 
 # Masking shorter values would garble most lines.
 _MIN_BYTES = 4
-_PIECE_BYTES = 12
+# Node's `JSON.parse` quotes this many characters of an invalid text.
+_PIECE_BYTES = 10
 
 # Each level of quoting adds backslashes, so a run of them counts as one.
 _ESCAPE = re.compile(
@@ -63,14 +64,19 @@ class SecretMask:
     @cached_property
     def _pieces(self) -> set[bytes]:
         # The mask counts as a secret, so that a masked text stays the same when it is masked again.
-        values = [MASK, *_values_of(self._payload.decode(errors="replace"))]
-        lines = {line.strip() for value in values for line in _encode(value).splitlines()}
+        text = self._payload.decode(errors="replace")
+        values = [_encode(value) for value in (MASK, *_values_of(text))]
+        if _encode(text) != self._payload:
+            # The payload is binary, and its `repr` shows the bytes that decoding has replaced.
+            values.append(self._payload)
+        lines = {line.strip() for value in values for line in value.splitlines()}
         forms = {form for line in lines for form in (line, _ESCAPE.sub(_unescape, line)) if len(form) >= _MIN_BYTES}
         return {form[at : at + _PIECE_BYTES] for form in forms for at in range(max(len(form) - _PIECE_BYTES, 0) + 1)}
 
     @cached_property
-    def _piece_starts(self) -> set[bytes]:
-        return {piece[:_MIN_BYTES] for piece in self._pieces}
+    def _short_starts(self) -> set[bytes]:
+        """The first bytes of each piece that is shorter than the usual size."""
+        return {piece[:_MIN_BYTES] for piece in self._pieces if len(piece) < _PIECE_BYTES}
 
     def _flag_secrets(self, data: bytes) -> bytearray:
         """Returns a 1 for each byte that is part of a secret, and a 0 for each other byte."""
@@ -90,10 +96,15 @@ class SecretMask:
 
     def _find_pieces(self, data: bytes) -> Iterator[tuple[int, int]]:
         """Yields the start and the end of spans that together cover all pieces in `data`."""
-        pieces, piece_starts = self._pieces, self._piece_starts
+        pieces, short_starts = self._pieces, self._short_starts
         next_start = 0
         for start in range(len(data)):
-            if start < next_start or data[start : start + _MIN_BYTES] not in piece_starts:
+            if start < next_start:
+                continue
+            if (
+                data[start : start + _PIECE_BYTES] not in pieces
+                and data[start : start + _MIN_BYTES] not in short_starts
+            ):
                 continue
             ends = range(min(start + _PIECE_BYTES, len(data)), start + _MIN_BYTES - 1, -1)
             if end := next((end for end in ends if data[start:end] in pieces), None):

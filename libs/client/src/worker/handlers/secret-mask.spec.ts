@@ -18,6 +18,16 @@ test('a secret is masked after a character that makes its start look like an esc
   expect(maskOf(['token', 'abcdef']).apply('C:\\token 100%abcdef')).toBe(`C:\\${MASK} 100%${MASK}`);
 });
 
+test('the part of a secret that JSON.parse quotes is masked', () => {
+  const secret = 'sk-4eC39HqLyjWDarjtT1zdp7dc';
+  expect.assertions(1);
+  try {
+    JSON.parse(secret);
+  } catch (error) {
+    expect(describeThrown(error, maskOf(secret)).message).toContain(`"${MASK}"`);
+  }
+});
+
 test('a payload that is not JSON counts as one string', () => {
   expect(new SecretMask(Buffer.from('open sesame\n')).apply('say open sesame, open')).toBe(`say ${MASK}, open`);
 });
@@ -34,7 +44,7 @@ test('overlapping secrets become one mask, which a second pass leaves alone', ()
 });
 
 test('a mask never splits a character', () => {
-  expect(maskOf('0123456789aä').apply('0123456789aö!')).toBe(`${MASK}!`);
+  expect(maskOf('012345678ä').apply('012345678ö!')).toBe(`${MASK}!`);
 });
 
 test('a payload with many values leaves other text readable', () => {

@@ -1,6 +1,6 @@
 // Hides the values of a secret payload in a job's log and error messages.
 //
-// The rule is that of the Python library's `SecretMask`. A value of at least 4 bytes is masked, and so are any 12
+// The rule is that of the Python library's `SecretMask`. A value of at least 4 bytes is masked, and so are any 10
 // consecutive bytes of a longer one, because libraries shorten the values that they quote. A text is searched as it is,
 // and again without its escapes. The time of a search depends only on the length of the text.
 import { MASKED_VALUE_MIN_BYTES, PROGRESS_VALUE_MAX_BYTES } from '@synod/wire';
@@ -8,7 +8,8 @@ import { isObject } from '../../values/plain.js';
 import { unlessThrown } from '../../values/text-of.js';
 
 const MASK = '[synod:secret]';
-const PIECE_BYTES = 12;
+/** `JSON.parse` quotes this many characters of an invalid text. */
+const PIECE_BYTES = 10;
 
 /**
  * Matches `\u00f6`, `\xf6` and `%F6`, any other character after a backslash, and a plus. Each level of quoting adds
@@ -21,8 +22,8 @@ type Bytes = string;
 
 interface Pieces {
   readonly all: ReadonlySet<Bytes>;
-  /** The first bytes of each piece, which rule out most positions of a text with one lookup. */
-  readonly starts: ReadonlySet<Bytes>;
+  /** The first bytes of each piece that is shorter than the usual size. */
+  readonly shortStarts: ReadonlySet<Bytes>;
 }
 
 /** Masks the strings and numbers of one payload. A payload that is not JSON counts as one string. */
@@ -77,11 +78,11 @@ export class SecretMask {
 
   /** Yields the start and the end of the longest piece at each position that has one. */
   private *findPieces(bytes: Bytes): Generator<[number, number]> {
-    const { all, starts } = (this.pieces ??= piecesOf(this.payload));
+    const { all, shortStarts } = (this.pieces ??= piecesOf(this.payload));
     for (let start = 0; start < bytes.length; start += 1) {
       const minEnd = start + MASKED_VALUE_MIN_BYTES;
-      if (!starts.has(bytes.slice(start, minEnd))) continue;
       let end = Math.min(start + PIECE_BYTES, bytes.length);
+      if (!all.has(bytes.slice(start, end)) && !shortStarts.has(bytes.slice(start, minEnd))) continue;
       while (end >= minEnd && !all.has(bytes.slice(start, end))) end -= 1;
       if (end >= minEnd) yield [start, end];
     }
@@ -98,7 +99,8 @@ function piecesOf(payload: Uint8Array): Pieces {
     if (form.length < MASKED_VALUE_MIN_BYTES) continue;
     for (let at = 0; at <= Math.max(form.length - PIECE_BYTES, 0); at += 1) all.add(form.slice(at, at + PIECE_BYTES));
   }
-  return { all, starts: new Set(Array.from(all, (piece) => piece.slice(0, MASKED_VALUE_MIN_BYTES))) };
+  const shortForms = [...forms].filter((form) => form.length < PIECE_BYTES);
+  return { all, shortStarts: new Set(shortForms.map((form) => form.slice(0, MASKED_VALUE_MIN_BYTES))) };
 }
 
 /** Yields the strings and numbers, also those of a string that holds JSON. */

@@ -74,7 +74,10 @@ class AttemptLog:
         self.stderr = StreamBuffer(wire.LOG_STREAM_STDERR)
         self._masked_streams: dict[StreamBuffer, MaskedStream] = {}
         if secret_mask is not None:
-            self._masked_streams = {buffer: MaskedStream(secret_mask, masks_progress=masks_progress) for buffer in (self.stdout, self.stderr)}
+            self._masked_streams = {
+                buffer: MaskedStream(secret_mask, masks_progress=masks_progress)
+                for buffer in (self.stdout, self.stderr)
+            }
         self._closed = False
         self._changed = asyncio.Event()
 
