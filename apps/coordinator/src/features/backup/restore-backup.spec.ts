@@ -37,6 +37,7 @@ async function restore(backup: AsyncIterable<Buffer>): Promise<Durable> {
     address: '127.0.0.1:1',
     clusterName: 'test',
     restore: file,
+    access: 'open',
     featureLevel: MAX_FEATURE_LEVEL,
     clock: systemClock,
     timers: systemTimers,
