@@ -1,7 +1,9 @@
 """How a secret payload is masked. The worker conformance suite has the cases that both libraries share."""
 
+import base64
 import json
 import shlex
+from collections.abc import Callable
 from urllib.parse import quote, quote_plus
 
 import pydantic
@@ -125,3 +127,10 @@ def test_the_test_client_gives_no_details_of_an_invalid_secret_payload() -> None
     client = TestClient(count)
     job_id = client.submit({"handler": {"handler": "count", "payload": b'{"pin": 123}', "secret_payload": True}})
     assert client.wait(job_id).attempts[0].message == "InvalidPayload: the secret payload is not what count takes"
+
+
+@pytest.mark.parametrize("encode", [base64.b64encode, base64.urlsafe_b64encode])
+def test_bytes_that_travel_as_base64_are_masked_as_the_handler_sees_them(encode: Callable[[bytes], bytes]) -> None:
+    key = b"made-up-\xfb\xff\xfe-signing-key"
+    mask = SecretMask(json.dumps({"key": encode(key).decode()}).encode())
+    assert mask.apply(f"bad key {key!r}") == "bad key b'[synod:secret]'"

@@ -5,6 +5,7 @@ consecutive bytes of a longer one, because libraries shorten the values that the
 and again without its escapes. The time of a search depends only on the length of the text.
 """
 
+import base64
 import json
 import re
 from collections.abc import Iterable, Iterator, Sequence
@@ -17,6 +18,8 @@ MASK = "[synod:secret]"
 _MIN_BYTES = 4
 # Node's `JSON.parse` quotes this many characters of an invalid text.
 _PIECE_BYTES = 10
+
+_BASE64 = re.compile(rb"(?:[\w+/-]{4})+(?:[\w+/-]{2,3}={0,2})?")
 
 # Each level of quoting adds backslashes, so a run of them counts as one.
 _ESCAPE = re.compile(
@@ -66,6 +69,8 @@ class SecretMask:
         # The mask counts as a secret, so that a masked text stays the same when it is masked again.
         text = self._payload.decode(errors="replace")
         values = [_encode(value) for value in (MASK, *_values_of(text))]
+        # A handler whose payload is typed as `bytes` gets what a base64 string stands for.
+        values += [base64.urlsafe_b64decode(value + b"==") for value in values if _BASE64.fullmatch(value)]
         if _encode(text) != self._payload:
             # The payload is binary, and its `repr` shows the bytes that decoding has replaced.
             values.append(self._payload)
