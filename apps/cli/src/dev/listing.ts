@@ -1,4 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { identifyProcess, localClustersFolder, type LocalCluster, type ProcessIdentity } from '@synod/rpc';
 import { CliError } from '../errors/failure.js';
@@ -30,7 +31,8 @@ export class Listing {
     private readonly processes: readonly PlannedProcess[],
     private readonly modules: ListingModules,
   ) {
-    this.file = join(localClustersFolder(modules.env), `${options.basePort}.json`);
+    // Hosts that share a home directory can each have a cluster on the same ports.
+    this.file = join(localClustersFolder(modules.env), `${hostname()}-${options.basePort}.json`);
   }
 
   get consoleToken(): string | undefined {
