@@ -136,6 +136,8 @@ it('credentials that the user gives win over the local token, and `token print` 
   await expect(newClient({ addresses, token: '' }).submit(ECHO)).rejects.toMatchObject({ code: 'unauthenticated' });
   expect((await dev.synod(['whoami'], { SYNOD_TOKEN: token })).stdout).toMatch(/^token dashboard/);
   expect((await dev.synod(['whoami'], { SYNOD_TOKEN: '' })).stdout).toMatch(/^token local/);
+  const outdated = await dev.synod(['jobs'], { SYNOD_TOKEN: 'synod_of-an-earlier-cluster' });
+  expect(outdated).toMatchObject({ status: 1, stderr: expect.stringContaining('synod token print') as string });
   // A job on GitHub Actions that may ask for an identity token has not chosen to sign in to its own test cluster.
   const gitHub = { ACTIONS_ID_TOKEN_REQUEST_URL: dev.url(), ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'unused' };
   expect((await dev.synod(['whoami'], gitHub)).stdout).toMatch(/^token local/);

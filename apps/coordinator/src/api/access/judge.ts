@@ -33,7 +33,7 @@ const TOKEN_MISSING = unauthenticated(
 );
 const TOKEN_INVALID = unauthenticated(
   'TOKEN_INVALID',
-  'This cluster doesn’t know this token: check that it is complete and belongs to this cluster.',
+  'This cluster doesn’t know this token: check that it is complete and belongs to this cluster. SYNOD_TOKEN or `synod login` may still have that of another. If you started this one with npm start or synod dev, `synod token print` prints its token.',
 );
 const UNIDENTIFIED = unauthenticated(
   'UNIDENTIFIED',
