@@ -6,6 +6,7 @@ import { isAbsolute, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { optionValue } from './lib/args.mjs';
 import { appMain, ensure } from './lib/ensure.mjs';
+import { ownClusterEnv } from './lib/own-cluster.mjs';
 import { whenNpmIsKilled } from './lib/parent.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
@@ -175,7 +176,7 @@ function runJob() {
     const child = spawn(process.execPath, [appMain('cli'), 'run', '--', 'sh', '-c', GREETING], {
       cwd: ROOT,
       stdio: ['ignore', 'inherit', 'inherit'],
-      env: { ...process.env, SYNOD_ADDRESS: addressList() },
+      env: ownClusterEnv(addressList()),
     });
     const end = (why) => {
       if (why !== undefined) process.stderr.write(`synod: ${why}\n`);

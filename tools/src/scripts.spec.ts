@@ -29,6 +29,15 @@ describe('npm start', () => {
     });
     expect(run).toMatchObject({ status, stderr });
   });
+
+  it('runs its first job without the address and the credentials of another cluster', () => {
+    const other = { SYNOD_ADDRESS: 'a:7401', SYNOD_TOKEN: 't', SYNOD_IDENTITY_TOKEN_FILE: 'f', SYNOD_CONTEXT: 'work' };
+    const env = JSON.stringify({ ...other, SYNOD_LOCAL_DIR: '/local' });
+    expect(evaluate('lib/own-cluster.mjs', `it.ownClusterEnv('127.0.0.1:7401', ${env})`).result).toEqual({
+      SYNOD_ADDRESS: '127.0.0.1:7401',
+      SYNOD_LOCAL_DIR: '/local',
+    });
+  });
 });
 
 describe('a bundle that is given a code cache', () => {
