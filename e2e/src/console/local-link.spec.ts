@@ -21,7 +21,7 @@ describeWithChromium('the console of synod dev', () => {
     const visitor = await Visitor.of(browser);
     const page = await visitor.context.newPage();
     await page.goto(dev.url());
-    await see(page, `synod token print --link --address 127.0.0.1:${dev.basePort + 101}`);
+    await see(page, `synod token print --link --address 127.0.0.1:${dev.basePort + 101}`, 'is on your PATH');
     const again = await dev.synod(['token', 'print', '--link', '--address', `127.0.0.1:${dev.basePort + 101}`]);
     expect(again.stdout).toBe(`${link}\n`);
 

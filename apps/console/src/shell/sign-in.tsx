@@ -20,6 +20,9 @@ function LocalLinkHint() {
         open the link that it printed. This command prints the link again:
       </p>
       <Copyable text={`npx --no-install synod token print --link${address}`} />
+      <p>
+        If <code class="whole">synod</code> is on your PATH, leave out <code class="whole">npx --no-install</code>.
+      </p>
     </div>
   );
 }
