@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { defineHandler, SynodClient, SynodWorker } from '@synod/client';
 import { callUnary, connect } from '@synod/rpc';
@@ -93,7 +92,7 @@ it('the owner’s programs need no token, whether they start before the cluster 
   const nested = await dev.synod(['run', '--', process.execPath, appMain('cli'), 'whoami']);
   expect(nested.stdout).toMatch(/^token local .* role admin/);
 
-  const file = join(process.env['SYNOD_LOCAL_DIR'] ?? '', `${hostname()}-${dev.basePort}.json`);
+  const file = join(process.env['SYNOD_LOCAL_DIR'] ?? '', `${dev.basePort}.json`);
   expect(statSync(file).mode & 0o777).toBe(0o600);
   await dev.stop();
   expect(existsSync(file)).toBe(false);

@@ -28,7 +28,13 @@ export { invitesCallers, LEADER_HEALTH_NAME } from './leader-probe.js';
 export { LeaderSeeker } from './leader-seeker.js';
 export { callOnOwnConnection } from './own-connection.js';
 export type { TokenSource } from './token-source.js';
-export { identifyProcess, isRunning, localClustersFolder, readLocalClusters } from './local-cluster/listing.js';
+export {
+  identifyProcess,
+  isRunning,
+  localClustersFolder,
+  readLocalCluster,
+  readLocalClusters,
+} from './local-cluster/listing.js';
 export type { LocalCluster, LocalServer, ProcessIdentity } from './local-cluster/listing.js';
 export { checkLocalConnection, findLocalCluster } from './local-cluster/lookup.js';
 export { plainSettingsOf } from './plain-settings.js';

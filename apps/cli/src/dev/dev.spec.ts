@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import os, { tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { runCli } from '../bootstrap.js';
@@ -155,25 +155,15 @@ describe('synod dev', () => {
 
   it('leaves alone the token’s file of another host that has the same home directory and the same ports', async () => {
     const folder = join(directory, 'local');
-    const hostname = jest.spyOn(os, 'hostname');
-    const filesWhileRunningOn = async (host: string) => {
-      hostname.mockReturnValue(host);
-      io = new FakeIo();
-      const ended = dev('--agents', '0', '--coordinators', '1');
-      await io.stdout.until('\nready\n');
-      const files = readdirSync(folder);
-      io.pressCtrlC();
-      await ended;
-      return files;
-    };
-    try {
-      const [ofFirst = ''] = await filesWhileRunningOn('first');
-      writeFileSync(join(folder, ofFirst), 'still running');
-      expect(await filesWhileRunningOn('second')).toHaveLength(2);
-      expect(readFileSync(join(folder, ofFirst), 'utf8')).toBe('still running');
-    } finally {
-      hostname.mockRestore();
-    }
+    const ofOtherHost = JSON.stringify({ host: 'another-host', servers: [] });
+    mkdirSync(folder);
+    writeFileSync(join(folder, `${basePort}.json`), ofOtherHost);
+    const ended = dev('--agents', '0', '--coordinators', '1');
+    await io.stdout.until('\nready\n');
+    expect(readdirSync(folder)).toHaveLength(2);
+    io.pressCtrlC();
+    await ended;
+    expect(readFileSync(join(folder, `${basePort}.json`), 'utf8')).toBe(ofOtherHost);
   });
 
   it('--demo without an agent is refused before anything is started', async () => {

@@ -1,7 +1,13 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { identifyProcess, localClustersFolder, type LocalCluster, type ProcessIdentity } from '@synod/rpc';
+import {
+  identifyProcess,
+  localClustersFolder,
+  readLocalCluster,
+  type LocalCluster,
+  type ProcessIdentity,
+} from '@synod/rpc';
 import { CliError } from '../errors/failure.js';
 import type { Child } from './child.js';
 import { writeAtomically } from './files.js';
@@ -31,8 +37,7 @@ export class Listing {
     private readonly processes: readonly PlannedProcess[],
     private readonly modules: ListingModules,
   ) {
-    // Hosts that share a home directory can each have a cluster on the same ports.
-    this.file = join(localClustersFolder(modules.env), `${hostname()}-${options.basePort}.json`);
+    this.file = fileOf(localClustersFolder(modules.env), options.basePort);
   }
 
   get consoleToken(): string | undefined {
@@ -95,11 +100,18 @@ export class Listing {
     const servers = this.processes.flatMap(({ role, id, address, httpAddress }) =>
       role === 'worker-agent' ? [] : [{ role, address, httpAddress, process: this.serving.get(id) }],
     );
-    const cluster: LocalCluster = { supervisor: this.supervisor, servers, ...this.tokens };
+    const cluster: LocalCluster = { host: hostname(), supervisor: this.supervisor, servers, ...this.tokens };
     writeAtomically(this.file, `${JSON.stringify(cluster, null, 2)}\n`);
   }
 
   private problemOf(error: unknown): string {
     return `the file for the cluster's token, ${this.file}, can't be written (${(error as NodeJS.ErrnoException).code})`;
   }
+}
+
+/** Hosts that share a home directory can each have a cluster on the same ports. The later one adds its name. */
+function fileOf(folder: string, basePort: number): string {
+  const usual = join(folder, `${basePort}.json`);
+  const { host = hostname() } = readLocalCluster(usual) ?? {};
+  return host === hostname() ? usual : join(folder, `${basePort}-${hostname()}.json`);
 }

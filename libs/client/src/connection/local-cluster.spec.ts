@@ -28,7 +28,7 @@ afterEach(() => {
 
 function list(name: string, { address = ADDRESS, coordinator = RUNNING, supervisor = RUNNING, token = 'synod_owner' }) {
   const servers = [{ role: 'coordinator', address, process: coordinator }] as const;
-  const cluster: LocalCluster = { supervisor, servers, token: token || undefined };
+  const cluster: LocalCluster = { host: 'here', supervisor, servers, token: token || undefined };
   writeFileSync(join(folder, `${name}.json`), JSON.stringify(cluster));
 }
 

@@ -27,6 +27,7 @@ export interface LocalServer {
 
 /** The content of one file. */
 export interface LocalCluster {
+  readonly host: string;
   /** The process of `synod dev`. */
   readonly supervisor: ProcessIdentity | undefined;
   readonly servers: readonly LocalServer[];
@@ -59,13 +60,14 @@ export function readLocalClusters(env: Environment): LocalCluster[] {
   const names = unlessUnreadable(() => readdirSync(localClustersFolder(env))) ?? [];
   return names
     .filter((name) => name.endsWith('.json'))
-    .map((name) => unlessUnreadable(() => readListing(join(localClustersFolder(env), name))))
+    .map((name) => readLocalCluster(join(localClustersFolder(env), name)))
     .filter((cluster) => cluster !== undefined);
 }
 
-function readListing(file: string): LocalCluster | undefined {
-  const cluster = JSON.parse(readFileSync(file, 'utf8')) as LocalCluster;
-  return Array.isArray(cluster.servers) ? cluster : undefined;
+/** Returns undefined if the file is missing or damaged. */
+export function readLocalCluster(file: string): LocalCluster | undefined {
+  const cluster = unlessUnreadable(() => JSON.parse(readFileSync(file, 'utf8')) as LocalCluster | null);
+  return Array.isArray(cluster?.servers) ? cluster : undefined;
 }
 
 /** Most programs have no local cluster, and some have no home directory. Only a lack of descriptors is an error. */
