@@ -112,7 +112,8 @@ def test_a_wait_that_times_out_names_its_job_and_leaves_it_alone(client: Client,
 def test_the_coordinator_holds_a_long_poll_until_the_job_ends(client: Client, synod_cluster: LocalCluster) -> None:
     job_id = client.submit({**LATER, "delay": timedelta(seconds=1.5)})
     url = f"{synod_cluster.http_urls[0]}/v1/jobs/{job_id}?wait=2m"
-    response = httpx.get(url, headers={"Prefer": "wait=1"}, timeout=None, trust_env=False)
+    headers = {"Prefer": "wait=1", "Authorization": f"Bearer {synod_cluster.token}"}
+    response = httpx.get(url, headers=headers, timeout=None, trust_env=False)
     assert response.json()["state"] == "succeeded"
 
 

@@ -83,7 +83,8 @@ def relayed_client(url: str, first_write_url: str) -> Iterator[tuple[Client, Rel
 
 @pytest.fixture(scope="module")
 def cluster() -> Iterator[LocalCluster]:
-    with LocalCluster(coordinators=3, agents=0) as cluster:
+    # A client sends a local cluster's token to no relay, so this cluster is open.
+    with LocalCluster(coordinators=3, agents=0, args=["--access", "open"]) as cluster:
         yield cluster
 
 

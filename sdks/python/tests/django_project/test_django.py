@@ -99,7 +99,8 @@ def test_the_worker_and_the_backend(project: Path, tmp_path: Path) -> None:
     with LocalCluster(agents=0) as cluster:
         # The worker starts in another folder, and only the settings that a flag names have the cluster's address.
         (tmp_path / "conf").mkdir()
-        (tmp_path / "conf/live.py").write_text(f"from settings import *\nSYNOD = {{'ADDRESS': {cluster.addresses}}}\n")
+        connection = {"ADDRESS": cluster.addresses, "TOKEN": cluster.token}
+        (tmp_path / "conf/live.py").write_text(f"from settings import *\nSYNOD = {connection}\n")
         settings = ["--settings=live", f"--pythonpath={tmp_path / 'conf'}"]
         flags = ["--processes=1", "--id=django", "--preload", "--queues=default,mail"]
         command = [sys.executable, "project/manage.py", "synod_worker", *settings, *flags]

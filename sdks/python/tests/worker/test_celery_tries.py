@@ -45,6 +45,7 @@ class Project(Harness):
     def __init__(self, cluster: LocalCluster, directory: Path) -> None:
         super().__init__(cluster, directory)
         self.queue = uuid.uuid4().hex
+        self._token = cluster.token
         self._url = cluster.http_urls[0]
         shutil.copy(Path(tasks.__file__), directory)
         (directory / "notes").touch()
@@ -85,7 +86,8 @@ class Project(Harness):
         return list(self.client.list(queue=self.queue))
 
     def metric(self, pattern: str) -> int:
-        with urllib.request.urlopen(f"{self._url}/metrics") as response:
+        request = urllib.request.Request(f"{self._url}/metrics", headers={"Authorization": f"Bearer {self._token}"})
+        with urllib.request.urlopen(request) as response:
             values = re.findall(rf"^{pattern}\S* (\d+)$", response.read().decode(), re.MULTILINE)
         assert values
         return sum(map(int, values))
