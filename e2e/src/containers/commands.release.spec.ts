@@ -213,7 +213,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
   // Podman 4.3 tells only its own client of such a kill.
   if (client === ENGINE) {
     it.each([
-      ['succeeded', 'true'],
+      ['failed', 'true'],
       ['cancelled', 'sleep 600'],
     ])('names its memory limit after a kill in a pipeline, if it ends as %s', async (state, last) => {
       const script = `dd if=/dev/zero of=/dev/null bs=200M count=1 | cat; echo survived; ${last}`;

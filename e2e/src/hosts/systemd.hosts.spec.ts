@@ -19,6 +19,7 @@ const MEMORY_NOTE = "a process was killed at the job's memory limit of 32 MiB";
 /** `tail` keeps a whole line in memory, and this line never ends. */
 const EXHAUST_MEMORY = 'tail /dev/zero';
 const ENTER_OWN_GROUP = 'cd "/sys/fs/cgroup$(cut -d: -f3 /proc/self/cgroup)"';
+const FAILED_AT_ONCE = { state: 'failed', attempts: [{ state: 'failed' }] };
 const SUCCEEDED_AT_ONCE = { state: 'succeeded', attempts: [{ state: 'succeeded' }] };
 
 const shell = (script: string, limits?: object) => ({ exec: { command: 'sh', args: ['-c', script], limits } });
@@ -51,7 +52,7 @@ async function expectJobToOutlive(host: SynodHost, disturb: () => Promise<void>)
   const jobId = await host.startJob({ ...shell(script, MEMORY_LIMIT), ...LONG_LEASE });
   await disturb();
   await host.guest.run('echo continued | timeout 60 tee /run/gate');
-  expect(await host.finished(jobId)).toMatchObject(SUCCEEDED_AT_ONCE);
+  expect(await host.finished(jobId)).toMatchObject(FAILED_AT_ONCE);
   const stdout = await host.get(`/v1/jobs/${jobId}/logs?stream=stdout`);
   expect(stdout).toBe(`started\ncontinued\n137\n${String(MEMORY_LIMIT.memoryMaxBytes)}\n`);
   return jobId;
@@ -115,12 +116,12 @@ describe('a Debian host that was set up as the manual says', () => {
     beforeAll(() => host.enableLimits());
 
     it.each([
-      { victim: 'the command', script: `exec ${EXHAUST_MEMORY}`, state: 'failed' },
-      { victim: 'one process of a pipeline', script: `${EXHAUST_MEMORY} | cat`, state: 'succeeded' },
-    ])('names the memory limit in the message and the log when it kills $victim', async ({ script, state }) => {
+      { victim: 'the command', script: `exec ${EXHAUST_MEMORY}` },
+      { victim: 'one process of a pipeline', script: `${EXHAUST_MEMORY} | cat` },
+    ])('fails a job, and names the memory limit in its message and log, when it kills $victim', async ({ script }) => {
       const jobId = await host.submit(shell(script, MEMORY_LIMIT));
       const job = await host.finished(jobId);
-      expect(job).toMatchObject({ state, attempts: [{ state }] });
+      expect(job).toMatchObject(FAILED_AT_ONCE);
       expect(job.attempts[0]?.message).toContain(MEMORY_NOTE);
       expect(await host.get(`/v1/jobs/${jobId}/logs?stream=stderr`)).toContain(MEMORY_NOTE);
     });

@@ -85,7 +85,7 @@ export async function reportOutcomeAndTail(
   job: Job,
 ): Promise<number> {
   const child = session.structured ? undefined : await failedChildOf(session.client, job);
-  // A successful command has a message only as a warning, for example that its memory limit killed a process.
+  // A successful command has a message only as a warning, for example that some of its output is lost.
   const status = reportOutcome(session, job, job.state === 'succeeded' && job.spec.exec !== undefined);
   const words = session.structured || job.state !== 'failed' ? undefined : failureTail(job.attempts.at(-1));
   if (words !== undefined) {

@@ -12,7 +12,7 @@ import type {
   AttemptSnapshot,
   StopOrder,
 } from '../../shared/protocol/guard-protocol.js';
-import { withNote } from '../../shared/output/append-note.js';
+import { withMemoryKill } from '../execution/memory-kills.js';
 import { keepOutput, type OutputFile, type OutputLimits } from '../output/output-file.js';
 import { messageOf } from '../../shared/platform/platform.js';
 import { containerKillNote } from '../../shared/resources/memory-kills.js';
@@ -279,7 +279,7 @@ export class ContainerAttempt implements GuardedWork {
     let complete = withLosses(withResult(ending, left), losses);
     const limitBytes = this.order.container.engine.limits.includes('memory') ? this.order.limits?.memoryMaxBytes : 0;
     if (this.#container?.hasMemoryKill)
-      complete = await withNote(complete, containerKillNote(limitBytes), this.files.root);
+      complete = await withMemoryKill(complete, containerKillNote(limitBytes), this.files.root);
     return withPendingValues(complete, this.order, left, place);
   }
 

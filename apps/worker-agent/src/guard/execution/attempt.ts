@@ -14,7 +14,8 @@ import { AttemptProcesses } from './attempt-processes.js';
 import type { Containment } from '../../shared/resources/cgroups.js';
 import type { AttemptListener, GuardedWork } from './guarded-work.js';
 import type { LaunchRefused } from './launch.js';
-import { joinMessages, withNote } from '../../shared/output/append-note.js';
+import { joinMessages } from '../../shared/output/append-note.js';
+import { withMemoryKill } from './memory-kills.js';
 import type { OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from '../../shared/execution/result-files.js';
 import { withPendingValues } from './pending-values.js';
@@ -221,7 +222,7 @@ export class GuardedAttempt implements GuardedWork {
     else if (how.code === 0 && how.atMs - startedAtMs > SHORT_COMMAND_MS) await this.#awaitStopSignal(SUCCESS_DELAY_MS);
     const losses = outputs.flatMap(({ loss }) => loss ?? []);
     let ending = withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
-    if (memoryKill !== undefined) ending = await withNote(ending, memoryKill, this.files.root);
+    if (memoryKill !== undefined) ending = await withMemoryKill(ending, memoryKill, this.files.root);
     return withPendingValues(ending, this.order, left, launched.outputPlace);
   }
 

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import type { AttemptEnding } from '../protocol/guard-protocol.js';
 import { SegmentWriter } from './segment-writer.js';
 import { listSegments, readTail, streamEnd } from './segments.js';
 
@@ -16,12 +15,6 @@ export async function appendNote(root: string, line: string, atMs: number): Prom
   } finally {
     await writer.close();
   }
-}
-
-/** Adds a note to an attempt's message and to its stderr. If stderr can't be written, the message still has the note. */
-export async function withNote(ending: AttemptEnding, note: string, root: string): Promise<AttemptEnding> {
-  await appendNote(root, `synod: ${note}\n`, ending.finishedAtMs).catch(() => undefined);
-  return { ...ending, message: joinMessages(ending.message, note) };
 }
 
 export function joinMessages(...messages: string[]): string {

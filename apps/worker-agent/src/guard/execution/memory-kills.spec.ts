@@ -7,11 +7,11 @@ import { cleanUp, eventually, temporaryFolder } from '../../shared/platform/proc
 afterAll(cleanUp);
 
 test.each<[string, string, (bench: Bench) => void]>([
-  ['succeeded', 'out of memory', (bench) => bench.exit(0, null)],
+  ['failed', 'out of memory', (bench) => bench.exit(0, null)],
   ['failed', 'ended by SIGKILL; out of memory', (bench) => bench.exit(null, 'SIGKILL')],
   ['timedOut', 'it ran longer than 77 ms; out of memory', (bench) => bench.lastTimers.get(77)?.()],
 ])(
-  'a command that ends as %s after a kill for lack of memory says so in its message and log',
+  'after a kill for lack of memory, whatever the exit status, a command ends as %s, and its message and log say: %s',
   async (outcome, message, finish) => {
     const data = temporaryFolder();
     mkdirSync(join(data, 'attempts', order.key), { recursive: true });
