@@ -52,6 +52,27 @@ const execOf = (text: string, system = false) => {
 };
 
 describe('a line of a crontab', () => {
+  it.each([
+    ['0 2 * * * -n backup -n', false],
+    ['@daily -n\t-q backup -n', false],
+    ['0 2 * * * root -n backup -n', true],
+    ['-0 2 * * * root backup -n', true],
+  ])("%j loses the options for cron's mail and log, and keeps those of its command", (line, system) => {
+    expect(execOf(line, system)?.args?.at(-1)).toBe('backup -n');
+  });
+
+  it.each([
+    ['0 2 * * * -s backup', '--overlap skip'],
+    ['0 2 * * * -x backup', 'has -x where its command should start'],
+    ['0 2 * * * -n', 'has -n where its command should start'],
+    ['0 2 * * * -n ', 'has no command'],
+    ['0 2 * * * %input', 'has no command'],
+  ])('%j is refused, because it could never run', (line, advice) => {
+    const { schedules, problems } = imported(line);
+    expect(schedules).toEqual([]);
+    expect(problems.map(({ message }) => message)).toEqual([expect.stringContaining(advice)]);
+  });
+
   it('becomes a schedule that behaves as cron does', () => {
     const { schedules, problems } = imported('# backups\n\n 30 2 * * 1-5\t/usr/local/bin/backup --all > /dev/null\n');
     expect(problems).toEqual([]);

@@ -57,7 +57,8 @@ export function parseCrontab(text: string, form: CrontabForm): Crontab {
       settings = { ...settings, [plain ?? double ?? single ?? '']: unquoted(value) };
       continue;
     }
-    const found = jobLine(line, form);
+    // In cronie, a leading dash keeps the job's starts out of the syslog.
+    const found = jobLine(line.replace(/^-(?=[\d*@])/, ''), form);
     if (typeof found === 'string') problems.push({ line: at + 1, message: found, text: splitAtPercent(line).command });
     else entries.push({ line: at + 1, settings, ...found });
   }
@@ -81,6 +82,8 @@ const TIMES = `(?:[*?]|\\d{1,2}|${DAY})(?:[-/](?:\\d{1,2}|${DAY}))*`;
 const SIXTH_FIELD = new RegExp(`^(?!${DAY}$)${TIMES}(?:,${TIMES})*$`, 'i');
 /** Matches syntax of other schedulers that cron lacks: `15W`, `L`, `5#2`, `5L` and `?`. */
 const FOREIGN = /[#?]|(?:^|,)(?:\d*l|\d+w|lw)(?:,|$)/i;
+/** Matches the options before a command that concern only cron's own mail and log: cronie's `-n`, and the BSDs' `-q`. */
+const REPORTING_OPTIONS = /^(?:-[nq]+\s+)+/;
 const USER_NAME = /^[a-z_][a-z0-9_.-]*\$?$/i;
 
 /** Parses a job line. Returns an error message if the line is invalid. */
@@ -109,7 +112,11 @@ function jobLine(
     return `"${foreign}" is nothing that cron knows: make it with synod schedule create --cron`;
   if (user !== undefined && (!USER_NAME.test(user) || isProgram(user)))
     return `"${user}" stands where the user should: leave --system out for a crontab without users`;
-  const { command, stdin } = splitAtPercent(rest);
+  const { command, stdin } = splitAtPercent(rest.replace(REPORTING_OPTIONS, ''));
+  if (command.trim() === '') return 'has no command: write one after the times';
+  const [option] = /^-\S*/.exec(command) ?? [];
+  if (option === '-s') return 'has the option -s: remove it, and import the line with --overlap skip';
+  if (option !== undefined) return `has ${option} where its command should start: remove that option`;
   return { expression, user, command, stdin };
 }
 
