@@ -37,6 +37,7 @@ import { splitRetryAdvice, describeFailure, EXIT } from './errors/failure.js';
 import { ignoreChoiceCase, trimIds } from './flags/flags.js';
 import { warnOfRepeatedFlags } from './flags/repeated-flags.js';
 import { USUAL_FLAGS } from './flags/usual-flags.js';
+import { refuseReplacedBytes } from './flags/utf8-arguments.js';
 import type { CliIo } from './io/io.js';
 import { CliSession, GLOBAL_OPTIONS } from './session/session.js';
 
@@ -135,6 +136,7 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
     running = command;
   });
   try {
+    for (const [index, word] of argv.entries()) refuseReplacedBytes(word, `argument ${index + 1}`);
     words = argv.length === 0 ? ['--help'] : resolveAliases(root, argv);
     session.argv = words;
     await root.run(words);

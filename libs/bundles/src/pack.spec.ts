@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { chmodSync, linkSync, truncateSync, utimesSync } from 'node:fs';
+import { chmodSync, linkSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { folder, type Tree } from './folders.spec-support.js';
@@ -127,6 +127,16 @@ describe('packing', () => {
   ])('refuses %s', async (_, tree, path) => {
     const base = join(folder({ secret: '', 'base/': '', ...tree }), 'base');
     await expect(packBundle(base, [path])).rejects.toMatchObject({ code: 'BUNDLE_PATH_REFUSED' });
+  });
+
+  it("refuses a name or a link's target that is not UTF-8, unless it is ignored", async () => {
+    const directory = folder({ 'names/a': '', 'links/a': '' });
+    writeFileSync(Buffer.from(join(directory, 'names/café.log'), 'latin1'), '');
+    symlinkSync(Buffer.from('café', 'latin1'), join(directory, 'links/b'));
+    await expect(packBundle(directory, ['names'])).rejects.toMatchObject({ code: 'BUNDLE_PATH_REFUSED' });
+    await expect(packBundle(directory, ['links'])).rejects.toMatchObject({ code: 'BUNDLE_PATH_REFUSED' });
+    writeFileSync(join(directory, '.gitignore'), '*.log');
+    expect(await packedFiles(directory, ['names'])).toEqual(['names/a']);
   });
 
   it('names a path that is missing', async () => {

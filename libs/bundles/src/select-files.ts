@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import type { Stats } from 'node:fs';
 import { lstat, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
@@ -108,9 +109,9 @@ class Selector {
   private async addDirectory(path: string, rules: IgnoreRules): Promise<'added' | 'allIgnored'> {
     let hasAdded = false;
     let hasIgnored = false;
-    for (const name of await readdir(join(this.root, path))) {
-      if (isGitDirectory(name)) continue;
-      const outcome = await this.addFound(posix.join(path, name), rules);
+    for (const name of await readdir(join(this.root, path), 'buffer')) {
+      if (isGitDirectory(name.toString())) continue;
+      const outcome = await this.addFound(path, name, rules);
       hasAdded ||= outcome === 'added';
       hasIgnored ||= outcome === 'allIgnored';
     }
@@ -120,18 +121,26 @@ class Selector {
   }
 
   /** Sockets, pipes and devices are skipped, as git skips them. */
-  private async addFound(path: string, rules: IgnoreRules): Promise<'added' | 'allIgnored' | 'skipped'> {
-    const name = posix.basename(path);
-    const stats = await lstat(join(this.root, path));
+  private async addFound(
+    directory: string,
+    nameBytes: Buffer,
+    rules: IgnoreRules,
+  ): Promise<'added' | 'allIgnored' | 'skipped'> {
+    const name = nameBytes.toString();
+    const path = posix.join(directory, name);
+    const stats = await lstat(Buffer.concat([Buffer.from(join(this.root, directory, sep)), nameBytes]));
     if (rules.ignores(name, stats.isDirectory())) {
       this.ignored.add(stats.isDirectory() ? `${path}/` : path);
       return 'allIgnored';
     }
+    if (!isUtf8(nameBytes)) throw pathRefused(path, 'has a name that is not UTF-8. Rename it or leave it out.');
     if (stats.isDirectory()) return this.addDirectory(path, await rules.enter([name]));
     if (stats.isFile()) {
       this.addFile(path, stats);
     } else if (stats.isSymbolicLink()) {
-      this.add({ kind: 'link', path, target: await readlink(join(this.root, path)) });
+      const target = await readlink(join(this.root, path), 'buffer');
+      if (!isUtf8(target)) throw pathRefused(path, 'is a link whose target is not UTF-8. Leave it out.');
+      this.add({ kind: 'link', path, target: target.toString() });
     } else {
       return 'skipped';
     }

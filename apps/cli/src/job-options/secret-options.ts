@@ -1,6 +1,7 @@
 import { UsageError } from '@synod/config';
 import { Option, type Command } from 'commander';
 import { keyValue } from '../flags/flags.js';
+import { refuseReplacedBytes } from '../flags/utf8-arguments.js';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -47,6 +48,7 @@ export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
 function variable(text: string, env: NodeJS.ProcessEnv): Texts {
   const [, name = text, value = env[text]] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (value === undefined) throw invalid('--secret-env', 'KEY=VALUE, or the name of a variable that is exported here');
+  refuseReplacedBytes(value, `the variable ${name}`);
   return { [name]: value };
 }
 

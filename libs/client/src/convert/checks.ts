@@ -2,7 +2,7 @@ import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
 import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
-import { refusedValue } from '../values/text-of.js';
+import { isWellFormed, refusedValue } from '../values/text-of.js';
 import { fieldHint } from './field-hints.js';
 import { givenBytes, givenEntries, givenText } from './loose-fields.js';
 
@@ -122,7 +122,7 @@ function checkOfList(check: Check): Check {
 }
 
 function checkOfMap(message: string, { type }: FieldShape): Check {
-  const check = type === 'string' ? givenText : anything;
+  const check = type === 'string' ? checkText : anything;
   const dropsUnset = MESSAGES_WITH_OPTIONAL_ENTRIES.has(message);
   return (map, path, name) => {
     if (!isObject(map)) return map;
@@ -134,10 +134,17 @@ function checkOfMap(message: string, { type }: FieldShape): Check {
 /** A check that accepts any value. It is for fields that the protobuf library converts or rejects by itself. */
 const anything: Check = (value) => value;
 
+/** Refuses half of a surrogate pair, which encoding would replace with another character. */
+function checkText(value: unknown, path: string, name: string): unknown {
+  if (typeof value !== 'string') return givenText(value, path, name);
+  if (isWellFormed(value)) return value;
+  throw invalid(`${path}${name}`, 'is not valid Unicode: remove the half of a surrogate pair, or use base64');
+}
+
 function checkOfItem({ kind, type }: FieldShape): Check {
   if (kind === 'message')
     return (value, path, name) => checked(type, required(value as object, `${path}${name}`), `${path}${name}.`);
-  if (type === 'string') return givenText;
+  if (type === 'string') return checkText;
   if (type === 'bytes') return givenBytes;
   if (kind === 'enum') {
     const words = ENUM_NAMES[type as keyof typeof ENUM_NAMES];

@@ -4,13 +4,12 @@
 import { types } from 'node:util';
 import { valueChanged, warnOfField, type Problem } from '../values/field-warnings.js';
 import { isObject, isUnset } from '../values/plain.js';
-import { isWellFormed, unlessThrown } from '../values/text-of.js';
+import { unlessThrown } from '../values/text-of.js';
 
 const BASE64 = /^[\w+/-]*={0,2}$/;
 
 const UNSET_TEXT = valueChanged('is undefined or null, and is sent as that word: give a string, or leave it out');
 const NOT_TEXT = valueChanged('is an object, and is sent as "[object …]": give a string');
-const NOT_UNICODE = valueChanged('is not valid Unicode, and arrives changed: encode binary data as base64');
 const NOT_BYTES = valueChanged(
   'takes bytes, and other values arrive changed: give Buffer.from(text), or use `json` for the payload of a handler',
 );
@@ -19,10 +18,6 @@ const NOT_A_RECORD = valueChanged(
 );
 
 export function givenText(value: unknown, path: string, name: string): unknown {
-  if (typeof value === 'string') {
-    if (!isWellFormed(value)) warn(path + name, NOT_UNICODE);
-    return value;
-  }
   if (isUnset(value)) warn(path + name, UNSET_TEXT);
   if (!isObject(value)) return value;
   // An object with a text of its own, such as a URL, is sent as that text.

@@ -142,10 +142,17 @@ it.each([
   ['uniqueKey', { exec: { command: 'a' }, uniqueKey: { id: 1 } }],
   ['labels', { exec: { command: 'a' }, labels: new Map([['a', 'b']]) }],
   ['exec.args[]', { exec: { command: 'a', args: [undefined] } }],
-  ['exec.env.A', { exec: { command: 'a', env: { A: '\ud800' } } }],
   ['handler.payload', { handler: { handler: 'a', payload: { id: 1 } } }],
   ['http.body', { http: { url: new URL('http://example.org/'), body: '{"id": 1}' } }],
 ])('a value that the field %s cannot hold causes a warning', (field, spec) => {
   specToWire(spec as never);
   expect(warnings).toEqual([containing(`SYNOD_VALUE_CHANGED: ${field} of the request `)]);
+});
+
+it.each([
+  ['exec.env.A', { exec: { command: 'a', env: { A: '\ud800' } } }],
+  ['exec.args[1]', { exec: { command: 'a', args: ['😀', 'caf\udce9'] } }],
+  ['uniqueKey', { exec: { command: 'a' }, uniqueKey: '😀'.slice(0, 1) }],
+])('half of a surrogate pair in the field %s is refused', (field, spec) => {
+  expect(() => specToWire(spec)).toThrow(`${field} is not valid Unicode`);
 });

@@ -50,7 +50,7 @@ function toWire(message: string, json: Values): Values {
     const value = Object.hasOwn(json, field.name) ? json[field.name] : undefined;
     if (value === undefined || value === null) continue;
     if (field.repeated) wire[field.name] = (value as readonly unknown[]).map((item) => valueToWire(field, item));
-    else if (field.isMap) wire[field.name] = value;
+    else if (field.isMap) wire[field.name] = mapToWire(field, value as Values);
     else wire[field.name] = valueToWire(field, value);
   }
   for (const [name, { field, toBytes }] of Object.entries(aliasesOf(message))) {
@@ -59,7 +59,23 @@ function toWire(message: string, json: Values): Values {
   return wire;
 }
 
-function valueToWire({ kind, type }: FieldShape, value: unknown): unknown {
+function mapToWire({ name }: FieldShape, map: Values): Values {
+  for (const [key, value] of Object.entries(map)) {
+    checkUnicode(name, key);
+    checkUnicode(name, value);
+  }
+  return map;
+}
+
+/** JSON can spell half of a surrogate pair, which protobuf would replace with another character. */
+function checkUnicode(field: string, value: unknown): void {
+  if (typeof value !== 'string' || !/\p{Surrogate}/u.test(value)) return;
+  const description = 'is not valid Unicode: remove the half of a surrogate pair, or use base64';
+  throw invalidArgument([{ field, description }]);
+}
+
+function valueToWire({ name, kind, type }: FieldShape, value: unknown): unknown {
+  if (type === 'string') checkUnicode(name, value);
   if (kind === 'message') return toWire(type, value as Values);
   if (kind === 'enum') return enumValuesOf(type)[value as string];
   if (type === 'bytes') return Buffer.from(value as string, 'base64');
