@@ -266,6 +266,7 @@ export type {
   RunWaitResult,
   StepOptions,
   NestedStepOptions,
+  IgnoredKey,
   WorkflowOptions,
   Workflow,
 } from './specs/workflow.js';

@@ -10,6 +10,7 @@ export { jobKeyFindings } from './notices/key-findings.js';
 export { placeholderInKey, placeholderInSecret } from './notices/key-placeholders.js';
 export { missingTargets, missingTargetText, queuesUsedBy } from './notices/missing-targets.js';
 export type { MissingTarget } from './notices/missing-targets.js';
+export { definitionOf, scheduleErrors } from './notices/schedule-errors.js';
 export { endedText, scheduleFindings } from './notices/schedule-findings.js';
 export { awaitedSchedules, WaitFindings } from './notices/wait-findings.js';
 export { plainName } from './plain-name.js';
@@ -51,4 +52,5 @@ export {
 } from './write/exported-file.js';
 export { isKnown } from './write/exported-tasks.js';
 export { isExportedFile } from './write/is-exported-file.js';
+export { literalKeysOfSchedule } from './write/literal-keys.js';
 export { yamlText } from './write/yaml-text.js';

@@ -1,5 +1,7 @@
 export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
 export { withChildName } from './child-output.js';
+export { ignoresFailedLines } from './mistakes/shell-lines.js';
+export { StepOrder } from './mistakes/step-order.js';
 export { inheritedEnvironment } from './environment.js';
 export type { Environment } from './environment.js';
 export type { ErrorStatus, HttpStatus } from './errors/declaration.js';

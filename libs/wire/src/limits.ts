@@ -54,6 +54,8 @@ export const SUBMIT_MAX_JOBS = 10_000;
 
 /** The maximum number of steps in a workflow. */
 export const STEPS_MAX = 10_000;
+/** The largest array whose results are collected. The state machine has the same number as `MAX_ITEMS`. */
+export const WORKFLOW_ITEMS_MAX = 10_000;
 /** How many levels of workflows a workflow may have below it. */
 export const NESTING_MAX_LEVELS = 2;
 /** How many items run at once in a step whose items are workflows, unless the step sets `maxRunning`. */

@@ -1,4 +1,4 @@
-import type { Fields } from '@synod/job-file';
+import { literalKeysOfSchedule, type Fields } from '@synod/job-file';
 import { commandOf } from './command.js';
 import type { ImageDefaults } from './image-defaults.js';
 import { jobRulesOf } from './job-rules.js';
@@ -57,8 +57,14 @@ export function convert(
   const timing = timingOf(schedule, timeZone, report);
   const { job, template } = convertPod(jobSpec.template ?? {}, fromImage, findAccount, report);
   const labels = unlessEmpty({ ...metadata.labels, ...jobMetadata.labels });
+  // The schedule does what the CronJob did, even where a job file would be refused for that.
+  const { command = '', args = [] } = job.exec;
+  const ignored = literalKeysOfSchedule({
+    ...(timing.cron && { cron: timing.cron }),
+    job: { exec: { command, args } },
+  });
   return {
-    schedule: { paused: true, ...timing, overlap, ...catchUpOf(timing, startingDeadlineSeconds, report) },
+    schedule: { paused: true, ...timing, overlap, ...catchUpOf(timing, startingDeadlineSeconds, report), ...ignored },
     job: { ...job, ...jobRulesOf(jobSpec, report), labels },
     template,
     deadlineSeconds: jobSpec.activeDeadlineSeconds,

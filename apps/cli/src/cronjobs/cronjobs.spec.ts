@@ -446,3 +446,11 @@ spec:
     expect((await written()).templates).toHaveLength(1);
   });
 });
+
+it('a CronJob keeps a command and a schedule that a job file would be refused for', async () => {
+  const command = ['/bin/sh', '-c', 'cp a b\nrm a\n'];
+  const cronJob = aCronJob({ spec: { schedule: '0 3 1-7 * 1' }, container: { command } });
+  expect(await importText(JSON.stringify(cronJob))).toMatchObject({ status: 0 });
+  const { schedules } = await written();
+  expect(schedules[0]?.spec).toMatchObject({ cron: '0 3 1-7 * 1', job: { exec: { args: command.slice(1) } } });
+});

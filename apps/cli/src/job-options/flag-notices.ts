@@ -1,5 +1,14 @@
 import type { JobSpec, ScheduleSpec } from '@synod/client';
-import { endedText, jobFindings, jobKeyFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
+import { UsageError } from '@synod/config';
+import {
+  definitionOf,
+  endedText,
+  jobFindings,
+  jobKeyFindings,
+  scheduleErrors,
+  scheduleFindings,
+  type JobOrigin,
+} from '@synod/job-file';
 import type { RulesFlags } from '../schedule-options/schedule-options.js';
 import { engineRunNotices } from './engine-run-notices.js';
 
@@ -21,12 +30,23 @@ function findingsOf(job: JobSpec, origin: JobOrigin) {
   return [...jobKeyFindings(job), ...jobFindings(job, origin)];
 }
 
+/**
+ * Refuses a schedule from the command line for the errors that it would have in a job file. An error that the stored
+ * schedule `before` has too is let through, so that its other settings can be edited.
+ * @throws UsageError
+ */
+export function refuseScheduleErrors(spec: ScheduleSpec, { until }: RulesFlags, before?: ScheduleSpec): void {
+  const known = before === undefined ? [] : scheduleErrors(definitionOf(before)).map(({ text }) => text);
+  const errors = scheduleErrors(definitionOf(spec), { untilText: until?.text });
+  const error = errors.find(({ text }) => !known.includes(text));
+  if (error !== undefined) throw new UsageError({ code: 'invalidCombination' }, `this schedule ${error.text}`);
+}
+
 /** Returns the notices for a schedule from the command line, and for its job. */
-export function scheduleNotices({ timing, ...rules }: ScheduleSpec, { until }: RulesFlags): string[] {
-  const definition = 'onRequest' in timing ? rules : { ...timing, ...rules };
+export function scheduleNotices(spec: ScheduleSpec): string[] {
+  const rules = definitionOf(spec);
   const nowMs = Date.now();
-  const findings = scheduleFindings(definition, { nowMs, untilText: until?.text });
-  const texts = findings.map(({ text }) => text);
+  const texts = scheduleFindings(rules, { nowMs }).map(({ text }) => text);
   const ended = endedText(rules, nowMs);
   if (ended !== undefined) texts.push(ended);
   // Only job files declare parameters, and their uses are checked there.

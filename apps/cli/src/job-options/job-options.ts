@@ -4,6 +4,7 @@ import { decodeText, option, UsageError } from '@synod/config';
 import { anyDelay, plainName, shellTask } from '@synod/job-file';
 import {
   DELAY_MAX_MS,
+  ignoresFailedLines,
   KEY_LIFETIME_MAX_MS,
   KILL_GRACE_MAX_MS,
   LOST_AFTER_MAX_MS,
@@ -238,7 +239,13 @@ function addTimingFlags(command: Command): void {
  */
 function onFailure(text: string): JobSpec {
   if (/^https?:\/\//i.test(text)) return { http: { url: text } };
-  if (text.trim() !== '') return { exec: shellTask(text) };
+  const exec = shellTask(text);
+  if (ignoresFailedLines(exec)) {
+    const message =
+      '--on-failure has several lines, and goes on after a line fails: begin with set -e to stop there, or with set +e to go on';
+    throw new UsageError({ code: 'invalidValue', option: '--on-failure' }, message);
+  }
+  if (text.trim() !== '') return { exec };
   throw new UsageError(
     { code: 'invalidValue', option: '--on-failure' },
     '--on-failure must be a line for the shell, such as "./tell.sh", or a URL',

@@ -1,4 +1,5 @@
 import { UsageError } from '@synod/config';
+import { placeholderInSecret } from '@synod/job-file';
 import { Option, type Command } from 'commander';
 import { keyValue } from '../flags/flags.js';
 import { refuseReplacedBytes } from '../flags/utf8-arguments.js';
@@ -49,7 +50,13 @@ function variable(text: string, env: NodeJS.ProcessEnv): Texts {
   const [, name = text, value = env[text]] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (value === undefined) throw invalid('--secret-env', 'KEY=VALUE, or the name of a variable that is exported here');
   refuseReplacedBytes(value, `the variable ${name}`);
-  return { [name]: value };
+  // A value from the environment is data, which may look like anything.
+  const placeholder = name === text ? undefined : placeholderInSecret(value);
+  if (placeholder === undefined) return { [name]: value };
+  throw new UsageError(
+    { code: 'invalidValue', option: '--secret-env' },
+    `--secret-env has ${placeholder} in ${name}, which nothing has expanded: export ${name} with the real value, and write --secret-env ${name}`,
+  );
 }
 
 function header(text: string): Texts {

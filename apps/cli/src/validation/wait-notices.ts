@@ -1,7 +1,7 @@
 import { SynodClientError } from '@synod/client';
 import type { ScheduleDefinition, ScheduleSpec, SynodClient, WorkdaysSpec } from '@synod/client';
 import { nearestName } from '@synod/config';
-import { awaitedSchedules, placeOfStep, WaitFindings, type JobFile } from '@synod/job-file';
+import { awaitedSchedules, definitionOf, placeOfStep, WaitFindings, type JobFile } from '@synod/job-file';
 
 type Schedules = ReadonlyMap<string, ScheduleDefinition>;
 
@@ -102,10 +102,6 @@ async function neighboursOf(client: SynodClient, given: Schedules, updatedIds: r
     if (schedule !== undefined) neighbours.set(name, definitionOf(schedule.spec));
   }
   return neighbours;
-}
-
-function definitionOf({ timing, ...rules }: ScheduleSpec): ScheduleDefinition {
-  return 'onRequest' in timing ? rules : { ...rules, ...timing };
 }
 
 /** A notice is not worth an error. The cluster itself refuses a wait for a schedule that is unknown or unreadable. */

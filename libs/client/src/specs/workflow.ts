@@ -8,7 +8,10 @@ import { warnOfField } from '../values/field-warnings.js';
 import { writeJson } from '../values/write-json.js';
 import type { HandlerContext } from '../worker/handlers/context.js';
 import { withNesting, type Nesting } from './nested-step.js';
+import { refuseMistakes, type BuiltStep, type IgnoredKey } from './step-mistakes.js';
 import { resultOfStep } from './step-result.js';
+
+export type { IgnoredKey } from './step-mistakes.js';
 
 type Names<Results> = keyof Results & string;
 
@@ -53,7 +56,7 @@ export interface StepOptions<Results> {
   readonly forEach?: ResultPath<Results, readonly unknown[] | string> | ParameterPath<Results> | readonly unknown[];
   /**
    * Runs the step also after the workflow was cancelled or timed out. The steps that `needs` gives as a list then only
-   * have to finish, with any outcome.
+   * have to finish, with any outcome. Give it `needs`, or `needs: []` if it is meant to run first.
    */
   readonly always?: boolean;
   /**
@@ -61,6 +64,8 @@ export interface StepOptions<Results> {
    * each item, and the step's result has `null` for those that failed. See {@link Workflow.outcomesIn}.
    */
   readonly allowFailure?: boolean;
+  /** The keys that are meant as they stand, although the builder would refuse them as mistakes. */
+  readonly ignore?: readonly IgnoredKey[];
 }
 
 /** The options of a step that is a workflow. `Inner` has the results of that workflow's steps. */
@@ -120,7 +125,7 @@ export interface WorkflowOptions extends JobOptions, Omit<WorkflowTaskSpec, 'ste
 export class Workflow<Results = object> {
   constructor(
     private readonly options: WorkflowOptions,
-    private readonly steps: readonly StepSpec[],
+    private readonly steps: readonly BuiltStep[],
   ) {}
 
   /**
@@ -145,12 +150,17 @@ export class Workflow<Results = object> {
     return new Workflow(this.options, [...this.steps, step]);
   }
 
-  /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
+  /**
+   * Returns the workflow as a job spec, for `submit`, `plan` or a schedule.
+   * @throws SynodClientError `invalidArgument` for a step that would certainly lose work, or do it wrongly
+   */
   job(options?: WorkflowOptions): JobSpec {
     const { env, cwd, secrets, secretEnv, files, image, ...jobOptions } = mergedOptions(this.options, options);
     const inherited = { env, cwd, secrets, secretEnv, files, image };
     const given = Object.entries(inherited).filter(([, value]) => value !== undefined);
-    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: [...this.steps] } };
+    refuseMistakes(this.steps, jobOptions.onFailure);
+    const steps = this.steps.map(({ ignore: _ignore, ...step }): StepSpec => ({ ...step, needs: step.needs ?? {} }));
+    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps } };
   }
 
   /** Returns the typed results of earlier steps. Call it in a step's handler, with the handler's context. */
@@ -247,12 +257,13 @@ interface PlainOptions {
   readonly forEach?: string | readonly unknown[];
   readonly always?: boolean;
   readonly allowFailure?: boolean;
+  readonly ignore?: readonly IgnoredKey[];
 }
 
-function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {
+function stepOf(name: string, job: JobSpec, { needs, forEach, ...rest }: PlainOptions): BuiltStep {
   const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
   const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : { ...needs };
-  const step = { ...rest, name, job, needs: ends as Record<string, NeededEnd> };
+  const step = { ...rest, name, job, needs: needs ? (ends as Record<string, NeededEnd>) : undefined };
   if (forEach === undefined) return step;
   if (typeof forEach === 'string') return { ...step, forEach };
   if (!Array.isArray(forEach)) throw invalid('forEach', `of ${name} must be an array, or the path to a list`);

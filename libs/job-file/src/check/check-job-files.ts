@@ -93,9 +93,10 @@ export async function checkJobFiles(
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
   const parsedFiles = files.map(({ file }) => file);
   if (problems.length === 0) problems.push(...waitProblems(parsedFiles));
-  const isValid = problems.length + ofJobs.length + notices.errors().length === 0;
-  // The rules for notices rely on valid definitions, and on seeing all of them.
+  const isValid = problems.length + ofJobs.length === 0;
+  // The rules for findings rely on valid definitions. One invalid file must not hide the errors in the others.
   if (isValid) noticeFiles(parsedFiles, Date.now());
+  else for (const file of parsedFiles) noticeIfValid(file);
   return {
     files: parsedFiles,
     problems: inOrder(withErrors([...problems, ...ofJobs], notices.errors()), paths.map(nameOf)),
@@ -111,7 +112,7 @@ function withErrors(problems: readonly Problem[], errors: readonly Problem[]): P
   return [...errors, ...problems.filter(({ file, line }) => !lines.has(`${file}:${line}`))];
 }
 
-/** Records the notices about a packed file whose problems are left to the cluster. An invalid file gets none. */
+/** Records the findings about a packed file whose problems are left to the cluster. An invalid file gets none. */
 export function noticeIfValid(file: JobFile): void {
   const problems = [...definitionProblems(file), ...submissionProblems([{ name: '', file }], undefined)];
   if (problems.length === 0) noticeFiles([file], Date.now());

@@ -9,16 +9,16 @@ import {
   webhookKeyFindings,
   type Variables,
 } from './key-findings.js';
-import { placeOfOnFailure, placeOfScheduledJob, record } from './record-findings.js';
+import { placeOfOnFailure, placeOfScheduledJob, recordAsFound } from './record-findings.js';
 
 /**
  * Records an error for each placeholder in a key or a secret. The file need not be valid. It must not be packed yet,
  * because the content of a `payloadFile` is data. With `hasOtherKey`, the file's idempotency key is not used.
  */
 export function checkKeys(file: JobFile, hasOtherKey = false): void {
-  for (const { place, spec } of file.notifications) record(place, notificationKeyFindings(spec));
+  for (const { place, spec } of file.notifications) recordAsFound(place, notificationKeyFindings(spec));
   for (const { place, spec } of file.schedules) {
-    record(place, webhookKeyFindings(spec.webhook));
+    recordAsFound(place, webhookKeyFindings(spec.webhook));
     checkJob(spec.job, placeOfScheduledJob(place));
   }
   for (const [index, job] of file.jobs.entries()) {
@@ -26,11 +26,11 @@ export function checkKeys(file: JobFile, hasOtherKey = false): void {
     if (place !== undefined) checkJob(job, place);
   }
   if (file.placeOfKey !== undefined && !hasOtherKey)
-    record(file.placeOfKey, idempotencyKeyFindings(file.idempotencyKey));
+    recordAsFound(file.placeOfKey, idempotencyKeyFindings(file.idempotencyKey));
 }
 
 function checkJob(job: JobSpec, place: FilePlace, inherited: Variables = {}): void {
-  record(place, jobKeyFindings(job, inherited));
+  recordAsFound(place, jobKeyFindings(job, inherited));
   if (job.onFailure === undefined && job.workflow === undefined) return;
   const { env, secretEnv = [] } = job.workflow ?? job.exec ?? {};
   const variables = { env: { ...inherited.env, ...env }, secretEnv: [...(inherited.secretEnv ?? []), ...secretEnv] };

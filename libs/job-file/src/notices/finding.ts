@@ -8,6 +8,10 @@ export interface Finding {
   readonly isError?: boolean;
 }
 
+export function errorAt(key: Finding['key'], text: string): Finding {
+  return { key, text, isError: true };
+}
+
 /** Lists the keys of a definition that are meant as they stand. Unlike a comment, it can be written in JSON. */
 export const IGNORE_KEY = 'x-synod-ignore';
 

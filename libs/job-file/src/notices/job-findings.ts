@@ -5,25 +5,14 @@ import type { Finding, JobOrigin } from './finding.js';
 import { unexpandedInJob } from './unexpanded-text.js';
 import { unsetVariables } from './unset-variables.js';
 
-/** Matches the inside of a shell's test, such as `-f lock` or `a = b`. */
-const SHELL_TEST = /^-[a-zA-Z] | (?:!?=|-(?:eq|ne|lt|le|gt|ge)) /;
-
 /** Finds what can't work as meant in a job's own keys, without those of its steps and its on-failure job. */
 export function jobFindings(job: JobSpec, origin: JobOrigin): Finding[] {
   return [
-    ...shellTestFindings(job),
     ...unexpandedInJob(job),
     ...unsetVariables(job, origin),
     ...(job.retry === undefined ? [] : retryFindings(job.retry, job)),
-    ...settingFindings(job, origin),
+    ...settingFindings(job),
   ];
-}
-
-/** YAML reads `exec: [ -f lock ]` as a list with one word, and so as a program named `-f lock`. */
-function shellTestFindings({ exec }: JobSpec): Finding[] {
-  if (exec === undefined || exec.args?.length || !SHELL_TEST.test(exec.command)) return [];
-  const text = `runs a program named "${exec.command}": for the shell's test, put the whole command in quotes, with its brackets`;
-  return [{ key: ['exec'], text }];
 }
 
 // A setting that has its default value gets no notice, because `schedule show` prints the defaults too.
@@ -54,8 +43,8 @@ function retryFindings(retry: RetryPolicy, { exec }: JobSpec): Finding[] {
   return findings;
 }
 
-function settingFindings(job: JobSpec, { isScheduled }: JobOrigin): Finding[] {
-  const { placement, placementKey, expiresAtMs, startToCloseTimeoutMs: timeoutMs = 0 } = job;
+function settingFindings(job: JobSpec): Finding[] {
+  const { placement, placementKey, startToCloseTimeoutMs: timeoutMs = 0 } = job;
   const requestTimeoutMs = job.http?.requestTimeoutMs ?? REQUEST_TIMEOUT_DEFAULT_MS;
   const findings: Finding[] = [];
   if (timeoutMs > 0 && requestTimeoutMs > timeoutMs && requestTimeoutMs !== REQUEST_TIMEOUT_DEFAULT_MS) {
@@ -68,12 +57,6 @@ function settingFindings(job: JobSpec, { isScheduled }: JobOrigin): Finding[] {
     findings.push({
       key: ['placementKey'],
       text: `has a placementKey, which the placement ${placement} ignores: use consistentHash or boundedHash`,
-    });
-  }
-  if (isScheduled && expiresAtMs) {
-    findings.push({
-      key: ['expiresAt'],
-      text: 'has expiresAt, after which every run of the schedule expires: use startWithin, or until on the schedule',
     });
   }
   return findings;

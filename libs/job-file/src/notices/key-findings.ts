@@ -2,7 +2,7 @@
 // here may need Node.
 import type { ExecTaskSpec, HttpTaskSpec, JobSpec, NotificationSpec, WebhookSpec } from '@synod/client';
 import { commandWords } from './command-words.js';
-import { keyName, type Finding } from './finding.js';
+import { errorAt, keyName, type Finding } from './finding.js';
 import { placeholderInKey, placeholderInSecret } from './key-placeholders.js';
 import { textOf } from './placeholders.js';
 
@@ -109,5 +109,5 @@ function inSecret(key: Finding['key'], text: string | undefined, instead: string
 
 function refusal(key: Finding['key'], placeholder: string | undefined, instead: string): Finding[] {
   if (placeholder === undefined) return [];
-  return [{ key, text: `has ${placeholder} in ${keyName(key)}, where nothing expands it: ${instead}`, isError: true }];
+  return [errorAt(key, `has ${placeholder} in ${keyName(key)}, where nothing expands it: ${instead}`)];
 }

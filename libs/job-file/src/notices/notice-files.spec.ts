@@ -4,6 +4,7 @@ import { checkJobFiles } from '../check/check-job-files.js';
 import type { IncludeReader } from '../read/included-files.js';
 import { parseJobFile } from '../read/job-file.js';
 import { Notices } from '../read/notices.js';
+import { Recovery } from '../read/recovery.js';
 import { checkKeys } from './check-keys.js';
 import { missingTargets } from './missing-targets.js';
 import { noticeFiles } from './notice-files.js';
@@ -55,8 +56,6 @@ it.each([
   [when('', 'a.n > 5 and a.n < 3'), 'true for no value'],
   [when('', 'a.region == params.p'), 'not with a parameter'],
   [when('', 'a.day == $SYNOD_DATE'), '$SYNOD_DATE in when'],
-  ['jobs: {a: {exec: a}, b: {exec: b, needs: {a: failed}, when: a.code == 3}}', 'a failed step has none'],
-  ['jobs: {a: {exec: a}, b: {exec: b, needs: a}, c: {exec: c, needs: {a: failed, b: ran}}}', 'never runs'],
   ['{exec: a, env: {PATH: "/opt:$PATH"}}', '$PATH in env.PATH'],
   ['{exec: a, env: {DAY: "$(date +%F)"}}', '$(date +%F) in env.DAY'],
   ['exec: [python3, etl.py, --day, $SYNOD_DATE]', '$SYNOD_DATE in args'],
@@ -66,8 +65,6 @@ it.each([
   ['exec: [grep, "${SYNOD_DATE}", log]', '${SYNOD_DATE} in exec'],
   ['script: "#!/usr/bin/python3\\nprint(\'${SYNOD_DATE}\')"', 'os.environ'],
   ['{exec: a, env: {FILE_PATTERN: "a-${SYNOD_DATE}*"}}', 'in env.FILE_PATTERN'],
-  ['exec: [ -f /tmp/lock ]', 'runs a program named "-f /tmp/lock"'],
-  ['exec: [ a != b ]', 'put the whole command in quotes'],
   ['exec: [$HOME/run]', '$HOME in command'],
   ['exec: [dump, shop, ">", out.sql]', '> in args'],
   ['{script: a, args: ["{{ ds }}"]}', '{{ ds }} in args'],
@@ -85,20 +82,12 @@ it.each([
   ['{exec: echo $SYNOD_PARAM_DRYRUN, params: {dryRun: {}}}', 'write $SYNOD_PARAM_DRY_RUN'],
   ['exec: echo $SYNOD_DATE', 'only the runs of a schedule'],
   ['exec: echo $SYNOD_ITEM', 'only jobs with forEach'],
-  [schedule(`${DAILY}, until: 2027-03-05`), 'write 2027-03-05T23:59:59 to'],
-  [schedule('every: 1h, until: 2027-03-05'), 'write 2027-03-05T23:59:59Z to'],
-  [schedule(`${DAILY}, until: 20270305`), 'write 2027-03-05T23:59:59 to'],
-  [schedule(`${DAILY}, from: 2027-03-05T07:00, until: 2027-03-05T20:00`), 'between from and until'],
   [`workdays: {w: {}}\n${schedule('cron: 0 6 * * sun, workdays: w')}`, 'none of its times is a working day'],
   [`workdays: {w: {weekdays: [sat]}}\n${schedule('cron: 0 6 1W * *, workdays: w, onDayOff: next')}`, 'write 1 for'],
-  [schedule('cron: 0 6 8-14 * mon'), 'mon#2'],
   [schedule(`${DAILY}, jitter: 1h, late: 30m`), 'make late longer than 1h'],
-  [schedule(DAILY, 'exec: a, expiresAt: 2027-03-05T00:00Z'), 'every run of the schedule expires'],
   [watching('on: late'), 'never late'],
   [watching('on: signal'), 'no step with wait'],
   [watching('on: cluster'), 'alerts ignore'],
-  [watching('queue: mail'), 'runs in the queue default'],
-  [watching('labels: {team: a}'), 'lacks the label team=a'],
   ['{exec: a, retries: 2, retry: {initial: 2h}}', 'cuts every delay to 1h'],
   ['{exec: a, retries: 0, retry: {initial: 1m}}', 'tried only once'],
   ['{http: "http://a", retry: {notRetriedExitCodes: [404]}}', 'only commands have an exit status'],
@@ -106,7 +95,6 @@ it.each([
   ['{exec: a, placement: random, placementKey: k}', 'the placement random ignores'],
   ['{timeout: 2h, jobs: {a: {wait: {timeout: 3d}}}}', 'wait.timeout 3d'],
   ['{timeout: 2h, jobs: {a: {exec: a, poll: {timeout: 12h}}, b: {exec: b}}}', 'poll.timeout 12h'],
-  ['jobs: {a: {exec: a, array: 10001}, b: {exec: b, forEach: a}}', 'collects none'],
   ['{queues: {q: {maxRunning: 2}}, jobs: [{exec: a, queue: q, limitKey: k}]}', 'limits nothing'],
   ['queues: {q: {maxRunning: 2, maxRunningPerKey: 5}}', 'no key reaches'],
 ])('%s gets one notice: %s', async (text, notice) => {
@@ -171,9 +159,24 @@ it.each([
   expect(noticesAt(text)).toEqual([expect.stringMatching(`^f:${line}: `)]);
 });
 
+const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`);
+const pages = ['README.md', 'apps/cli/README.md', ...inDocs].filter((name) => name.endsWith('.md'));
+
+it('no excerpt of a job file in the manual has a refused mistake', () => {
+  const blocks = pages.flatMap((page) => [
+    ...readFileSync(join(ROOT, page), 'utf8').matchAll(/^```(?:yaml|text)(?! file=| output).*\n([^]*?)^```/gm),
+  ]);
+  const excerpts = blocks.map(([, text = '']) => text).filter((text) => /^(?:jobs|schedules|exec):/m.test(text));
+  expect(excerpts.length).toBeGreaterThan(0);
+  for (const text of excerpts) {
+    const notices = new Notices();
+    // An excerpt may leave out keys, or name a file that its page doesn't show.
+    noticeFiles([parseJobFile(text, 'f', notices, new Recovery(() => undefined))], NOW_MS);
+    expect({ text, errors: notices.errors() }).toEqual({ text, errors: [] });
+  }
+});
+
 it('no job file in the manual gets a notice', () => {
-  const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).map((name) => `docs/${name}`);
-  const pages = ['README.md', 'apps/cli/README.md', ...inDocs].filter((name) => name.endsWith('.md'));
   const blocks = pages.flatMap((page) =>
     Array.from(
       readFileSync(join(ROOT, page), 'utf8').matchAll(/^```yaml file=(\S+).*\n([^]*?)^```/gm),

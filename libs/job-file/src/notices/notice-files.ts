@@ -8,6 +8,7 @@ import type { ScheduleOfFile } from '../read/schedules.js';
 import { placeOfStep } from '../read/step-places.js';
 import { plainTime } from '../values/spellings.js';
 import type { Finding, JobOrigin } from './finding.js';
+import { commandErrors } from './job-errors.js';
 import { jobFindings } from './job-findings.js';
 import { notificationFindings } from './notification-findings.js';
 import { placeOfOnFailure, placeOfScheduledJob, record } from './record-findings.js';
@@ -23,7 +24,7 @@ interface Origin extends JobOrigin {
   readonly params: readonly Parameter[];
 }
 
-/** Records a notice for everything in valid job files that can't do what its author means. */
+/** Records a notice or an error for everything in valid job files that can't do what its author means. */
 export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
   const queues = new Map(files.flatMap((file) => file.queues).map(({ queue, settings }) => [queue, settings]));
   const workdays = new Map(files.flatMap((file) => file.workdays).map(({ name, spec }) => [name, spec]));
@@ -88,7 +89,11 @@ function noticeDefaults(params: readonly Parameter[]): void {
 
 function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queues, outerQueue?: string): void {
   const queue = job.queue ?? outerQueue;
-  record(place, [...jobFindings(job, origin), ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues)]);
+  record(place, [
+    ...commandErrors(job),
+    ...jobFindings(job, origin),
+    ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues),
+  ]);
   const inner = { ...origin, inheritedEnv: { ...origin.inheritedEnv, ...(job.workflow ?? job.exec)?.env } };
   if (job.onFailure !== undefined) {
     noticeJob(job.onFailure, placeOfOnFailure(place), { ...inner, isOnFailure: true }, queues);

@@ -1,7 +1,7 @@
 import type { JobSpec, NotificationSpec, ScheduleDefinition } from '@synod/client';
 import { DEFAULT_QUEUE } from '@synod/wire';
 import { allStepsOf } from '../read/inner-jobs.js';
-import type { Finding } from './finding.js';
+import { errorAt, type Finding } from './finding.js';
 import { INSTEAD, unexpanded } from './unexpanded-text.js';
 
 /** Finds what can't work as meant in a notification. `watched` is the schedule that it names, if the files define it. */
@@ -48,17 +48,13 @@ function mismatches(
     });
   }
   if (queue && !matched.some((it) => queueOf(it) === queue)) {
-    findings.push({
-      key: ['queue'],
-      text: `matches no run, because ${schedule} runs in the queue ${queueOf(job)}, and all filters must match: remove queue`,
-    });
+    const text = `matches no run, because ${schedule} runs in the queue ${queueOf(job)}, and all filters must match: remove queue`;
+    findings.push(errorAt(['queue'], text));
   }
   for (const [name, value] of Object.entries(labels)) {
     if (name.startsWith('synod.') || matched.some((it) => it.labels?.[name] === value)) continue;
-    findings.push({
-      key: ['labels', name],
-      text: `matches no run, because the job of ${schedule} lacks the label ${name}=${value}: add it there, or remove it here`,
-    });
+    const text = `matches no run, because the job of ${schedule} lacks the label ${name}=${value}: add it there, or remove it here`;
+    findings.push(errorAt(['labels', name], text));
   }
   return findings;
 }

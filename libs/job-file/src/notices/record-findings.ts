@@ -3,8 +3,18 @@ import type { FilePlace } from '../read/file-place.js';
 import { RUN_KEYS } from '../read/job-keys.js';
 import { IGNORE_KEY, keyName, type Finding } from './finding.js';
 
-/** Records the findings about the definition at `place` as notices or errors, except those that its author ignores. */
+/**
+ * Records the findings about the definition at `place` as notices or errors, except those that its author ignores. The
+ * output of `schedule show` gets only notices, because it is a stored schedule, which must be accepted again.
+ */
 export function record(place: FilePlace, findings: readonly Finding[]): void {
+  if (findings.length === 0) return;
+  const isShown = place.outer(['scheduleId']) !== undefined && place.outer(['spec']) !== undefined;
+  recordAsFound(place, isShown ? findings.map(({ key, text }) => ({ key, text })) : findings);
+}
+
+/** Like {@link record}, but an error stays an error in the output of `schedule show`, which may have been edited. */
+export function recordAsFound(place: FilePlace, findings: readonly Finding[]): void {
   for (const { key, text, isError } of findings) {
     const name = keyName(key);
     const at = placeOfKey(place, key);
@@ -35,7 +45,7 @@ function howToIgnore({ file }: FilePlace, name: string): string {
 function placeOfKey(place: FilePlace, key: Finding['key']): FilePlace {
   const [first, second] = key;
   const asWord = first === 'args' && typeof second === 'number' ? [['exec', second + 1]] : [];
-  const own = [['exec', ...key], ['http', ...key], key, ...asWord].find((path) => place.has(path));
+  const own = [['exec', ...key], ['http', ...key], key, ['job', ...key], ...asWord].find((path) => place.has(path));
   if (own !== undefined) return place.inner(own);
   const isInherited = [...ENVIRONMENT_KEYS, ...RUN_KEYS].includes(String(first));
   const outer = isInherited ? place.outer(key) : undefined;

@@ -25,7 +25,7 @@ const RESPONSE_FIELD = /^(?:status|url|headers|body|bodyBase64|truncated|length|
 /** A shell line that only prints, and so can't write a result. */
 const ONLY_PRINTS = /^\s*(?:echo|printf) [^|;&>\n]*\s*$/;
 
-export function pathsReadBy({ when, forEach, items, job }: StepSpec): ReadPath[] {
+function pathsReadBy({ when, forEach, items, job }: StepSpec): ReadPath[] {
   const pathAt = (key: Finding['key'], text: string): ReadPath => {
     const [step = '', ...path] = text.split('.');
     return { key, step, path };

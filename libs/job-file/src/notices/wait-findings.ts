@@ -1,17 +1,15 @@
-import type { ScheduleDefinition, ScheduleTiming, StepSpec, WorkdaysSpec } from '@synod/client';
+import type { ScheduleDefinition, StepSpec, WorkdaysSpec } from '@synod/client';
 import { wholeDayNotice } from '@synod/contracts';
 import { hasMoreTimesADay, offsetMsAt, readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
 import type { Finding } from './finding.js';
-import { timesOf, workingDaysOf } from './schedule-findings.js';
+import { hasTiming, timesOf, workingDaysOf, type TimedSchedule } from './schedule-errors.js';
 
 const DAY_MS = 86_400_000;
 /** How many days ahead two timings are compared. The dates that sets of working days name are compared too. */
 const COMPARED_DAYS = 400;
 const WEEKDAYS = ['Sunday', 'Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday'];
 const KEY = ['wait', 'schedule'];
-
-type TimedSchedule = ScheduleDefinition & ScheduleTiming;
 
 /** The schedules and sets of working days that are known, by name. */
 export interface KnownDefinitions {
@@ -160,10 +158,6 @@ export function runsMoreOftenThan(spec: ScheduleDefinition, timesADay: number): 
 /** Schedules with the same key run on the same days. */
 function timingKey(schedule: TimedSchedule): string {
   return JSON.stringify({ ...schedule, job: undefined, params: undefined, description: undefined });
-}
-
-function hasTiming(schedule: ScheduleDefinition): schedule is TimedSchedule {
-  return 'cron' in schedule || 'everyMs' in schedule;
 }
 
 function zoneOf({ timeZone }: ScheduleDefinition): string {

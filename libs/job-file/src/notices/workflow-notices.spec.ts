@@ -21,15 +21,6 @@ const nested = (keys: string, inner: string) =>
   `{params: {p: {default: x}}, jobs: {n: {forEach: [a], ${keys} jobs: {a: {${inner}}}}}}`;
 
 it.each([
-  [
-    lastly('z: {exec: z, always: true}'),
-    'step z has always but needs no step, so it runs first: to run it last, add needs: [b, c]',
-  ],
-  [lastly('z: {exec: z, always: true, needs: []}'), 'runs first'],
-  [lastly('y: {exec: y, always: true}, z: {exec: z, always: true, needs: y}'), 'step y has always'],
-  [`{params: {p: {}}, ${lastly('z: {exec: z, always: true, when: params.p == x}')}}`, 'runs first'],
-  [lastly('z: {always: true, jobs: {a: {exec: a}}}'), 'step z has always'],
-  [`jobs: {n: {result: a, ${lastly('z: {exec: z, always: true}')}}}`, 'step n: step z has always'],
   [when('a.exitCode == 3'), "reads a.exitCode, which is a field of a's result, not its exit status"],
   [when('a == 1 or a.exit_code != 0'), 'not its exit status'],
   [when('a.rc > 0'), 'not its exit status'],
@@ -48,7 +39,6 @@ it.each([
   [when('a != "^v[0-9]+$"'), 'no patterns'],
   [when('a == /^release/'), 'no patterns'],
   [when('a == release%'), 'no patterns'],
-  ['jobs: {x-base: &base {exec: a}, b: {<<: *base, queue: q}}', 'x-base runs as a job, because it stands under jobs'],
   [nested('', 'exec: echo $SYNOD_ITEM'), "$SYNOD_ITEM, which the steps of a nested workflow don't get"],
   [nested('', 'jobs: {b: {exec: echo $SYNOD_ARRAY_INDEX}}'), "the steps of a nested workflow don't get"],
   [nested('', 'exec: echo $SYNOD_PARAM_P'), "$SYNOD_PARAM_P, which a nested workflow doesn't inherit"],
@@ -63,7 +53,8 @@ it.each([
 it.each([
   lastly('z: {exec: z, always: true, needs: [b, c]}'),
   lastly('z: {exec: z, always: true, when: b == 1}'),
-  'jobs: {a: {exec: a, always: true}, b: {exec: b, always: true}, c: {exec: c, needs: [a, b]}, d: {exec: d}}',
+  lastly('z: {exec: z, always: true, needs: []}'),
+  'jobs: {a: {exec: a, always: true}, b: {exec: b, always: true}, c: {exec: c, needs: [a, b]}, d: {exec: d, needs: c}}',
   'jobs: {a: {exec: a, always: true}}',
   when('a.exitCode == 3', 'handler: a'),
   when('a.exitCode == 3', `script: 'a || echo "{\\"exitCode\\": $?}" > "$SYNOD_RESULT"'`),

@@ -91,7 +91,7 @@ export class FilePlace {
 
   /**
    * Records a notice about this location, which is printed on stderr and doesn't stop the submission. `text` continues
-   * a sentence that starts with the location, such as `has retry: 1, which …`.
+   * a sentence that starts with the location, such as `has retry: 2, which …`.
    */
   notice(text: string): void {
     this.notices.add(this, text);

@@ -63,7 +63,7 @@ const TASKS: Readonly<Record<string, string>> = {
 const SETTINGS = [
   'needs: [extract]',
   'forEach: [a, b]',
-  'always: true',
+  'always: true and needs: [the last steps]',
   'allowFailure: true',
   'when: extract.rows > 0',
   'mounts: [/srv/data:/data:ro]',
@@ -82,7 +82,7 @@ function follow(hint: string, holder: Holder): string {
   const isInStep = /in a (step|job) under jobs:/.test(advice);
   const task = key === 'image' ? advice.split(' ').slice(0, 2).join(' ') : TASKS[key];
   if (task !== undefined) return isInStep ? holder.inStep(task) : holder.running(task);
-  const setting = SETTINGS.find((keys) => advice.startsWith(keys));
+  const setting = SETTINGS.find((keys) => advice.startsWith(keys))?.replace(/ and needs: .*/, ', needs: [extract]');
   if (setting === undefined) throw new Error(`can't follow: ${hint}`);
   return isInStep ? holder.inStep(`exec: ls, image: a, ${setting}`) : holder.with(setting);
 }
@@ -125,7 +125,11 @@ describe('the keys that are suggested for an unknown one', () => {
 it.each([
   [schedule('needs: a, job: {exec: ls}'), 'steps of one schedule', inSchedule('exec: ls, needs: extract')],
   [schedule('job: {exec: ls, needs: a}'), 'steps of one schedule', inSchedule('exec: ls, needs: extract')],
-  [schedule('job: {exec: ls, always: true}'), 'in a step under jobs:', inSchedule('exec: ls, always: true')],
+  [
+    schedule('job: {exec: ls, always: true}'),
+    'in a step under jobs:',
+    inSchedule('exec: ls, always: true, needs: extract'),
+  ],
   [schedule(withSteps('forEach: [a]')), 'in a step under jobs:', inSchedule('exec: ls, forEach: [a]')],
   [schedule('exec: ls'), 'inside job:', schedule('job: {exec: ls}')],
   [schedule(withSteps('retries: 2')), 'in each job or step', inSchedule('exec: ls, retries: 2')],

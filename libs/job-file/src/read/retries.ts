@@ -1,11 +1,14 @@
 import type { JobOptions, RetryPolicy } from '@synod/client';
 import { RETRY_ATTEMPTS_MAX } from '@synod/wire';
+import { errorAt } from '../notices/finding.js';
+import { record } from '../notices/record-findings.js';
 import { counted } from './counted.js';
 import { integer, isFields, isNumber, keysOf, malformed, messageOf, refuseUnknown, type Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
 /** The number of attempts that the coordinator gives a retry policy whose `maxAttempts` is 0. */
 const DEFAULT_ATTEMPTS = 3;
+const ZERO_ATTEMPTS = `has retry.maxAttempts 0, which means ${DEFAULT_ATTEMPTS} tries: write retries: 0 for no retry, or leave it out`;
 
 /**
  * Parses a job's `retries` and `retry`. `retries` counts the attempts after the first, as `--retries` does. `retry` is
@@ -14,7 +17,8 @@ const DEFAULT_ATTEMPTS = 3;
 export function parseRetries({ retries, retry }: Fields, place: FilePlace): Pick<JobOptions, 'retry'> {
   const policy = retry === undefined ? undefined : parsePolicy(retry, place.at('retry'));
   if (retries === undefined) {
-    if (isNumber(retry)) noticeBareRetry(integer(retry, place), place.at('retry', ''));
+    if (isNumber(retry)) checkBareRetry(integer(retry, place), place);
+    else if (policy?.maxAttempts === 0) record(place, [errorAt(['retry', 'maxAttempts'], ZERO_ATTEMPTS)]);
     return policy === undefined ? {} : { retry: policy };
   }
   if (policy?.maxAttempts !== undefined) {
@@ -40,15 +44,16 @@ function parsePolicy(value: unknown, place: FilePlace): RetryPolicy {
   return messageOf('RetryPolicy', value, place);
 }
 
-/** Explains `retry: N`, which is easily read as N retries. */
-function noticeBareRetry(written: number, place: FilePlace): void {
+/** `retry: N` is easily read as N retries. For 0 and 1, it then says the opposite of whether the job is retried. */
+function checkBareRetry(written: number, place: FilePlace): void {
   // A number out of range is refused when the job is submitted.
   if (written < 0 || written > RETRY_ATTEMPTS_MAX) return;
   const tries = written === 0 ? DEFAULT_ATTEMPTS : written;
   const meaning = `${counted(tries, 'try', 'tries')} in all, so ${retriesText(tries - 1)}`;
   const asRetries = written < RETRY_ATTEMPTS_MAX ? `, or retries: ${written} for ${retriesText(written)}` : '';
   const advice = `write retries: ${tries - 1} for the same${asRetries}`;
-  place.notice(`has retry: ${written}, which means ${meaning}; ${advice}`);
+  const text = `has retry: ${written}, which means ${meaning}; ${advice}`;
+  record(place, [{ key: ['retry'], text, isError: written <= 1 }]);
 }
 
 function retriesText(count: number): string {

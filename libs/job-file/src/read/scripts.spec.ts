@@ -58,25 +58,4 @@ describe('the text of an exec', () => {
   test.each(['a\nb', '#!/bin/sh\na', 'a\n#!/bin/bash'])('%j is run by sh -c, which older clusters can do', (exec) => {
     expect(taskOf({ exec })).toEqual({ command: 'sh', args: ['-c', exec] });
   });
-
-  test.each([['a\nb'], ['# set -e\na\nb'], ['set -ux\na'], ['set +e\na'], [['bash', '-c', 'a\nb']]])(
-    '%j gets one notice, however many jobs have it',
-    (exec) => {
-      expect(parse([{ exec }, { exec, onFailure: { exec } }]).notices).toEqual([expect.stringContaining('script:')]);
-    },
-  );
-
-  test.each([
-    ['a\n'],
-    ['a \\\n  --flag\n'],
-    ['# why\n\na\n'],
-    ['set -e\na\nb'],
-    ['cd /; set -uex\na'],
-    ['set -o pipefail -o errexit\na'],
-    ['#!/bin/bash\na\nb'],
-    [['sh', '-ec', 'a\nb']],
-    [['python3', '-c', 'a\nb']],
-  ])('%j gets no notice', (exec) => {
-    expect(parse({ exec }).notices).toEqual([]);
-  });
 });

@@ -1,5 +1,7 @@
 import type { NeededEnd, Resources, StepSpec, WorkflowTaskSpec } from '@synod/client';
 import { Literal } from '@synod/config';
+import { errorAt } from '../notices/finding.js';
+import { record } from '../notices/record-findings.js';
 import { parseAmount } from '../values/limits.js';
 import { parseArray } from './arrays.js';
 import { noticeComparedPaths } from './compared-paths.js';
@@ -46,7 +48,7 @@ function checkMisplacedAnchors(jobs: Fields, place: FilePlace): void {
   const advice = 'because it stands under jobs: to hold an anchor, move it beside that key';
   for (const name of Object.keys(jobs).filter(isExtensionKey)) {
     if (!hasTask(jobs[name])) throw malformed(place.at(name), `is read as a job, ${advice}`);
-    if (otherTasks.has(taskOf(jobs[name]))) place.at(name).notice(`runs as a job, ${advice}`);
+    if (otherTasks.has(taskOf(jobs[name]))) record(place.called(name), [errorAt([name], `runs as a job, ${advice}`)]);
   }
 }
 

@@ -2,7 +2,7 @@ import type { ExecLimits, ExecTaskSpec, HttpTaskSpec } from '@synod/client';
 import { Literal } from '@synod/config';
 import { engineRunIn, engineRunText } from '../values/engine-run.js';
 import { parseCpus, parseSize, parseUlimit, parseUmask, percentOf } from '../values/limits.js';
-import { ignoresFailedLines, shellTask } from '../values/shell-text.js';
+import { shellTask } from '../values/shell-text.js';
 import { parseStatuses } from '../values/statuses.js';
 import { CONTAINER_KEYS, containerSettings, imageField } from './containers.js';
 import { parseFetch } from './fetch.js';
@@ -62,13 +62,9 @@ const HTTP_KEYS: readonly string[] = [
 /** Parses `exec`, which is a shell line, a list of words or a mapping. @throws JobFileError */
 export function parseExec(exec: unknown, place: FilePlace): ExecTaskSpec {
   const task = execTask(exec, place);
-  if (ignoresFailedLines(task)) place.at('exec', '').notice(IGNORED_FAILURES);
   noticeEngineRun(task, place.at('exec', ''));
   return task;
 }
-
-const IGNORED_FAILURES =
-  'has an exec of several lines, which goes on after a line fails: write script: in place of exec: to stop there, or begin with set -e';
 
 /** Parses a job's `script`, and the settings of its process beside it. @throws JobFileError */
 export function parseScript(job: Fields, place: FilePlace): ExecTaskSpec {

@@ -10,12 +10,13 @@ import type {
   WorkdaySet,
 } from '@synod/client';
 import { formatDuration } from '@synod/config/duration';
-import { messageShape, type FieldShape } from '@synod/wire/browser';
+import { messageShape, StepOrder, type FieldShape } from '@synod/wire/browser';
+import { definitionOf } from '../notices/schedule-errors.js';
 import { plainName } from '../plain-name.js';
 import type { InSet } from '../read/applied-set.js';
 import type { Fields } from '../read/fields.js';
 import { taskFields } from './exported-tasks.js';
-import { literalKeysField } from './literal-keys.js';
+import { literalKeysOfSchedule } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
 interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused' | 'set'> {
@@ -46,7 +47,7 @@ export function exportedFile(
     schedules: Object.fromEntries(
       schedules.map((schedule) => [
         schedule.scheduleId,
-        { ...scheduleFields(schedule), ...literalKeysField(schedule.spec.job) },
+        { ...scheduleFields(schedule), ...literalKeysOfSchedule(definitionOf(schedule.spec)) },
       ]),
     ),
   };
@@ -123,9 +124,15 @@ export function jobFields(job: JobSpec): Fields {
   const impliedQueue = workflow?.steps[0]?.job.queue ?? 'default';
   const where = queue === undefined || (queue === 'default' && impliedQueue === 'default') ? {} : { queue };
   return {
-    ...(workflow === undefined ? taskFields(job) : { jobs: workflow.steps.map(stepFields) }),
+    ...(workflow === undefined ? taskFields(job) : { jobs: stepList(workflow.steps) }),
     ...fieldsOf('JobSpec', { ...where, ...options }, own),
   };
+}
+
+/** The cluster doesn't store empty `needs`, with which a job file says that a step with `always` runs first. */
+function stepList(steps: readonly StepSpec[]): Fields[] {
+  const order = new StepOrder(steps);
+  return steps.map((step) => ({ ...stepFields(step), ...(order.stepsOvertakenBy(step).length > 0 && { needs: [] }) }));
 }
 
 /**

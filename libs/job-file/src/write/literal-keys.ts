@@ -1,11 +1,33 @@
-import type { JobSpec } from '@synod/client';
-import { IGNORE_KEY, keyName } from '../notices/finding.js';
+import type { JobSpec, ScheduleDefinition } from '@synod/client';
+import { StepOrder } from '@synod/wire/browser';
+import { IGNORE_KEY, keyName, type Finding } from '../notices/finding.js';
+import { commandErrors, orderErrors } from '../notices/job-errors.js';
 import { jobKeyFindings } from '../notices/key-findings.js';
+import { scheduleErrors } from '../notices/schedule-errors.js';
 import type { Fields } from '../read/fields.js';
 import { allJobsOf } from '../read/inner-jobs.js';
 
-/** Returns the key that lets a stored job be applied again although some of its keys look like placeholders. */
+/** Returns the key that lets a stored job be applied again although a job file would be refused for some of its keys. */
 export function literalKeysField(job: JobSpec): Fields {
-  const findings = allJobsOf(job).flatMap((inner) => jobKeyFindings(inner));
-  return findings.length === 0 ? {} : { [IGNORE_KEY]: [...new Set(findings.map(({ key }) => keyName(key)))] };
+  return ignoring(errorsIn(job));
+}
+
+/** Like {@link literalKeysField}, for a schedule and its job. */
+export function literalKeysOfSchedule(spec: ScheduleDefinition): Fields {
+  return ignoring([...scheduleErrors(spec), ...errorsIn(spec.job)]);
+}
+
+function errorsIn(job: JobSpec): Finding[] {
+  return allJobsOf(job).flatMap((inner) => [...jobKeyFindings(inner), ...commandErrors(inner), ...stepErrors(inner)]);
+}
+
+function stepErrors({ workflow }: JobSpec): Finding[] {
+  // An export writes `needs: []` where a step needs it.
+  const steps = workflow?.steps.map((step) => ({ needs: {}, ...step })) ?? [];
+  const order = new StepOrder(steps);
+  return steps.flatMap((step) => orderErrors(step, order));
+}
+
+function ignoring(errors: readonly Finding[]): Fields {
+  return errors.length === 0 ? {} : { [IGNORE_KEY]: [...new Set(errors.map(({ key }) => keyName(key)))] };
 }

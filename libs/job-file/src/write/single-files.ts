@@ -1,6 +1,7 @@
+import { definitionOf } from '../notices/schedule-errors.js';
 import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
 import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
-import { literalKeysField } from './literal-keys.js';
+import { literalKeysField, literalKeysOfSchedule } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
 // Each function writes one job, schedule or queue, as the HTTP API returns it, as a YAML job file.
@@ -29,7 +30,7 @@ export function jobFile(json: object): string {
 
 export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): string {
   const spec = json && scheduleSpecFromJson(json);
-  const fields = spec && { ...scheduleFields({ spec, paused }), ...literalKeysField(spec.job) };
+  const fields = spec && { ...scheduleFields({ spec, paused }), ...literalKeysOfSchedule(definitionOf(spec)) };
   return yamlText({ schedules: { [scheduleId]: fields ?? {} } }, ['binary']);
 }
 

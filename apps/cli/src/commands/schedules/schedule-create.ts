@@ -4,7 +4,7 @@ import { noteSentFiles } from '../../files/sent-file-notices.js';
 import { uploadBundles } from '../../files/upload.js';
 import { withExamples } from '../../flags/flags.js';
 import { execSpec, refuseExecFlags } from '../../job-options/exec-options.js';
-import { scheduleNotices } from '../../job-options/flag-notices.js';
+import { refuseScheduleErrors, scheduleNotices } from '../../job-options/flag-notices.js';
 import { httpSpec } from '../../job-options/http-options.js';
 import { jobOptions } from '../../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../../job-options/secret-options.js';
@@ -56,6 +56,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
         ...rulesOf(flags),
         ...editedWebhook(undefined, webhook),
       };
+      refuseScheduleErrors(spec, flags, before?.spec);
       const { ifRevision, paused = false } = flags;
       await noteSentFiles(session, job);
       await uploadBundles(session.client, [job]);
@@ -63,7 +64,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
         paused,
         ...(ifRevision === undefined ? {} : { ifRevision }),
       });
-      for (const notice of scheduleNotices(spec, flags)) session.note(notice);
+      for (const notice of scheduleNotices(spec)) session.note(notice);
       await reportScheduleChange(
         session,
         id,

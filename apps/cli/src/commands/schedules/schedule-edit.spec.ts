@@ -307,3 +307,33 @@ it('the time zone of a schedule without a timing survives an edit, and goes to a
   expect(specOf('stored')).toMatchObject({ timing: { cron: { timeZone: 'Asia/Tokyo' } } });
   expect(io.stderr.text).not.toContain('no longer has');
 });
+
+describe('a mistake that a job file is refused for', () => {
+  it.each([
+    [['--until', '2099-03-05'], 'write 2099-03-05T23:59:59'],
+    [['--cron', '30 2 1-7 * mon'], 'mon#1'],
+    [['--expires-at', '2098-01-01T00:00Z'], 'every run of the schedule expires'],
+    [['--on-failure', 'cp a b\nrm a'], 'begin with set -e'],
+    [['--secret-env', 'TOKEN=${TOKEN}'], 'write --secret-env TOKEN'],
+  ])('is refused in the flags %j of create and edit, which change nothing', async (flags, advice) => {
+    const timing = ['--cron', '30 * * * *'];
+    expect(await run('create', 'x', ...(flags.includes('--cron') ? [] : timing), ...flags, '--', 'ls')).toBe(2);
+    expect(io.stderr.text).toContain(advice);
+    expect(specOf()).toBeUndefined();
+
+    await run('create', 'x', ...timing, '--', 'ls');
+    const before = specOf();
+    expect(await run('edit', 'x', ...flags)).toBe(2);
+    expect(io.stderr.text).toContain(advice);
+    expect(specOf()).toEqual(before);
+  });
+
+  it('does not keep a stored schedule from being edited', async () => {
+    const client = new SynodClient({ addresses: [cluster.address] });
+    const job = { exec: { command: 'sh', args: ['-c', 'cp a b\nrm a'] } };
+    await client.schedules.set('x', { cron: '30 2 1-7 * mon', job });
+    await client.close();
+    expect(await run('edit', 'x', '--timeout', '5m')).toBe(0);
+    expect(specOf()?.job?.startToCloseTimeoutMs).toBe(300_000);
+  });
+});

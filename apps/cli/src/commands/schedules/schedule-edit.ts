@@ -4,7 +4,7 @@ import { isKnown } from '@synod/job-file';
 import { noteSentFiles } from '../../files/sent-file-notices.js';
 import { uploadBundles } from '../../files/upload.js';
 import { withExamples, words as listed } from '../../flags/flags.js';
-import { scheduleNotices } from '../../job-options/flag-notices.js';
+import { refuseScheduleErrors, scheduleNotices } from '../../job-options/flag-notices.js';
 import { addSecretFlags } from '../../job-options/secret-options.js';
 import { withMovedSteps } from '../../schedule-options/moved-steps.js';
 import { withoutFlags } from '../../schedule-options/removed-settings.js';
@@ -45,6 +45,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
         const left = withoutFlags(before.spec, command, removed);
         const changed = edited(left, edits);
         const spec = { ...changed, job: withMovedSteps(changed.job, before.spec.job) };
+        refuseScheduleErrors(spec, given, before.spec);
         await uploadBundles(session.client, [spec.job]);
         try {
           const set = await session.client.schedules.set(id, spec, {
@@ -52,7 +53,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
             file: before.file,
           });
           for (const line of doubtfulBounds(spec.timing, given)) session.note(line);
-          for (const notice of scheduleNotices(spec, given)) session.note(notice);
+          for (const notice of scheduleNotices(spec)) session.note(notice);
           await noteSentFiles(session, spec.job);
           const isOnRequest = 'onRequest' in spec.timing;
           if (isOnRequest !== 'onRequest' in before.spec.timing && given.overlap === undefined && spec.overlap) {

@@ -11,7 +11,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'synod-submit-'));
   process.chdir(folder);
   mkdirSync('jobs');
-  writeFileSync('jobs/a.yaml', '{exec: a, retry: 1}');
+  writeFileSync('jobs/a.yaml', '{exec: a, retry: 2}');
 });
 
 afterEach(() => {
@@ -98,7 +98,7 @@ describe('a folder', () => {
 describe('a notice about a job file', () => {
   it('goes to stderr, and the job is submitted', async () => {
     await expect(cli.run('submit', 'jobs/a.yaml')).resolves.toBe(0);
-    expect(cli.io.stderr.text).toContain('jobs/a.yaml:1: job 1 has retry: 1, which means 1 try');
+    expect(cli.io.stderr.text).toContain('jobs/a.yaml:1: job 1 has retry: 2, which means 2 tries');
     expect(cli.io.stdout.text).toMatch(/^\S+\n$/);
   });
 });

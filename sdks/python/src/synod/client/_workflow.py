@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, Literal, TypedDict, cast
 
@@ -11,6 +11,7 @@ from typing_extensions import Unpack
 
 from synod._invocation.options import snapshot
 from synod.client._encode import json_text
+from synod.client._step_mistakes import IgnoredKey, refuse_mistakes
 from synod.errors import InvalidArgumentError
 from synod.models import HasSpec, JobSpec, Step, WaitTask, WorkflowOptions, WorkflowTask
 
@@ -40,13 +41,15 @@ class Workflow:
     def __init__(self, **options: Unpack[WorkflowOptions]) -> None:
         self._options = snapshot(options)
         self._steps: dict[str, Step] = {}
+        self._ignored: dict[str, Collection[IgnoredKey]] = {}
+        self._without_needs: set[str] = set()
 
     def step(
         self,
         name: str,
         job: JobSpec | HasSpec,
         *,
-        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished", "watched"]] | None = (),
+        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished", "watched"]] | None = None,
         when: str | None = None,
         for_each: str | Iterable[object] | None = None,
         always: bool = False,
@@ -54,6 +57,7 @@ class Workflow:
         with_: Mapping[str, str | Constant] | None = None,
         result: str | None = None,
         max_running: int | None = None,
+        ignore: Collection[IgnoredKey] = (),
     ) -> Workflow:
         """Add a step to this workflow, and return the workflow.
 
@@ -65,7 +69,7 @@ class Workflow:
             for_each: Runs the job once for each item. Give the items, or the path of a list in an earlier result,
                 such as `extract.files`. Items that aren't strings reach the job as JSON.
             always: Runs the step even after the workflow was cancelled or timed out. The steps that `needs` lists
-                then only have to finish.
+                then only have to finish. Give it `needs`, or `needs=[]` if it is meant to run first.
             allow_failure: Lets the workflow go on and succeed although the step fails. If the step runs once for
                 each item, this applies to each item: its result has None for those that failed, and later steps
                 find how each ended in `context.results["NAME.outcomes"]`.
@@ -73,6 +77,7 @@ class Workflow:
                 parameter of this workflow or an earlier result, such as `item.name`. A constant is `{"value": 3}`.
             result: The step of a nested workflow whose result and outputs this step returns.
             max_running: How many items of a nested workflow run at once.
+            ignore: The options that are meant as they stand, although they would be refused as mistakes.
         """
         if name in self._steps:
             raise InvalidArgumentError.for_field("name", f"the workflow already has a step {name!r}")
@@ -102,6 +107,9 @@ class Workflow:
             if not step["items"]:
                 raise InvalidArgumentError.for_field("for_each", f"is empty: leave the step {name!r} out")
         self._steps[name] = step
+        self._ignored[name] = snapshot(ignore)
+        if needs is None:
+            self._without_needs.add(name)
         return self
 
     def _as_step(self, sources: Mapping[str, str | Constant], result: str | None, max_running: int | None) -> Workflow:
@@ -129,6 +137,15 @@ class Workflow:
         nested._steps = dict(self._steps)
         return nested
 
+    def _as_given(self, name: str) -> Step:
+        """Return a step without `needs` if they were left out, and with the spec of its nested workflow."""
+        step = self._steps[name].copy()
+        if name in self._without_needs:
+            del step["needs"]
+        if isinstance(step["job"], Workflow):
+            step["job"] = step["job"].spec
+        return step
+
     def has_items(self, name: str) -> bool:
         """Whether the step has `for_each`."""
         return "for_each" in self._steps[name] or "items" in self._steps[name]
@@ -144,7 +161,8 @@ class Workflow:
 
     @property
     def spec(self) -> JobSpec:
-        """The workflow as a job spec."""
+        """The workflow as a job spec. It raises for a step that would certainly lose work, or do it wrongly."""
+        refuse_mistakes({name: self._as_given(name) for name in self._steps}, self._ignored, self._options.get("on_failure"))
         task: dict[str, Any] = {"steps": list(self._steps.values())}
         spec: dict[str, Any] = {"workflow": task}
         for name, value in self._options.items():
