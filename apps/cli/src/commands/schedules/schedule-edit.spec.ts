@@ -332,7 +332,7 @@ describe('a mistake that a job file is refused for', () => {
     const client = new SynodClient({ addresses: [cluster.address] });
     const job = { exec: { command: 'sh', args: ['-c', 'cp a b\nrm a'] } };
     await client.schedules.set('x', { cron: '30 2 1-7 * mon', job });
-    await client.close();
+    client.close();
     expect(await run('edit', 'x', '--timeout', '5m')).toBe(0);
     expect(specOf()?.job?.startToCloseTimeoutMs).toBe(300_000);
   });

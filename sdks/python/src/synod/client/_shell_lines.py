@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 
 _SHELL = re.compile(r"(?:.*/)?(?:ba|da|a|k|z)?sh")
 _CODE_OPTION = re.compile(r"-[a-zA-Z]*c[a-zA-Z]*")
@@ -42,7 +43,7 @@ def ignores_failed_lines(command: str, args: Sequence[str]) -> bool:
     """
     if not _SHELL.fullmatch(command):
         return False
-    for option, code in zip(args, args[1:], strict=False):
+    for option, code in pairwise(args):
         if not _OTHER_OPTION.fullmatch(option):
             return False
         if _CODE_OPTION.fullmatch(option):

@@ -162,7 +162,8 @@ class Workflow:
     @property
     def spec(self) -> JobSpec:
         """The workflow as a job spec. It raises for a step that would certainly lose work, or do it wrongly."""
-        refuse_mistakes({name: self._as_given(name) for name in self._steps}, self._ignored, self._options.get("on_failure"))
+        given = {name: self._as_given(name) for name in self._steps}
+        refuse_mistakes(given, self._ignored, self._options.get("on_failure"))
         task: dict[str, Any] = {"steps": list(self._steps.values())}
         spec: dict[str, Any] = {"workflow": task}
         for name, value in self._options.items():
