@@ -4,8 +4,10 @@ import { readScheduleSpec, services, WORKFLOW_ITEMS_MAX } from '@synod/wire';
 import { checkJobFiles } from '../check/check-job-files.js';
 import { received } from '../check/violations.js';
 import { parseJobFile } from '../read/job-file.js';
-import { exportedFile } from '../write/exported-file.js';
+import { exportedFile, scheduleFields } from '../write/exported-file.js';
+import { literalKeysWithoutTimes } from '../write/literal-keys.js';
 import { yamlText } from '../write/yaml-text.js';
+import { definitionOf } from './schedule-errors.js';
 
 const bundle = () => Promise.resolve({ sha256: 'a'.repeat(64) });
 
@@ -80,6 +82,9 @@ describe.each(MISTAKES)('%s', (text, advice) => {
     const files = {
       'export.yaml': exportedFile([], [shown], 'yaml') ?? '',
       'export.json': exportedFile([], [shown], 'json') ?? '',
+      'console.yaml': yamlText({
+        schedules: { s: { ...scheduleFields(shown), ...literalKeysWithoutTimes(definitionOf(shown.spec), false) } },
+      }),
       'shown.yaml': yamlText(shown),
       'shown.json': JSON.stringify(shown),
     };

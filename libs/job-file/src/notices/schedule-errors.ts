@@ -18,8 +18,12 @@ export interface WrittenSchedule {
 }
 
 export function scheduleErrors(spec: ScheduleDefinition, written: WrittenSchedule = {}): Finding[] {
-  if (!hasTiming(spec)) return [];
-  return [...untilErrors(spec, written), ...cronErrors(spec), ...expiryErrors(spec)];
+  return hasTiming(spec) ? [...untilErrors(spec, written), ...errorsWithoutTimes(spec)] : [];
+}
+
+/** Returns the errors that can be found without working out the schedule's times. */
+export function errorsWithoutTimes(spec: ScheduleDefinition): Finding[] {
+  return hasTiming(spec) ? [...cronErrors(spec), ...expiryErrors(spec)] : [];
 }
 
 function untilErrors(spec: TimedSchedule, { untilText = '', workdays }: WrittenSchedule): Finding[] {

@@ -3,7 +3,7 @@ import { StepOrder } from '@synod/wire/browser';
 import { IGNORE_KEY, keyName, type Finding } from '../notices/finding.js';
 import { commandErrors, orderErrors } from '../notices/job-errors.js';
 import { jobKeyFindings } from '../notices/key-findings.js';
-import { scheduleErrors } from '../notices/schedule-errors.js';
+import { errorsWithoutTimes, scheduleErrors } from '../notices/schedule-errors.js';
 import type { Fields } from '../read/fields.js';
 import { allJobsOf } from '../read/inner-jobs.js';
 
@@ -17,6 +17,15 @@ export function literalKeysOfSchedule(spec: ScheduleDefinition): Fields {
   return ignoring([...scheduleErrors(spec), ...errorsIn(spec.job)]);
 }
 
+/**
+ * Like {@link literalKeysOfSchedule}, for the console, which would grow by a quarter with the code that works out times.
+ * So `until` is listed for every schedule that has both bounds and no next time, because it may never have had one.
+ */
+export function literalKeysWithoutTimes(spec: ScheduleDefinition, hasNextTime: boolean): Fields {
+  const mayNeverFire = !hasNextTime && spec.startAtMs !== undefined && spec.endAtMs !== undefined;
+  return ignoring([...(mayNeverFire ? [{ key: ['until'] }] : []), ...errorsWithoutTimes(spec), ...errorsIn(spec.job)]);
+}
+
 function errorsIn(job: JobSpec): Finding[] {
   return allJobsOf(job).flatMap((inner) => [...jobKeyFindings(inner), ...commandErrors(inner), ...stepErrors(inner)]);
 }
@@ -28,6 +37,6 @@ function stepErrors({ workflow }: JobSpec): Finding[] {
   return steps.flatMap((step) => orderErrors(step, order));
 }
 
-function ignoring(errors: readonly Finding[]): Fields {
+function ignoring(errors: readonly Pick<Finding, 'key'>[]): Fields {
   return errors.length === 0 ? {} : { [IGNORE_KEY]: [...new Set(errors.map(({ key }) => keyName(key)))] };
 }

@@ -1,7 +1,7 @@
 import { definitionOf } from '../notices/schedule-errors.js';
 import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
 import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
-import { literalKeysField, literalKeysOfSchedule } from './literal-keys.js';
+import { literalKeysField, literalKeysWithoutTimes } from './literal-keys.js';
 import { yamlText } from './yaml-text.js';
 
 // Each function writes one job, schedule or queue, as the HTTP API returns it, as a YAML job file.
@@ -10,6 +10,8 @@ interface ScheduleJson {
   readonly scheduleId: string;
   readonly spec: object | undefined;
   readonly paused: boolean;
+  /** Absent if the schedule is paused or has no more times. */
+  readonly nextNominalMs?: number | string | undefined;
 }
 
 interface QueueJson {
@@ -28,9 +30,12 @@ export function jobFile(json: object): string {
   return yamlText({ jobs: [{ ...fields, ...literalKeysField(job) }] }, ['binary']);
 }
 
-export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): string {
+export function scheduleFile({ scheduleId, spec: json, paused, nextNominalMs }: ScheduleJson): string {
   const spec = json && scheduleSpecFromJson(json);
-  const fields = spec && { ...scheduleFields({ spec, paused }), ...literalKeysOfSchedule(definitionOf(spec)) };
+  const fields = spec && {
+    ...scheduleFields({ spec, paused }),
+    ...literalKeysWithoutTimes(definitionOf(spec), nextNominalMs !== undefined),
+  };
   return yamlText({ schedules: { [scheduleId]: fields ?? {} } }, ['binary']);
 }
 
