@@ -97,6 +97,7 @@ const RESULTS = {
     optional: [
       'removed',
       'overtakenBy',
+      'replacedBy',
       'parent',
       'part',
       'item',

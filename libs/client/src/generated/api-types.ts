@@ -1100,6 +1100,12 @@ export interface Job {
    */
   readonly displayName?: string | undefined;
   /**
+   * Set by GetJob for a child job that a retry of its run has replaced, and that therefore can't be retried. It
+   * is the name of what took its place, such as `ID.load`. For an item that no longer exists, it names the item's
+   * step.
+   */
+  readonly replacedBy?: string | undefined;
+  /**
    * The value that the handler has last given to `publish`, parsed from JSON. Unset if there is none, if the
    * job's payload is secret, and in a summary.
    */

@@ -807,6 +807,7 @@ export interface ReadJob {
   readonly removed: boolean | undefined;
   readonly item: string | undefined;
   readonly displayName: string | undefined;
+  readonly replacedBy: string | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -854,6 +855,7 @@ export function readJob(wire: WireJob): ReadJob {
     removed: wire.removed,
     item: wire.item,
     displayName: wire.displayName,
+    replacedBy: wire.replacedBy,
   };
 }
 
@@ -4346,6 +4348,7 @@ export interface GivenJob {
   readonly removed?: boolean | undefined;
   readonly item?: string | undefined;
   readonly displayName?: string | undefined;
+  readonly replacedBy?: string | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -4393,6 +4396,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     removed: given.removed,
     item: given.item,
     displayName: given.displayName,
+    replacedBy: given.replacedBy,
   };
 }
 

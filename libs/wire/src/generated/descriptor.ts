@@ -1392,6 +1392,16 @@ const schema: unknown = {
                   "oneof": [
                     "needOwnRetry"
                   ]
+                },
+                "_progressLost": {
+                  "oneof": [
+                    "progressLost"
+                  ]
+                },
+                "_valuesExpired": {
+                  "oneof": [
+                    "valuesExpired"
+                  ]
                 }
               },
               "fields": {
@@ -1427,6 +1437,20 @@ const schema: unknown = {
                 "needOwnRetry": {
                   "type": "uint32",
                   "id": 160,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "progressLost": {
+                  "type": "uint32",
+                  "id": 161,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "valuesExpired": {
+                  "type": "uint32",
+                  "id": 162,
                   "options": {
                     "proto3_optional": true
                   }
@@ -3012,6 +3036,11 @@ const schema: unknown = {
                   "oneof": [
                     "displayName"
                   ]
+                },
+                "_replacedBy": {
+                  "oneof": [
+                    "replacedBy"
+                  ]
                 }
               },
               "fields": {
@@ -3244,6 +3273,13 @@ const schema: unknown = {
                 "displayName": {
                   "type": "string",
                   "id": 431,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "replacedBy": {
+                  "type": "string",
+                  "id": 438,
                   "options": {
                     "proto3_optional": true
                   }

@@ -1895,6 +1895,10 @@ class Job:
     display_name: str | None = None
     """For a child job, its name from the outermost job on, followed by the items on the way to it, such as
     `ID.each.2.load (eu)`. It is meant for people. Unset if the outermost job is no longer kept."""
+    replaced_by: str | None = None
+    """Set by GetJob for a child job that a retry of its run has replaced, and that therefore can't be
+    retried. It is the name of what took its place, such as `ID.load`. For an item that no longer exists,
+    it names the item's step."""
 
     @property
     def published(self) -> Any:
@@ -2890,16 +2894,21 @@ class RedriveResult:
     """How many jobs were left out because their files have expired, if any. The count is complete when
     `more` is false."""
     duplicates: int | None = None
-    """How many jobs were left out because an unfinished job has their unique key, if any. The count is
-    complete when `more` is false."""
+    """How many jobs were left out because another job has or reserves their unique key, if any. The count
+    is complete when `more` is false."""
     more_in_history: bool | None = None
     """Set when `more` is false, if older failed or expired jobs of the queue have moved to the history, or
     if that can't be ruled out. A redrive doesn't reach those jobs: call RetryJobs with the queue as its
     filter."""
     need_own_retry: int | None = None
-    """How many jobs were left out because they could repeat durable steps, or need called jobs that a
-    redrive can't retry, if any. Call RetryJob for each of them. The count is complete when `more` is
-    false."""
+    """How many jobs were left out because each needs a RetryJob call of its own, if any. Except for those
+    in the next two fields, they could repeat durable steps, or need called jobs that a redrive can't
+    retry. The count is complete when `more` is false."""
+    progress_lost: int | None = None
+    """How many of `need_own_retry` are workflows that had no room to remember how far a nested workflow
+    got, if any."""
+    values_expired: int | None = None
+    """How many of `need_own_retry` need a stored result or output that has expired, if any."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -638,6 +638,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "removed": Field("removed", "bool", has_presence=True),
         "item": Field("item", "string", has_presence=True),
         "display_name": Field("displayName", "string", has_presence=True),
+        "replaced_by": Field("replacedBy", "string", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -1054,6 +1055,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "duplicates": Field("duplicates", "int32", has_presence=True),
         "more_in_history": Field("moreInHistory", "bool", has_presence=True),
         "need_own_retry": Field("needOwnRetry", "int32", has_presence=True),
+        "progress_lost": Field("progressLost", "int32", has_presence=True),
+        "values_expired": Field("valuesExpired", "int32", has_presence=True),
     },
     "Schedule": {
         "schedule_id": Field("scheduleId", "string"),

@@ -57,6 +57,7 @@ export interface Job {
   'overtakenBy'?: (string) | undefined;
   'item'?: (string) | undefined;
   'displayName'?: (string) | undefined;
+  'replacedBy'?: (string) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -77,6 +78,7 @@ export interface Job {
   '_removed'?: "removed" | undefined;
   '_item'?: "item" | undefined;
   '_displayName'?: "displayName" | undefined;
+  '_replacedBy'?: "replacedBy" | undefined;
 }
 
 export interface Job__Output {
@@ -123,6 +125,7 @@ export interface Job__Output {
   'overtakenBy'?: (string);
   'item'?: (string);
   'displayName'?: (string);
+  'replacedBy'?: (string);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -143,4 +146,5 @@ export interface Job__Output {
   '_removed'?: "removed";
   '_item'?: "item";
   '_displayName'?: "displayName";
+  '_replacedBy'?: "replacedBy";
 }

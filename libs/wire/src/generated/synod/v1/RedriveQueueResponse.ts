@@ -8,10 +8,14 @@ export interface RedriveQueueResponse {
   'duplicates'?: (number) | undefined;
   'moreInHistory'?: (boolean) | undefined;
   'needOwnRetry'?: (number) | undefined;
+  'progressLost'?: (number) | undefined;
+  'valuesExpired'?: (number) | undefined;
   '_filesExpired'?: "filesExpired" | undefined;
   '_duplicates'?: "duplicates" | undefined;
   '_moreInHistory'?: "moreInHistory" | undefined;
   '_needOwnRetry'?: "needOwnRetry" | undefined;
+  '_progressLost'?: "progressLost" | undefined;
+  '_valuesExpired'?: "valuesExpired" | undefined;
 }
 
 export interface RedriveQueueResponse__Output {
@@ -21,8 +25,12 @@ export interface RedriveQueueResponse__Output {
   'duplicates'?: (number);
   'moreInHistory'?: (boolean);
   'needOwnRetry'?: (number);
+  'progressLost'?: (number);
+  'valuesExpired'?: (number);
   '_filesExpired'?: "filesExpired";
   '_duplicates'?: "duplicates";
   '_moreInHistory'?: "moreInHistory";
   '_needOwnRetry'?: "needOwnRetry";
+  '_progressLost'?: "progressLost";
+  '_valuesExpired'?: "valuesExpired";
 }
