@@ -67,6 +67,9 @@ export {
   RUN_WAITS_LEVEL,
   DAY_TIMES_LEVEL,
   NESTED_WORKFLOWS_LEVEL,
+  INNER_APPROVALS_LEVEL,
+  CHILD_REVISIONS_LEVEL,
+  RUN_SIGNAL_KEYS_LEVEL,
   OUTDATED_RUNS_LEVEL,
   CANCELLED_REPAIRS_LEVEL,
   UNMET_WAITS_LEVEL,
@@ -156,6 +159,8 @@ export type {
 } from './model/records/journals/journal.js';
 export { lacksSecretResults, withoutSecretResults } from './model/records/secrets/secret-results.js';
 export { hidesJournal, journalWithoutValues } from './model/records/journals/hidden-journals.js';
+export { asksForApproval, hasAnsweredApproval } from './model/records/workflows/approvals.js';
+export { revisionWithoutJob } from './features/workflows/child-revisions.js';
 export { hasItems, isNested, producerOf, resultChainOf, resultIndexOf } from './model/records/workflows/nesting.js';
 export {
   DATE_FORM,

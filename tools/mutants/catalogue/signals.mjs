@@ -1,7 +1,7 @@
 // Deliberate bugs that the tests must catch, in steps that wait for a signal. They make a step run out of turn or never
 // (pitfall P25).
 import { edit, mutant } from '../mutant.mjs';
-import { SIGNALS, tests, testsNamed } from '../places.mjs';
+import { FUZZER, SIGNALS, tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const UNIT = tests('libs/jobs', 'signals.spec');
@@ -36,6 +36,44 @@ export const SIGNAL_MUTANTS = [
     quietBecause: 'no request is repeated',
     edits: [edit(jobs('features/signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
     dies: [SIGNALS, UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-resent-signal-reaches-retried-item',
+    title: 'a request that is sent again approves an item that a retry has started afresh',
+    quietBecause: 'no request is repeated',
+    edits: [edit(jobs('features/signals/signal-job.ts'), 'if (isKnownInnerKey(innerKey)) return', 'if (false) return')],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-inner-approval-outlives-parameter',
+    title: 'a retry with other parameters keeps the approvals of nested workflows',
+    quietBecause: 'no workflow is retried',
+    edits: [
+      edit(
+        'apps/coordinator/src/features/workflows/outdated-steps.ts',
+        'kept && this.byInnerApproval(index, kept)',
+        'undefined',
+      ),
+    ],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-second-level-approval-stands',
+    title: 'a retry with other parameters asks again only in the first level of nesting, and in no item',
+    quietBecause: 'no workflow is retried',
+    edits: [edit(jobs('life-cycle/retry-selection.ts'), 'return asksAgain || reaskedSteps', 'return reaskedSteps')],
+    dies: [FUZZER],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-approval-of-succeeded-item-stands',
+    title: 'a retry with other parameters keeps the approvals of items that have succeeded',
+    quietBecause: 'no workflow is retried',
+    edits: [edit(jobs('life-cycle/retry-selection.ts'), '[...unsuccessful, ...answered]', 'unsuccessful')],
+    dies: [FUZZER],
     quiet,
   }),
   mutant({

@@ -90,6 +90,7 @@ export function jobText(
     ...callerAndWaitLines(job),
     ...cleanUpLines(job),
     ...overtakenLines(job),
+    ...replacementLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -241,4 +242,8 @@ function podText({ pod, workerId, finishedAtMs }: Attempt): string {
 
 function exitText(exitCode: number | undefined): string {
   return exitCode === undefined ? '' : `, exit ${exitCode}`;
+}
+
+function replacementLines({ replacedBy }: Job): [string, string][] {
+  return replacedBy === undefined ? [] : [['replaced', `by ${replacedBy}, in a retry`]];
 }

@@ -38,7 +38,7 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'stoppedHandler' &&
     job.waitReason !== 'uniqueKey';
-  const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
+  const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded' && !job.replacedBy);
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && <RetryButton job={job} />}

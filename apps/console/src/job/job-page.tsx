@@ -69,6 +69,11 @@ function Details({ job }: { job: Job }) {
   const polls = Boolean(job.spec?.poll);
   return (
     <>
+      {job.replacedBy && (
+        <p class="note warn">
+          A retry has replaced this job. <a href={withBase(path`/jobs/${job.replacedBy}`)}>Open the new one</a>
+        </p>
+      )}
       {needsTaskLine(job) && <TaskLine spec={job.spec} />}
       {job.waitReason === 'signal' ? <WaitingJob job={job} /> : <WaitingSteps workflow={job} />}
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} job={job} attempt={shown} />}

@@ -40,7 +40,7 @@ export function StartOver({ job }: { job: Job }) {
 }
 
 function canRetry(job: Job): boolean {
-  return hasEnded(job) && may('retryJob', job.spec?.queue);
+  return hasEnded(job) && !job.replacedBy && may('retryJob', job.spec?.queue);
 }
 
 function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: JournalCut }) {

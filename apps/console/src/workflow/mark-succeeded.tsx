@@ -13,7 +13,8 @@ const MAX_OFFERED = 5;
 
 /** Offers to go on after each failed step of a finished workflow, for a step that somebody has done by hand. */
 export function MarkSucceeded({ job }: { job: Job }) {
-  const failed = job.parts?.steps.filter(({ state }) => state === 'failed') ?? [];
+  const steps = job.replacedBy ? [] : (job.parts?.steps ?? []);
+  const failed = steps.filter(({ state }) => state === 'failed');
   // The steps of a nested workflow are marked in a retry of the whole run, where they are named by their paths.
   const [runId = '', ...within] = addressOf(job).split('.');
   const pathOf = ({ name }: Step) => [...within, name].join('.');

@@ -16,7 +16,7 @@ interface Props {
 /** A button that runs a finished workflow again from one step. It is absent for a step whose turn never came. */
 export function RetryFromStep({ job, step }: Props) {
   const hadTurn = step.jobId !== '' || step.state === 'failed';
-  if (!hasEnded(job) || !hadTurn || !may('retryJob', job.spec?.queue)) return null;
+  if (!hasEnded(job) || job.replacedBy || !hadTurn || !may('retryJob', job.spec?.queue)) return null;
   return (
     <DialogButton
       class={step.state === 'failed' ? 'small' : 'small gantt-quiet'}

@@ -64,6 +64,7 @@ it('a declared field counts as missing until a command has it', () => {
     'cancelJob.ifRevision',
     'cancelJob.part',
     'cancelJob.force',
+    'cancelJob.ifPartRevision',
   ]);
 });
 

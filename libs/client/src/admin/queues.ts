@@ -175,9 +175,11 @@ export class QueuesClient {
 
   /**
    * Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call.
-   * `needOwnRetry` counts the jobs that were left out because of their durable steps or called jobs: `retry` each.
+   * `needOwnRetry` counts the jobs that were left out because each needs a `retry` of its own. Of those, `progressLost`
+   * had no room to remember how far a nested workflow got, and `valuesExpired` need a stored value that has expired. The
+   * others were left out because of their durable steps or called jobs.
    * `filesExpired` counts the jobs that were left out because their files have expired, if there are any.
-   * `duplicates` counts those that were left out because an unfinished job has their unique key.
+   * `duplicates` counts those that were left out because another job has or reserves their unique key.
    * `moreInHistory` is set if older failed or expired jobs have moved to the history. A redrive doesn't reach them, but
    * a bulk retry of the queue does.
    */
@@ -189,20 +191,22 @@ export class QueuesClient {
     readonly more: boolean;
     readonly filesExpired?: number;
     readonly needOwnRetry?: number;
+    readonly progressLost?: number;
+    readonly valuesExpired?: number;
     readonly duplicates?: number;
     readonly moreInHistory?: boolean;
   }> {
     refuseKey(options, 'bulk.retry({ filter: { queue, limitKey } })');
     const { limit = 0 } = options;
-    const { redriven, more, filesExpired, duplicates, needOwnRetry, moreInHistory } = await this.calls.change(
-      ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
-      options,
-    );
+    const { redriven, more, filesExpired, duplicates, needOwnRetry, progressLost, valuesExpired, moreInHistory } =
+      await this.calls.change(({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once), options);
     return {
       redriven,
       more,
       ...(filesExpired !== undefined && { filesExpired }),
       ...(needOwnRetry !== undefined && { needOwnRetry }),
+      ...(progressLost !== undefined && { progressLost }),
+      ...(valuesExpired !== undefined && { valuesExpired }),
       ...(duplicates !== undefined && { duplicates }),
       ...(moreInHistory !== undefined && { moreInHistory }),
     };

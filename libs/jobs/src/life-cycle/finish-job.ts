@@ -2,7 +2,11 @@ import { assert } from '@synod/base';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { DURABLE_STEPS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../model/records/feature-levels.js';
+import {
+  CHILD_REVISIONS_LEVEL,
+  DURABLE_STEPS_LEVEL,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from '../model/records/feature-levels.js';
 import type { JobState } from '../model/records/jobs/job.js';
 import { endedAfterCancel } from '../model/records/jobs/phase.js';
 import type { ChildPlace } from '../model/records/workflows/workflow.js';
@@ -62,6 +66,8 @@ function recordInParent(state: JobsState, job: JobEntry, place: ChildPlace, want
   if (state.featureLevel < WORKFLOW_CORRECTIONS_LEVEL) return final;
   const parent = state.parents.of(place);
   const { parts } = parent;
+  // The job that a retry creates for this child starts from the parent's revision, and must not repeat one of this job's.
+  if (state.featureLevel >= CHILD_REVISIONS_LEVEL) parent.revision = Math.max(parent.revision, job.revision);
   rememberRun(parent, place.index, job, final);
   if (place.awaited !== undefined) recordFailedWait(state, parts, place.index, place.awaited);
   if (state.featureLevel >= DURABLE_STEPS_LEVEL) rememberJournal(state.parents, parts, place.index, job, final);

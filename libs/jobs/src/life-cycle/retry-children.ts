@@ -78,7 +78,7 @@ function nestedAfterReset(
     return parts.toTasks(spec);
   }
   const itemSpec = arrayTaskSpec(spec);
-  const retried = new Set(retriedWorkflowItems(parts, selection));
+  const retried = new Set(retriedWorkflowItems(itemSpec, parts, selection));
   for (let index = 0; index < tasks.size; index += 1) {
     if (!retried.has(index) && !(resumesCancelled && parts.states.get(index) === 'cancelled')) continue;
     const inside = selectionInside(selection, index, true);

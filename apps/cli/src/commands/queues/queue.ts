@@ -197,6 +197,8 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
     let filesExpired: number | undefined;
     let duplicates: number | undefined;
     let needOwnRetry: number | undefined;
+    let progressLost: number | undefined;
+    let valuesExpired: number | undefined;
     let moreInHistory = false;
     for (let more = true; more && redriven < most;) {
       const answer = await session.client.queues
@@ -207,18 +209,24 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
       redriven += answer.redriven;
       filesExpired = answer.filesExpired;
       duplicates = answer.duplicates;
-      needOwnRetry = answer.needOwnRetry;
+      ({ needOwnRetry, progressLost, valuesExpired } = answer);
       moreInHistory = answer.moreInHistory === true;
       more = answer.more && answer.redriven > 0;
     }
     if (duplicates !== undefined) {
       session.note(
-        `${counted(duplicates, 'job was', 'jobs were')} left out: an unfinished job has the same unique key`,
+        `${counted(duplicates, 'job was', 'jobs were')} left out: another job has or reserves the same unique key`,
       );
     }
-    if (needOwnRetry !== undefined) {
+    const withJournals = (needOwnRetry ?? 0) - (progressLost ?? 0) - (valuesExpired ?? 0);
+    for (const [count, reason] of [
+      [withJournals, 'of durable steps or called jobs'],
+      [progressLost, 'there was no room to remember how far a nested workflow got'],
+      [valuesExpired, 'a stored result or output has expired'],
+    ] as const) {
+      if (!count) continue;
       session.note(
-        `${counted(needOwnRetry, 'job was', 'jobs were')} left out because of durable steps or called jobs; ` +
+        `${counted(count, 'job was', 'jobs were')} left out because ${reason}; ` +
           `list them with synod queue dead-letters ${name}, and retry each with synod job retry ID`,
       );
     }
@@ -236,6 +244,8 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
         ...(filesExpired !== undefined && { filesExpired }),
         ...(duplicates !== undefined && { duplicates }),
         ...(needOwnRetry !== undefined && { needOwnRetry }),
+        ...(progressLost !== undefined && { progressLost }),
+        ...(valuesExpired !== undefined && { valuesExpired }),
         ...(moreInHistory && { moreInHistory }),
       },
       () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}${older}`,

@@ -120,13 +120,17 @@ export function bulkRpcs(modules: BulkModules) {
             // not cancel such a job. So with such a filter, cancel only if the job's revision is unchanged.
             const { states } = selection.filter;
             const condition = states.length > 0 && !states.includes('running') ? { ifRevision: revision } : {};
-            const command = await cancelOfChild(afterRead(jobModules), {
-              type: 'cancelJob',
-              jobId,
-              reason,
-              ...(force && { force }),
-              ...condition,
-            });
+            const command = await cancelOfChild(
+              afterRead(jobModules),
+              {
+                type: 'cancelJob',
+                jobId,
+                reason,
+                ...(force && { force }),
+                ...condition,
+              },
+              modules.view,
+            );
             const { alreadyFinal: hadEnded } = await cancelJob(jobModules, command);
             return hadEnded ? 'it has ended meanwhile' : undefined;
           },
@@ -180,13 +184,17 @@ export function bulkRpcs(modules: BulkModules) {
           async apply(jobModules, { jobId, revision, parts }) {
             // The revision of a workflow or array rises whenever a child job progresses, so it can't be a condition.
             const ifRevision = parts === undefined ? revision : undefined;
-            const command = await changeOfChild(afterRead(jobModules), {
-              type: 'changeJob',
-              jobId,
-              ifRevision,
-              priority,
-              queue,
-            });
+            const command = await changeOfChild(
+              afterRead(jobModules),
+              {
+                type: 'changeJob',
+                jobId,
+                ifRevision,
+                priority,
+                queue,
+              },
+              modules.view,
+            );
             return void (await changeJob(jobModules, command));
           },
         });

@@ -1,6 +1,6 @@
 import { countAllowedFailures, FINAL_JOB_STATES, hasLaterPayload } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
-import { problemOfLostItems } from '../workflows/index.js';
+import { leadingJobId, problemOfLostItems, replacementOf } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { endedCall, prepareJournalRetry } from './journal-retry.js';
@@ -32,6 +32,10 @@ export class BulkRetry {
       return `its caller ${call.jobId} no longer waits for it: retry the caller, or use synod job retry`;
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {
       if (state === 'succeeded') return 'it is a child job that succeeded: use synod job retry';
+      const replacedBy = await replacementOf(this.findParent, job);
+      // This action may itself have retried the run, for another of its child jobs.
+      if (replacedBy !== undefined && !this.parents.has(leadingJobId(replacedBy)))
+        return `an earlier retry has replaced it with ${replacedBy}`;
       return this.retryParent(modules, part.parent, state === 'cancelled');
     }
     if (part !== undefined && job.waitReason === undefined) return 'it is still waiting for its turn';

@@ -37,7 +37,7 @@ export function changeRpcs(context: RpcContext & WaitModules) {
       },
       handler: unary(async (request, call) => {
         const modules = modulesFor(call);
-        return cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request)));
+        return cancelJob(modules, await cancelOfChild(modules, cancelJobFromWire(request), context.view));
       }),
     },
 
@@ -94,7 +94,7 @@ export function changeRpcs(context: RpcContext & WaitModules) {
           if ((await modules.findJob(change.jobId))?.part?.previous !== undefined) expectSeveralCommands(call);
           return { revision: await clearOutput(modules, change) };
         }
-        const command = await changeOfChild(modules, change);
+        const command = await changeOfChild(modules, change, context.view);
         const waitMs = leaderWaitMs(call.remainingMs) / 2;
         const revision = await changeJob(modules, command);
         await untilChildrenChanged(context, command.jobId, call, waitMs);

@@ -41,6 +41,7 @@ import {
   listChildren,
   showsItemsOf,
   withDisplayNames,
+  replacementOf,
   withInnerSignals,
   withPendingReasons,
 } from '../workflows/index.js';
@@ -149,6 +150,8 @@ export function jobRpcs(modules: JobRpcModules) {
         await memory.count(estimateShownJob(record));
         const converted = jobToWire(withNotCounted(modules.view, withOutdated(modules.view, call, record)));
         if (known.keptForMs !== undefined && modules.view.keptJobs.isRemoved(known)) converted.removed = true;
+        const replacedBy = await replacementOf(modules.findJob, known);
+        if (replacedBy !== undefined) converted.replacedBy = replacedBy;
         showValuesOfJob(modules.view, converted, call);
         const showsItems = known.parts !== undefined && (await showsItemsOf(known, modules.findJob, maySeeRun));
         const [job] = await withPendingReasons(explainingViewOfCaller(modules.view, call, modules.wallMs()), [

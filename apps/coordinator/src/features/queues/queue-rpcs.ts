@@ -181,13 +181,11 @@ export function queueRpcs(modules: QueueRpcModules) {
       handler: unary(async (request, call) => {
         const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
         const command = redriveQueueFromWire(request);
-        const { redriven, more, filesExpired, duplicates, needOwnRetry } = expectReply(
-          await propose(command, options, call),
-          'queueRedriven',
-        );
+        const { type: _, ...counts } = expectReply(await propose(command, options, call), 'queueRedriven');
         const untilMs = modules.wallMs() + Math.min(HISTORY_SEARCH_MS, call.remainingMs / 2);
-        const hasOlder = !more && (await hasOlderDeadLetters(modules, command.queue, () => modules.wallMs() > untilMs));
-        return { redriven, more, filesExpired, duplicates, needOwnRetry, moreInHistory: hasOlder ? true : undefined };
+        const hasOlder =
+          !counts.more && (await hasOlderDeadLetters(modules, command.queue, () => modules.wallMs() > untilMs));
+        return { ...counts, moreInHistory: hasOlder ? true : undefined };
       }),
     },
   });

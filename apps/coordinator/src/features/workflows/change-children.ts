@@ -1,5 +1,6 @@
 import { CommandRefusedError } from '@synod/contracts';
-import type { CancelJob, ChangeJob, JobRecord, RetryJob } from '@synod/jobs';
+import { CHILD_REVISIONS_LEVEL } from '@synod/jobs';
+import type { CancelJob, ChangeJob, JobRecord, JobsView, RetryJob } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -37,7 +38,11 @@ export function parentNotStarted({ jobId, part }: JobRecord, advice: string): Er
   );
 }
 
-export async function cancelOfChild(modules: ChildChangeModules, command: CancelJob): Promise<CancelJob> {
+export async function cancelOfChild(
+  modules: ChildChangeModules,
+  command: CancelJob,
+  view: Pick<JobsView, 'featureLevel'>,
+): Promise<CancelJob> {
   const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   if (job?.part === undefined) return command;
   if (!isChildName(job.jobId)) return { ...command, jobId: job.jobId };
@@ -46,10 +51,21 @@ export async function cancelOfChild(modules: ChildChangeModules, command: Cancel
     throw parentNotStarted(job, 'cancel that as a whole, or try again when it has started');
   }
   const { reason, force } = command;
-  return { type: 'cancelJob', jobId: job.part.parent, part: job.part.index, reason, ...(force && { force }) };
+  return {
+    type: 'cancelJob',
+    jobId: job.part.parent,
+    part: job.part.index,
+    reason,
+    ...(force && { force }),
+    ...whileWaiting(job, command, view),
+  };
 }
 
-export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {
+export async function changeOfChild(
+  modules: ChildChangeModules,
+  command: ChangeJob,
+  view: Pick<JobsView, 'featureLevel'>,
+): Promise<ChangeJob> {
   const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   if (job?.part === undefined) return command;
   if (command.correction !== undefined)
@@ -59,11 +75,21 @@ export async function changeOfChild(modules: ChildChangeModules, command: Change
   if (lacksParentJob(job)) throw parentNotStarted(job, 'change that as a whole, or try again when it has started');
   // The child has no job yet. A step has a definition of its own in its workflow, but an array task has none.
   if (step !== undefined && command.delayMs === undefined)
-    return { ...command, jobId: parent, part: index, ifRevision: undefined };
+    return { ...command, jobId: parent, part: index, ifRevision: undefined, ...whileWaiting(job, command, view) };
   throw apiError(
     'JOB_STATE_UNFIT',
     `${job.jobId} is still waiting for its turn: change ${parent} instead, or try again when its turn has come.`,
   );
+}
+
+/** A child that waits for its turn may get its job before the command is applied, so the log checks the revision too. */
+function whileWaiting(
+  child: JobRecord,
+  { ifRevision }: CancelJob | ChangeJob,
+  { featureLevel }: Pick<JobsView, 'featureLevel'>,
+): Pick<CancelJob, 'ifPartRevision'> {
+  if (ifRevision === undefined || isFinal(child) || featureLevel < CHILD_REVISIONS_LEVEL) return {};
+  return { ifPartRevision: ifRevision };
 }
 
 /** Returns the child job that a command names, or undefined if it names none. Checks the command's `ifRevision`. */

@@ -12,6 +12,7 @@ import {
   MAX_KEPT_ATTEMPTS,
   childName,
   childSpec,
+  revisionWithoutJob,
   scheduleIdOf,
   stepsOf,
 } from '@synod/jobs';
@@ -238,7 +239,7 @@ export class ChildReader {
       principal,
       spec: ownSpec,
       cancelReason: this.reasonOf(index) || this.reasonFromParent(state),
-      revision: 0,
+      revision: revisionWithoutJob(this.parent.revision, state, this.notes.get(index)),
       finishedAtMs: undefined,
       cancelRequested: false,
       lostAttempts: 0,

@@ -26,6 +26,7 @@ export { withInnerSignals } from './inner-signals.js';
 export { withMarks } from './marked-steps.js';
 export { locateSteps, pathOfTarget } from './retry-scope.js';
 export { warningOfMissingData } from './signal-warning.js';
+export { replacementOf } from './replaced-children.js';
 export { retryOfChild } from './retry-child.js';
 export { planRetry, problemOfLostItems } from './retry-plan.js';
 export { signalStep } from './signal-step.js';

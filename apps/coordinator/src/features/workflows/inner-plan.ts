@@ -1,6 +1,6 @@
 // Says what a retry does inside nested workflows, by comparing their kept progress before and after it.
 import { ChildStates, progressAt, takesSignalOnly } from '@synod/jobs';
-import type { Progress, TasksRecord } from '@synod/jobs';
+import type { JobSpec, Progress, TasksRecord } from '@synod/jobs';
 
 /** The most inner steps and items that one plan names. Further nested workflows are named only as a whole. */
 const MAX_INNER_NAMES = 10_000;
@@ -47,4 +47,26 @@ function fateOf({ parts }: Progress, index: number): InnerStep['fate'] | undefin
   const step = parts.steps[index];
   const isApproval = step !== undefined && takesSignalOnly(step.job.task) && !parts.isMarkedWithoutResult(index);
   return state === 'succeeded' && isApproval ? 'keptApproval' : undefined;
+}
+
+/**
+ * Counts the successes that a workflow has of its child job at `index` and inside that child. Waits do no work, so they
+ * don't count. A nested workflow whose progress was not kept counts as one.
+ */
+export function countSuccesses(progress: Progress, index: number): number {
+  const { spec, parts } = progress;
+  const inner = progressAt(progress, [index]);
+  if (inner === undefined) {
+    const hasSuccess = parts.states.get(index) === 'succeeded' || parts.noteOf(index).hasLostProgress;
+    return hasSuccess && doesWork(parts.steps[index]?.job ?? spec) ? 1 : 0;
+  }
+  const { size, counts } = inner.parts.states;
+  if (inner.spec.task.kind !== 'workflow') return counts.succeeded;
+  let count = 0;
+  for (let at = 0; at < size; at += 1) count += countSuccesses(inner, at);
+  return count;
+}
+
+function doesWork({ task }: Pick<JobSpec, 'task'>): boolean {
+  return task.kind === 'workflow' ? task.steps.some(({ job }) => doesWork(job)) : task.kind !== 'wait';
 }

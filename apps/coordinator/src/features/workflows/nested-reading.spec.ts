@@ -104,8 +104,8 @@ it('an inner step can be signalled, cancelled and changed only once its workflow
   const modules = modulesOf(run);
   const jobId = `${run.jobId}.each.0.load`;
   const signal = { jobId, rejected: false, data: '', reason: '', sender: 'anna', idempotencyKey: '' };
-  const cancel = () => cancelOfChild(modules, { type: 'cancelJob', jobId, reason: '' });
-  const change = () => changeOfChild(modules, { type: 'changeJob', jobId, priority: 3 } as never);
+  const cancel = () => cancelOfChild(modules, { type: 'cancelJob', jobId, reason: '' }, run.machine);
+  const change = () => changeOfChild(modules, { type: 'changeJob', jobId, priority: 3 } as never, run.machine);
   for (const action of [signalStep(modules, signal), cancel(), change()].map((it) => stateOf(it))) {
     expect(await action).toBe('JOB_STATE_UNFIT');
   }

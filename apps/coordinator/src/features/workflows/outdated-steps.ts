@@ -1,29 +1,29 @@
 import { stepsReadBy } from '@synod/contracts';
 import {
-  allStepsOf,
   ChildrenEntry,
   ChildStates,
   decideStep,
-  graphOf,
+  hasAnsweredApproval,
   isNested,
   keepsItems,
   PARAMETERS_ROOT,
   readUnitsOf,
   stepSpec,
-  takesSignalOnly,
   visibleLabels,
 } from '@synod/jobs';
 import type { ChildrenRecord, JobSpec, Step } from '@synod/jobs';
 import type { SlicedWork } from '../../kernel/slices.js';
+import { gatesOfSkippedApprovals } from './skipped-approvals.js';
 import { changedParameters, runsUnseenCode, usedParameter } from './changed-parameters.js';
 
 /** Why the outcome of a step doesn't hold for a corrected definition. */
 export interface Outdated {
   /**
    * `skipped` means that the step wouldn't run any more, `empty` that it succeeded only because it had no items, and
-   * `values` that it ran with other parameters and that the user may keep its result.
+   * `values` that it ran with other parameters and that the user may keep its result. With `innerApproval`, only the
+   * approvals inside a nested step are outdated, and the steps that depend on them.
    */
-  readonly kind: 'decision' | 'skipped' | 'empty' | 'items' | 'approval' | 'values';
+  readonly kind: 'decision' | 'skipped' | 'empty' | 'items' | 'approval' | 'innerApproval' | 'values';
   /** Continues a sentence about the step, such as `has other items`. */
   readonly reason: string;
 }
@@ -53,9 +53,16 @@ export class OutdatedSteps {
     this.replacedParams = this.changedParams.filter((name) => spec.inputs?.params?.some((it) => it.name === name));
   }
 
-  /** Returns the outdated steps among `indexes`. With `keepResults`, having used a changed parameter doesn't count. */
-  *among(indexes: readonly number[], keepResults: boolean): SlicedWork<Map<number, Outdated>> {
-    const gates = this.changedParams.length > 0 ? yield* this.gatesOfSkippedApprovals() : new Map<string, string>();
+  /**
+   * Returns the outdated steps among `indexes`. `kept` is what the user's request leaves of a run with nested workflows.
+   * With `keepResults`, having used a changed parameter doesn't count.
+   */
+  *among(
+    indexes: readonly number[],
+    kept: ChildrenEntry | undefined,
+    keepResults: boolean,
+  ): SlicedWork<Map<number, Outdated>> {
+    const gates = this.changedParams.length > 0 ? yield* this.gates() : new Map<string, string>();
     const found = new Map<number, Outdated>();
     for (const index of indexes) {
       const outdated =
@@ -63,11 +70,17 @@ export class OutdatedSteps {
         this.byOutputs(index) ??
         this.byApproval(index) ??
         this.byGate(index, gates) ??
-        (keepResults ? undefined : this.byValues(index));
+        (keepResults ? undefined : this.byValues(index)) ??
+        (kept && this.byInnerApproval(index, kept));
       if (outdated !== undefined) found.set(index, outdated);
       yield 1 + readUnitsOf(this.after, index, this.corrected.inputs) / CHARACTERS_PER_UNIT;
     }
     return found;
+  }
+
+  /** The corrected definition says which steps decide about an approval, and the original one what was skipped inside. */
+  private gates(): SlicedWork<ReadonlyMap<string, string>> {
+    return gatesOfSkippedApprovals({ spec: this.spec, parts: this.before }, this.after.steps);
   }
 
   /** Decides the step again from its `needs`, `when` and list, and compares that with how it ended. */
@@ -140,6 +153,16 @@ export class OutdatedSteps {
     return { kind: 'approval', reason: 'was answered for other parameters' };
   }
 
+  /** An inner approval also guards the outer steps, so it is outdated even by a parameter that its workflow doesn't get. */
+  private byInnerApproval(index: number, kept: ChildrenEntry): Outdated | undefined {
+    const step = stepAt(kept, index);
+    if (this.changedParams.length === 0 || !isNested(step)) return undefined;
+    if (!hasAnsweredApproval(step.job, kept.states.get(index), kept.noteOf(index))) return undefined;
+    const then = decideStep(this.before, index, this.featureLevel, this.spec.inputs);
+    if (then.state === 'ready' && then.items?.length === 0) return undefined;
+    return { kind: 'innerApproval', reason: 'has an approval that was answered for other parameters' };
+  }
+
   /** A success that made the workflow skip an approval is never kept for other parameters. */
   private byGate(index: number, gates: ReadonlyMap<string, string>): Outdated | undefined {
     const approval = gates.get(stepAt(this.before, index).name);
@@ -157,33 +180,6 @@ export class OutdatedSteps {
     const [replaced] = replacedParams;
     if (replaced === undefined || !runsUnseenCode(step)) return undefined;
     return { kind: 'values', reason: `may have read the earlier value of ${replaced}` };
-  }
-
-  /**
-   * Finds the steps whose result or success made the workflow skip an approval, directly or by skipping a step that the
-   * approval needs to have run. Maps the name of each such step to the name of the approval.
-   */
-  private *gatesOfSkippedApprovals(): SlicedWork<ReadonlyMap<string, string>> {
-    const { steps, states } = this.after;
-    const { indexOf } = graphOf(steps);
-    const gates = new Map<string, string>();
-    // Maps a skipped step to the approval that was skipped with it. The loop below also visits the entries that it adds.
-    const skipped = new Map<Step, string>();
-    for (const [index, step] of steps.entries()) {
-      if (states.get(index) === 'skipped' && asksForApproval(step)) skipped.set(step, step.name);
-    }
-    for (const [step, approval] of skipped) {
-      const needed = Object.keys(step.needs).filter((name) => ['ran', 'failed'].includes(step.needs[name] ?? ''));
-      const read = stepsReadBy(step.when, step.forEach);
-      for (const name of [...read, ...needed]) {
-        const index = indexOf.get(name);
-        if (index === undefined) continue;
-        if (states.get(index) === 'skipped') skipped.set(stepAt(this.after, index), approval);
-        else if (step.needs[name] === 'failed' || read.includes(name)) gates.set(name, approval);
-      }
-      yield 1 + needed.length;
-    }
-    return gates;
   }
 }
 
@@ -207,10 +203,6 @@ function hasSuccessInside(
   }
   const note = tasks.notes.find((it) => it.index === index);
   return states.get(index) === 'succeeded' || (note !== undefined && hasSuccessInside(note, rest));
-}
-
-function asksForApproval(step: Step): boolean {
-  return [step, ...allStepsOf(step.job)].some(({ job }) => takesSignalOnly(job.task));
 }
 
 /** Yields the first new output of the step, or of each of its inner steps. `path` is as for {@link hasSuccess}. */

@@ -2,8 +2,9 @@ import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
 import type { ChildPlace, JobRecord, JobsView, RetryJob } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
 import { isFinal } from '../../kernel/state/job-lookup.js';
-import { findChild, ownId } from './change-children.js';
+import { findChild, leadingJobId, ownId } from './change-children.js';
 import type { ChildChangeModules } from './change-children.js';
+import { lineageOf, replacementOf } from './replaced-children.js';
 import { keptProgress } from './retry-scope.js';
 
 /**
@@ -19,7 +20,9 @@ export async function retryOfChild(
   const job = await findChild(modules, command);
   if (job?.part === undefined) return command;
   if (!isFinal(job)) return { ...command, jobId: ownId(job) };
-  const { outermost, places } = await lineageOf(modules, job.part);
+  const { outermost, places } = await lineageOf(modules.findJob, job.part);
+  const replacedBy = await replacementOf(modules.findJob, job);
+  if (replacedBy !== undefined) throw childReplaced(command.jobId, replacedBy);
   const jobId = (places[0] as ChildPlace).parent;
   if (outermost !== undefined && !isFinal(outermost)) throw parentUnfinished(command.jobId, outermost);
   const path = places.map(({ index }) => index);
@@ -30,9 +33,11 @@ export async function retryOfChild(
   const within = path.slice(0, isItem ? -2 : -1);
   const [part, item] = path.slice(within.length);
   const canResume = job.part.step !== undefined || job.spec.task.kind === 'workflow';
+  const meansThisJob = command.ifRevision !== undefined || leadingJobId(command.jobId) !== jobId;
   return {
     ...command,
-    ifRevision: undefined,
+    // Another retry of the run that comes first may replace the job that the caller means.
+    ifRevision: meansThisJob ? outermost?.revision : undefined,
     jobId,
     part: part as number,
     ...(item !== undefined && { item }),
@@ -41,15 +46,12 @@ export async function retryOfChild(
   };
 }
 
-/** Returns the places from the outermost job's child down to `place`. The outermost job is absent if a record is gone. */
-async function lineageOf(
-  modules: ChildChangeModules,
-  place: ChildPlace,
-): Promise<{ readonly outermost: JobRecord | undefined; readonly places: readonly ChildPlace[] }> {
-  const parent = await modules.findJob(place.parent);
-  if (parent?.part === undefined) return { outermost: parent, places: [place] };
-  const { outermost, places } = await lineageOf(modules, parent.part);
-  return { outermost, places: [...places, place] };
+function childReplaced(child: string, replacedBy: string): Error {
+  return apiError(
+    'JOB_STATE_UNFIT',
+    `${child} was replaced by ${replacedBy} in an earlier retry. To see how that went, run: synod job show ${replacedBy}. To run it again, run: synod job retry ${replacedBy}`,
+    { metadata: { jobId: child, replacedBy } },
+  );
 }
 
 function itemSkipped(item: string, workflow: string): Error {

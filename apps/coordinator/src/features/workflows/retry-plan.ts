@@ -10,6 +10,7 @@ import {
   graphOf,
   hasHandlers,
   hasItems,
+  INNER_APPROVALS_LEVEL,
   isNested,
   keepsItems,
   reachable,
@@ -25,7 +26,7 @@ import { runInSlices } from '../../kernel/slices.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import { changedParameters } from './changed-parameters.js';
 import { invalid } from './corrected-retry.js';
-import { innerStepsOf, keepsOutcomes } from './inner-plan.js';
+import { countSuccesses, innerStepsOf, keepsOutcomes } from './inner-plan.js';
 import type { InnerStep } from './inner-plan.js';
 import { checkMarks } from './marked-steps.js';
 import { keptProgress } from './retry-scope.js';
@@ -56,6 +57,12 @@ export interface RetryPlan {
  * some; both need the items to be the same as before.
  */
 type Extent = 'kept' | 'partial' | 'whole' | 'afresh';
+
+/** What a command does with each step, and what it leaves of a run with nested workflows. */
+interface Outcome {
+  readonly extents: readonly Extent[];
+  readonly after: Progress | undefined;
+}
 
 /**
  * Returns the command that also retries the steps of `alsoFrom` and those that the command's corrected spec outdates.
@@ -89,20 +96,25 @@ export async function planRetry(
   if (lostItems !== undefined) throw apiError('JOB_STATE_UNFIT', lostItems);
   if (corrected === undefined) return { command: asked, plan: planOf(job, parts, asked, new Map(), []) };
 
-  const extents = extentsOf(parts, asked, progressAfter(job, asked));
+  const ofAsked = outcomeOf(job, parts, asked);
+  const { extents } = ofAsked;
   const marked = outerMarks(asked);
   const candidates = [...extents.keys()].filter((index) => extents[index] !== 'afresh' && !marked.has(index));
   const judge = new OutdatedSteps(spec, corrected, job.parts, options.featureLevel);
-  const outdated = await runInSlices(judge.among(candidates, options.keepResults));
+  const outdated = await runInSlices(judge.among(candidates, ofAsked.after?.parts, options.keepResults));
   const canAddSteps = options.featureLevel >= CLEAN_RETRIES_LEVEL;
   for (const [index, { kind }] of outdated) {
     // Such a step is decided again anyway. It only has to forget the attempts of items that it no longer has.
     if (extents[index] === 'whole' && (kind !== 'items' || !canAddSteps)) outdated.delete(index);
   }
-  if (outerIndex !== undefined && outdated.size > 0) throw needsOuterFrom(parts, outerIndex, outdated);
-  const command = withExtraSteps(asked, [...outdated.keys()]);
+  const command = withOutdatedSteps(asked, outdated, options.featureLevel);
+  if (outerIndex !== undefined && outdated.size > 0) {
+    // The `extraSteps` and `markedSteps` of such a retry are inner steps, so it can only add approvals.
+    const onlyAsksAgain = command.reaskedSteps?.length === outdated.size && asked.markedSteps === undefined;
+    if (!onlyAsksAgain) throw needsOuterFrom(parts, outerIndex, outdated);
+  }
   if (outdated.size > 0) await checkMarks(job, command);
-  const repeated = repeatedSteps(parts, extents, extentsOf(parts, command, progressAfter(job, command)), outdated);
+  const repeated = repeatedSteps(parts, ofAsked, outcomeOf(job, parts, command), outdated);
   if (repeated.length > 0) {
     const problem = `would repeat work that has succeeded (${listed(namesOf(parts, repeated))})`;
     throw needsFrom(parts, outdated, repeated, problem);
@@ -138,6 +150,19 @@ function withExtraSteps(command: RetryJob, indexes: readonly number[]): RetryJob
   return { ...command, extraSteps: [...new Set([...(command.extraSteps ?? []), ...indexes])] };
 }
 
+/** Below feature level 19, a nested step can ask its approvals again only by starting from the top. */
+function withOutdatedSteps(asked: RetryJob, outdated: ReadonlyMap<number, Outdated>, featureLevel: number): RetryJob {
+  const resumes = (index: number): boolean =>
+    outdated.get(index)?.kind === 'innerApproval' && featureLevel >= INNER_APPROVALS_LEVEL;
+  const indexes = [...outdated.keys()];
+  const command = withExtraSteps(
+    asked,
+    indexes.filter((index) => !resumes(index)),
+  );
+  const reaskedSteps = indexes.filter(resumes);
+  return reaskedSteps.length === 0 ? command : { ...command, reaskedSteps };
+}
+
 /** Returns the marked steps of the outermost workflow. */
 function outerMarks({ within, markedSteps }: RetryJob): ReadonlySet<number> {
   return new Set(within === undefined ? markedSteps : []);
@@ -149,6 +174,11 @@ function progressAfter({ spec, parts: record }: JobRecord, command: RetryJob): P
   const parts = new ChildrenEntry(spec, record);
   resetChildren(spec, parts, command);
   return { spec, parts };
+}
+
+function outcomeOf(job: JobRecord, parts: ChildrenEntry, command: RetryJob): Outcome {
+  const after = progressAfter(job, command);
+  return { after, extents: extentsOf(parts, command, after) };
 }
 
 function extentsOf(parts: ChildrenEntry, command: RetryJob, after: Progress | undefined): readonly Extent[] {
@@ -164,20 +194,25 @@ function extentsOf(parts: ChildrenEntry, command: RetryJob, after: Progress | un
   });
 }
 
-/** Returns the steps with successes that the user's request keeps, and that run again with `extents`. */
+/** Returns the steps with successes that the user's request keeps, and that the planned retry runs again. */
 function repeatedSteps(
   parts: ChildrenEntry,
-  asked: readonly Extent[],
-  extents: readonly Extent[],
+  asked: Outcome,
+  { extents, after }: Outcome,
   outdated: ReadonlyMap<number, Outdated>,
 ): readonly number[] {
   const { before } = graphOf(parts.steps);
   const willBeSkipped = (index: number): boolean =>
     outdated.get(index)?.kind === 'skipped' && (before[index] ?? []).every((needed) => extents[needed] === 'kept');
+  const losesSuccess = (index: number): boolean => {
+    if (after && asked.after && isNested(parts.steps[index] as Step))
+      return countSuccesses(after, index) < countSuccesses(asked.after, index);
+    return extents[index] === 'afresh' && hasSuccess(parts, index) && !isWaitStep(parts, index);
+  };
   return [...extents.keys()].filter((index) => {
-    if (extents[index] !== 'afresh' || asked[index] === 'afresh' || asked[index] === 'whole') return false;
-    const didNoWork = isWaitStep(parts, index) || outdated.get(index)?.kind === 'empty';
-    return hasSuccess(parts, index) && !didNoWork && !willBeSkipped(index);
+    if (extents[index] === 'kept' || asked.extents[index] === 'afresh' || asked.extents[index] === 'whole')
+      return false;
+    return losesSuccess(index) && outdated.get(index)?.kind !== 'empty' && !willBeSkipped(index);
   });
 }
 
@@ -224,8 +259,7 @@ function planOf(
   outdated: ReadonlyMap<number, Outdated>,
   changedParams: readonly string[],
 ): RetryPlan {
-  const after = progressAfter(job, command);
-  const extents = extentsOf(parts, command, after);
+  const { after, extents } = outcomeOf(job, parts, command);
   const inner =
     after &&
     innerStepsOf(

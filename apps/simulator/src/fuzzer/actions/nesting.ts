@@ -1,9 +1,11 @@
+import { jobSpecToWire } from '@synod/contracts';
 import { isNested, NESTED_WORKFLOWS_LEVEL, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { stepName } from '../drawing/field-hints.js';
 import { drawNestedWorkflow } from '../drawing/nested-specs.js';
 import { hasRoom, idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
+import { KEYS } from '../world.js';
 import { ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { jobOrChild, nameOfChild } from './jobs.js';
@@ -25,7 +27,42 @@ export const NESTING_ACTIONS: ActionTypes = {
       markSucceeded: dice.chance(0.1) ? [stepName(dice.integer(0, 1))] : [],
     };
   }),
+
+  retryWithOtherValue: rpcAction('retryJob', ifAnyJob(isFinishedWithNesting, 10), (situation) => {
+    const { dice } = situation;
+    const job = someJob(situation, isFinishedWithNesting);
+    if (job === undefined) return {};
+    return {
+      jobId: dice.chance(0.5) ? nameOfChild(situation, job) : job.jobId,
+      spec: { ...jobSpecToWire(job.spec), paramValues: { p0: String(dice.integer(1, 3)) } },
+      keepResults: dice.chance(0.5),
+    };
+  }),
+
+  // Most signals are equal, so that one which was sent before a retry is sent again after it.
+  approveInnerStep: rpcAction('signalJob', ifAnyJob(isInnerApproval, 20), (situation) => ({
+    jobId: idOf(someJob(situation, isInnerApproval)),
+    ...(situation.dice.chance(0.9) && { data: '', reject: false, idempotencyKey: situation.dice.pick(KEYS) }),
+  })),
+
+  cancelWaitingStep: rpcAction('cancelJob', ifAnyJob(isUnfinishedWithNesting, 1), aimAtWaitingStep),
+  changeWaitingStep: rpcAction('changeJob', ifAnyJob(isUnfinishedWithNesting, 1), (situation) => ({
+    ...aimAtWaitingStep(situation),
+    priority: 1,
+    delayMs: undefined,
+    payloadRef: undefined,
+  })),
 };
+
+/** Names a step with the revision that it has until it is changed or its turn comes. */
+function aimAtWaitingStep(situation: Situation) {
+  const job = someJob(situation, isUnfinishedWithNesting);
+  return { jobId: job === undefined ? idOf(job) : nameOfChild(situation, job), ifRevision: 1 };
+}
+
+function isInnerApproval({ part, waitReason, spec }: JobRecord): boolean {
+  return part?.outerIds !== undefined && waitReason === 'signal' && spec.task.kind === 'wait';
+}
 
 /** Nested workflows fill the small world quickly, so some logs have none of these. */
 function weightOfSubmission(situation: Situation): number {

@@ -21,6 +21,7 @@ import type {
   WriteTry,
 } from '@synod/jobs';
 import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
+import { ApprovalsModel } from '../checks/approvals.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
@@ -92,6 +93,7 @@ export class Cluster {
   private readonly released: ReleasedReplica | undefined;
   private readonly usedDays: UsedDaysChecker;
   private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
+  private readonly approvals: ApprovalsModel;
   private readonly writesModel = new WritesModel();
   private proposals: Proposal[] = [];
   private sent: readonly Uint8Array[] = [];
@@ -103,6 +105,7 @@ export class Cluster {
     this.usedDays = new UsedDaysChecker((situation) => setup.onReached?.(situation));
     this.machine = createJobsStateMachine(options);
     this.machine.checkTransitions();
+    this.approvals = new ApprovalsModel(this.machine, (jobId) => this.findJob(jobId));
     this.twin = new Twin(options);
     const release = setup.releaseCommit === undefined ? undefined : loadRelease(setup.releaseCommit);
     this.released = release && new ReleasedReplica(release, options, this.machine);
@@ -250,11 +253,13 @@ export class Cluster {
     // The twin and the history have not seen the entry yet.
     const findBefore = (jobId: JobId) => twin.job(jobId) ?? this.history.find(jobId);
     const handlerJobs = handlerJobChanges(usedJobIds, applied, machine, findBefore);
-    const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     const isResent = proposals.map((proposal) => proposal.isResent);
+    this.approvals.checkRetries({ commands, isResent, applied }, findBefore);
+    const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     this.history.applied(applied, machine);
     this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
     this.writesModel.check({ commands, isResent, applied }, levelBefore);
+    this.approvals.checkSignals({ commands, isResent, applied }, levelBefore);
     this.check?.({
       machine,
       options,

@@ -58,7 +58,8 @@ function withParameter(dice: Dice, job: WireJobSpecInput, paths: readonly string
 }
 
 function drawTask({ dice, view }: Situation, mayWait: boolean): WireJobSpecInput {
-  if (mayWait && dice.chance(0.1)) return { wait: { timeoutMs: dice.pick([0, 1_000]) } };
+  if (mayWait && dice.chance(dice.habit('approvals', [0.1, 0.1, 1])))
+    return { wait: { timeoutMs: dice.pick([0, 1_000]) } };
   if (dice.chance(dice.habit('inner handlers', [0.1, 0.5, 0.9]))) {
     return { handler: { handler: dice.pick(HANDLERS) }, ...(dice.chance(0.2) && { cleanUpTimeoutMs: 5_000 }) };
   }

@@ -5,6 +5,7 @@ import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { jobCharge, specsCharge } from '../../model/storage/charges.js';
 import { MemoryAccount } from '../../model/tables/backlog/memory-account.js';
 import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
+import { NestedCharges } from '../../model/tables/backlog/nested-charges.js';
 import { SharedCharges } from '../../model/tables/backlog/shared-charges.js';
 import { maxUnfinishedJobs } from './limits.js';
 
@@ -12,11 +13,13 @@ export function checkBacklog(state: JobsState): void {
   let bytes = 0;
   let children = 0;
   const shared = new SharedCharges();
+  const nested = new NestedCharges();
   const memory = new MemoryAccount();
   for (const job of state.jobs.values()) {
     if (FINAL_JOB_STATES.has(job.state)) continue;
     bytes += jobCharge(job);
     shared.count(job, 1);
+    nested.count(job, 1);
     memory.countJob(job, jobCharge(job), 1);
     if (job.part !== undefined || job.calledBy !== undefined) children += 1;
   }
@@ -24,6 +27,7 @@ export function checkBacklog(state: JobsState): void {
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
   const { usedBytes } = state.backlog;
   assert(usedBytes === bytes, 'J15 the backlog is the sum of its charges', () => `${usedBytes}, not ${bytes}`);
+  assert(state.backlog.nested.bytes === nested.bytes, 'J15 the nested workflows take the sum of their charges');
 
   for (const { specs } of state.staged.all()) memory.objectBytes += specsCharge(specs);
   for (const { job, rules } of state.schedules.entries()) memory.scheduleBytes += scheduleCharge(job, rules);

@@ -3,13 +3,14 @@
 // never refused. Otherwise a full cluster could not finish the jobs that fill it. The jobs that a handler calls have
 // limits of their own, in `calls/room-for-calls.ts`.
 import type { SetSchedule } from '../../model/commands/commands.js';
-import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import { LARGE_BACKLOG_LEVEL, NESTED_SHARE_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { chargedBytes } from '../../model/records/values/bundle.js';
 import type { StageBundle } from '../../model/records/values/bundle.js';
 import type { JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import { journalBytesOfNote } from '../../model/records/journals/kept-journals.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { exclusiveKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
@@ -19,6 +20,12 @@ import { originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js'
 
 /** The limit of unfinished jobs below feature level 12. */
 const EARLIER_MAX_JOBS = 2_000_000;
+
+/**
+ * The nested workflows of one run fan out only while the backlog has this many times their size free. Changing this
+ * figure needs a new feature level.
+ */
+const FREE_ROOM_PER_NESTED_BYTE = 4;
 
 export function maxUnfinishedJobs({ featureLevel, options }: JobsState): number {
   const limit = options.maxUnfinishedJobs;
@@ -88,10 +95,21 @@ export function bundleGrowth({ bundles }: JobsState, { sha256, archiveId, sizeBy
   return isKnown ? 0 : bundlesCharge(chargedBytes(sizeBytes));
 }
 
-/** Whether arrays must keep only one task ready, because the backlog has reached one of its limits. */
-export function throttlesArrays(state: JobsState): boolean {
+/** Whether an array or a step with items must go on with one task at a time, because the backlog is short of room. */
+export function throttlesArrays(state: JobsState, array: ParentEntry): boolean {
   if (state.featureLevel < LARGE_BACKLOG_LEVEL) return false;
-  return refuseOneJob(state, 1) !== undefined;
+  return refuseOneJob(state, Math.max(1, roomLeftToOthers(state, array))) !== undefined;
+}
+
+/**
+ * Returns how many bytes of the backlog an array must leave free. Nesting multiplies a small definition, so the nested
+ * workflows of one run stop at a fifth of the room that other work leaves, and those of all runs at half of it.
+ */
+function roomLeftToOthers({ featureLevel, backlog: { nested } }: JobsState, { part, spec }: ParentEntry): number {
+  if (featureLevel < NESTED_SHARE_LEVEL || part === undefined) return 0;
+  if (part.outerIds === undefined && spec.task.kind !== 'workflow') return 0;
+  const runId = part.outerIds?.at(-1) ?? part.parent;
+  return Math.max(FREE_ROOM_PER_NESTED_BYTE * nested.bytesOf(runId), nested.bytes);
 }
 
 /**

@@ -8,6 +8,7 @@ import { hasEnded } from '../../model/records/workflows/child-states.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
+import { refuseOtherRevision } from '../workflows/child-revisions.js';
 
 /**
  * Cancels a job. A job that has no worker yet is cancelled immediately. For a job that has a worker, the running
@@ -33,11 +34,13 @@ function cancelChild(
   entry: EntryContext,
   parent: JobEntry,
   index: number,
-  { reason, force }: CancelJob,
+  { reason, force, ifPartRevision }: CancelJob,
 ): StoredReply {
   const jobId = `${parent.jobId}.${index}`;
   if (!hasChildren(parent) || index >= parent.parts.states.size)
     return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const outdated = refuseOtherRevision(parent, index, ifPartRevision);
+  if (outdated !== undefined) return outdated;
   const { parts } = parent;
   const alreadyFinal = hasEnded(parts.states.get(index));
   const live = parts.live.get(index);

@@ -37,6 +37,7 @@ import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../../services/secrets/grants.js';
 import { giveUpKey, mayGiveUpKey } from '../unique-jobs/give-up-key.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
+import { refuseOtherRevision } from '../workflows/child-revisions.js';
 import { changeProgressAt, progressAt } from '../workflows/inner-progress.js';
 import { waitProperties } from '../../model/records/jobs/wait-reasons.js';
 import { releaseUses } from '../../services/used-days/take-uses.js';
@@ -319,6 +320,8 @@ function refuseMoveToTakenKey(
 function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEntry, command: ChangeJob): StoredReply {
   if (command.part !== undefined) {
     if (!hasChildren(job) || !isWaitingStep(job, command.part)) return unfit(job);
+    const outdated = refuseOtherRevision(job, command.part, command.ifPartRevision);
+    if (outdated !== undefined) return outdated;
     changeWaitingStep(state, entry, job, command.part, command);
     return changed(job);
   }
@@ -360,12 +363,14 @@ function revisionMismatch(revision: number): StoredReply {
 function mayRunAgain(job: JobRecord, command: RetryJob, featureLevel: number): boolean {
   const { spec, part, parts, state } = job;
   const { within, ...selection } = command;
-  const { item, corrected, extraSteps, markedSteps } = selection;
-  const namesChildren = (within ?? selection.part ?? extraSteps ?? markedSteps) !== undefined;
+  const { item, corrected, extraSteps, markedSteps, reaskedSteps } = selection;
+  const namesChildren = (within ?? selection.part ?? extraSteps ?? markedSteps ?? reaskedSteps) !== undefined;
   if (!FINAL_JOB_STATES.has(state)) return !namesChildren && corrected === undefined;
   if (part !== undefined || (corrected !== undefined && !isCorrectionOf(job, corrected, featureLevel))) return false;
   if (!namesChildren && item === undefined) return true;
   const outermost = { spec: corrected ?? spec, parts: new ChildrenEntry(corrected ?? spec, parts) };
+  if (reaskedSteps?.some((index) => outermost.parts.steps[index]?.job.task.kind !== 'workflow')) return false;
+  if (reaskedSteps !== undefined && within !== undefined && markedSteps !== undefined) return false;
   const inner = progressAt(outermost, within ?? [])?.parts;
   return inner !== undefined && (within === undefined || inner.steps.length > 0) && selectsExisting(inner, selection);
 }

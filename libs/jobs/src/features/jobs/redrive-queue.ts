@@ -5,10 +5,14 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { isInOpenCall } from '../durable-steps/calls/record-outcomes.js';
-import { needsOwnRetry, prepareRetry } from '../durable-steps/retry/prepare-retry.js';
+import { obstacleToRedrive, prepareRetry } from '../durable-steps/retry/prepare-retry.js';
 import { reopenWithJournals } from '../durable-steps/retry/reopen-with-journals.js';
 import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
-import { LARGE_BACKLOG_LEVEL, REDRIVE_RELEASES_USES_LEVEL } from '../../model/records/feature-levels.js';
+import {
+  LARGE_BACKLOG_LEVEL,
+  REDRIVE_REASONS_LEVEL,
+  REDRIVE_RELEASES_USES_LEVEL,
+} from '../../model/records/feature-levels.js';
 import type { RedriveQueue } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -24,7 +28,7 @@ import { exclusiveKey } from '../../model/tables/jobs/unique-keys.js';
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
  * nor are jobs whose bundles have expired, whose unique key is taken, or that need a retry of their own because of
- * their journals. A redrive stops at the first job that a queue's cap or the backlog has no room for, and is refused if
+ * their journals, lost progress or expired values. A redrive stops at the first job that a queue's cap or the backlog has no room for, and is refused if
  * it has retried nothing by then.
  *
  * A called job runs again only with its caller, or while its call is open. Otherwise the caller may already have
@@ -46,6 +50,7 @@ export function redriveQueue(
   let filesExpired = 0;
   let duplicates = 0;
   let needOwnRetry = 0;
+  const reasons: { progressLost?: number; valuesExpired?: number } = {};
   const budget = budgetFor(state, entry, 'sweeps');
   const foundByKey = new Map<string, JobEntry>();
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
@@ -70,8 +75,10 @@ export function redriveQueue(
       more = true;
       break;
     }
-    if (needsOwnRetry(state, job)) {
+    const obstacle = obstacleToRedrive(state, job);
+    if (obstacle !== undefined) {
       needOwnRetry += 1;
+      if (obstacle !== 'journals') reasons[obstacle] = (reasons[obstacle] ?? 0) + 1;
       continue;
     }
     found.push(job);
@@ -115,6 +122,7 @@ export function redriveQueue(
     ...(filesExpired > 0 && { filesExpired }),
     ...(duplicates > 0 && { duplicates }),
     ...(needOwnRetry > 0 && { needOwnRetry }),
+    ...(state.featureLevel >= REDRIVE_REASONS_LEVEL && reasons),
   };
 }
 

@@ -9,6 +9,7 @@ import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { isSameSignal } from '../../model/records/workflows/signal.js';
 import type { Signal, SignalJob } from '../../model/records/workflows/signal.js';
+import { innerKeyOf, isKnownInnerKey, rememberInnerKey } from './inner-signal-keys.js';
 import { isHoldingWait, signalHoldingWait } from './signal-holding-wait.js';
 import { deliverSignal } from './wait-step.js';
 import { fireJobTimer } from '../../life-cycle/job-timer.js';
@@ -48,6 +49,8 @@ function applySignal(
   const { signal: kept, signalKeys = [], jobId: lastJobId } = parts.noteOf(index);
   const job = parts.live.get(index);
   if (key !== undefined && signalKeys.includes(key)) return 'repeated';
+  const innerKey = innerKeyOf(state, workflow, index, key);
+  if (isKnownInnerKey(innerKey)) return 'repeated';
   if (isHoldingWait(workflow, index) && (stepJobId === undefined || stepJobId === lastJobId)) {
     const outcome = signalHoldingWait(state, workflow, index, signal);
     if (outcome === 'delivered') rememberKey(workflow, index, key);
@@ -63,6 +66,7 @@ function applySignal(
   }
   if (job === undefined && keptUnits(workflow) + unitsOf(signal) > MAX_KEPT_SIGNAL_UNITS) return 'noRoom';
   rememberKey(workflow, index, key);
+  rememberInnerKey(state, innerKey);
   if (job !== undefined) {
     deliverSignal(state, entry, workflow, index, signal);
     return 'delivered';

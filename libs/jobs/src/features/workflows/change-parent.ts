@@ -4,6 +4,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import type { SpecChange } from '../../life-cycle/changed-spec.js';
+import { CHILD_REVISIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec, Step } from '../../model/records/jobs/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
@@ -118,6 +119,7 @@ export function changeWaitingStep(
   );
   respecify(state, entry, workflow, state.specs.share({ ...spec, task: { ...spec.task, kind: 'workflow', steps } }));
   parts.respecify(workflow.spec);
+  if (state.featureLevel >= CHILD_REVISIONS_LEVEL) parts.note(index, { revision: workflow.revision });
 }
 
 /** Returns the part of a workflow's change that applies to a step. A step keeps a priority or queue of its own. */

@@ -4,6 +4,7 @@ import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
 import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import {
+  CHILD_REVISIONS_LEVEL,
   LARGE_BACKLOG_LEVEL,
   OUTDATED_RUNS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
@@ -165,7 +166,7 @@ export function createWorkflowItems(state: JobsState, entry: EntryContext, paren
   const maxLive = spec.array?.maxRunning || Infinity;
   while (parts.live.size < maxLive && canCreateChildOrDefer(state, entry, parent)) {
     // The step advances again when one of its items ends.
-    if (parts.live.size > 0 && throttlesArrays(state)) return;
+    if (parts.live.size > 0 && throttlesArrays(state, parent)) return;
     const index = parts.states.firstWaiting();
     const item = parts.items[index] ?? '';
     entry.readUnits = (entry.readUnits ?? 0) + item.length * parameterPathsOf(step).length;
@@ -186,7 +187,7 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   const maxLive = spec.array?.maxRunning || Infinity;
   const maxReady = spec.broadcast ? Infinity : wantedReady(spec, parts);
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
-    if (counts.ready > 0 && throttlesArrays(state)) {
+    if (counts.ready > 0 && throttlesArrays(state, parent)) {
       // The array advances again when a ready task is assigned or ends. Suspended tasks may do neither for days.
       if (counts.ready === parts.suspended.size) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
       return;
@@ -283,6 +284,7 @@ function createChild(
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
   if (spec.spec.alias !== undefined) reserveAliases(state, job);
   if (spec.spec.expiresAtMs !== undefined) job.postponedMs = parent.postponedMs;
+  if (state.featureLevel >= CHILD_REVISIONS_LEVEL) job.revision = parent.revision;
   inheritJournal(state, entry, parent, place.index, job);
   budgetFor(state, entry, 'children').spendOn(job);
   parts.states.set(part.index, 'ready');

@@ -122,6 +122,8 @@ const cancelJob = record({
   part: optional(since(8, count)),
   /** If set, the job doesn't clean up, and its attempt gets no grace period. */
   force: added(since(14, only(true)), 'force'),
+  /** If set, the command is refused unless the child `part` still waits for its turn, and has this revision. */
+  ifPartRevision: added(since(19, count), 'ifPartRevision'),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
 
@@ -204,6 +206,11 @@ const retryJob = record({
    * `markedSteps` refer to that workflow. The retry runs only the steps on the way there, and those downstream of them.
    */
   within: optional(since(18, list(count))),
+  /**
+   * The indexes of nested steps of the outermost workflow. Each resumes, and its answered approvals run again with the
+   * steps that depend on them. A retry that marks inner steps can't have this field.
+   */
+  reaskedSteps: added(since(19, list(count)), 'reaskedSteps'),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is
@@ -248,6 +255,8 @@ const changeJob = record({
   releaseKey: optional(since(16, only(true))),
   /** If set, the job's finished attempts lose all output but this. The command then has no other change. */
   clearOutput: optional(since(17, record({ kept: list(keptOutput) }))),
+  /** Works as it does in a cancellation. */
+  ifPartRevision: added(since(19, count), 'ifPartRevision'),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that

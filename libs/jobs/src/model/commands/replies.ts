@@ -407,8 +407,12 @@ export const storedReply = choice('type', {
     more: flag,
     filesExpired: added(count),
     duplicates: added(count),
-    /** How many jobs were left out because of their journals or called jobs. Available since feature level 13. */
+    /** How many jobs were left out because each needs a retry of its own. Available since feature level 13. */
     needOwnRetry: added(count, 'needOwnRetry'),
+    /** How many of those have lost the progress of a nested workflow. Available since feature level 19. */
+    progressLost: added(count, 'progressLost'),
+    /** How many of those need a stored value that has expired. Available since feature level 19. */
+    valuesExpired: added(count, 'valuesExpired'),
   }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({

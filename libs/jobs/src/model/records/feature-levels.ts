@@ -219,7 +219,17 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       "a run's wait for a stopped handler ends with that handler, even if older runs are active",
     ],
   },
-  { level: 19, starts: ['a running handler worker keeps its id when the access mode changes'] },
+  {
+    level: 19,
+    starts: [
+      'a running handler worker keeps its id when the access mode changes',
+      'approvals inside nested workflows that are asked again one by one',
+      'a run remembers the keys of the signals for its items and inner steps',
+      'nested workflows take only a share of the backlog',
+      'revisions that tell apart the jobs of one step, and a step that has no job yet',
+      'a redrive counts lost progress and expired values',
+    ],
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -482,6 +492,21 @@ export const ALL_RUNS_WAKE_LEVEL = 18;
 
 /** The feature level from which a running handler worker keeps its id when the cluster's access mode changes. */
 export const WORKER_TOKEN_CHANGE_LEVEL = 19;
+
+/** The feature level from which a retry can ask an approval inside a nested workflow again, and keep the steps before it. */
+export const INNER_APPROVALS_LEVEL = 19;
+
+/** The feature level from which the outermost job remembers the keys of the signals for its items and inner steps. */
+export const RUN_SIGNAL_KEYS_LEVEL = 19;
+
+/** The feature level from which the jobs inside nested workflows take only a share of the backlog. */
+export const NESTED_SHARE_LEVEL = 19;
+
+/** The feature level from which a child job's revisions are above those of its waiting step and of its earlier jobs. */
+export const CHILD_REVISIONS_LEVEL = 19;
+
+/** The feature level from which a redrive counts the jobs that it leaves out for lost progress or expired values. */
+export const REDRIVE_REASONS_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

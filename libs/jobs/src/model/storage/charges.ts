@@ -59,15 +59,19 @@ const chargesOfSteps = new WeakMap<readonly Step[], number>();
 
 /** Returns all that an unfinished job is charged: its spec, its finished attempts and the results of its children. */
 export function jobCharge(job: JobEntry): number {
+  return attemptsCharge(job) + resultsCharge(job.parts?.keptUnits ?? 0) + definitionCharge(job);
+}
+
+/** Returns the part of a job's charge that changes only with its spec. */
+export function definitionCharge(job: JobEntry): number {
   const { part, parts } = job;
-  const own = attemptsCharge(job) + resultsCharge(parts?.keptUnits ?? 0);
-  if (part === undefined) return own + ownSpecCharge(job);
+  if (part === undefined) return ownSpecCharge(job);
   // A workflow has paid for the jobs of its steps in advance.
-  if (part.step !== undefined) return parts === undefined ? own : own + HEAP_WEIGHT * valueBytes(job.spec.inputs);
+  if (part.step !== undefined) return parts === undefined ? 0 : HEAP_WEIGHT * valueBytes(job.spec.inputs);
   // An item that is a workflow pays for the jobs of its own steps.
-  if (parts !== undefined) return own + ownSpecCharge(job);
+  if (parts !== undefined) return ownSpecCharge(job);
   // The tasks of an array mostly share one copy of their texts, so the texts aren't weighted.
-  return own + HEAP_WEIGHT * HEAP_BYTES.arrayTask + textBytes(job.spec);
+  return HEAP_WEIGHT * HEAP_BYTES.arrayTask + textBytes(job.spec);
 }
 
 /** Returns `specCharge(job.spec)`, without decoding the payload of a packed job. */

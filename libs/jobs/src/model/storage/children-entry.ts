@@ -30,6 +30,9 @@ const NOTE_UNITS = 64;
 /** What each step of a nested workflow counts, with or without a note. It bounds the work of a retry too. */
 const STEP_UNITS = 16;
 
+/** What each of a run's `innerSignalKeys` counts, in UTF-16 code units. */
+const SIGNAL_KEY_UNITS = 16;
+
 /** Estimates the stored size of a step's progress, in UTF-16 code units. */
 export function unitsOfTasks({ size, states, notes, workerIds, isWorkflow }: TasksRecord): number {
   const textUnits = [...states, ...workerIds].reduce((sum, { length }) => sum + length, 0);
@@ -103,6 +106,7 @@ export class ChildrenEntry {
   private readonly notes = new Map<number, ChildNote>();
   /** The values of each note that names any, by index. Undefined until a note does. */
   private valuesByNote: Map<number, readonly ValueRef[]> | undefined = undefined;
+  private signalKeys: readonly string[] | undefined;
   private order: StepOrder | undefined = undefined;
 
   constructor(spec: JobSpec, record?: ChildrenRecord) {
@@ -121,12 +125,23 @@ export class ChildrenEntry {
     this.pendingChange = record?.pendingChange;
     this.heldBack = record?.heldBack;
     this.hasUnkeptValues = record?.hasUnkeptValues ?? false;
+    this.signalKeys = record?.innerSignalKeys;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
-  /** The size of the results, the progress and the journals that are kept for later jobs, in UTF-16 code units. */
+  /** The size of the results, the progress, the journals and the keys that are kept for later jobs, in UTF-16 code units. */
   get keptUnits(): number {
-    return this.resultUnits + this.taskUnits + this.journalBytes;
+    return this.resultUnits + this.taskUnits + this.journalBytes + SIGNAL_KEY_UNITS * (this.signalKeys?.length ?? 0);
+  }
+
+  /** See the field of the same name in {@link ChildrenRecord}. */
+  get innerSignalKeys(): readonly string[] {
+    return this.signalKeys ?? [];
+  }
+
+  set innerSignalKeys(keys: readonly string[]) {
+    this.onResize?.(SIGNAL_KEY_UNITS * (keys.length - this.innerSignalKeys.length));
+    this.signalKeys = keys;
   }
 
   /** The values that the notes name, in no particular order. */
@@ -349,6 +364,7 @@ export class ChildrenEntry {
       ...(this.pendingChange && { pendingChange: this.pendingChange }),
       ...(this.heldBack && { heldBack: this.heldBack }),
       ...(this.hasUnkeptValues && { hasUnkeptValues: true }),
+      ...(this.signalKeys && { innerSignalKeys: this.signalKeys }),
     };
   }
 

@@ -38,18 +38,22 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
 }
 
 /**
- * Whether a redrive must skip the job. A redrive can't read the job history, and its reply can't say which jobs would
+ * Returns why a redrive must skip the job, if it must. A redrive can't read the job history, and its reply can't say which jobs would
  * repeat durable steps or why a job's retry is refused.
  */
-export function needsOwnRetry(state: JobsState, job: JobEntry): boolean {
-  if (state.featureLevel < DURABLE_STEPS_LEVEL || (job.journal ?? job.parts) === undefined) return false;
+export function obstacleToRedrive(
+  state: JobsState,
+  job: JobEntry,
+): 'journals' | 'progressLost' | 'valuesExpired' | undefined {
+  if (state.featureLevel < DURABLE_STEPS_LEVEL || (job.journal ?? job.parts) === undefined) return undefined;
   const command = { type: 'retryJob', jobId: job.jobId, ifRevision: undefined } as const;
   const record = job.toRecord();
   const plan = planJournalRetry(record, command, state.featureLevel);
-  if ('code' in plan || plan.restartedChildren > 0) return true;
+  if ('code' in plan) return plan.code === 'retryRefused' && plan.cause === 'progressLost' ? plan.cause : 'journals';
+  if (plan.restartedChildren > 0) return 'journals';
   const called = lookUpCalledJobs(state, plan.journals, command);
-  const refusal = refusalOfCalledJobs(job.jobId, called) ?? refusalOfExpiredValues(state, record, command, called);
-  return called.recreated > 0 || refusal !== undefined;
+  if (called.recreated > 0 || refusalOfCalledJobs(job.jobId, called) !== undefined) return 'journals';
+  return refusalOfExpiredValues(state, record, command, called) && 'valuesExpired';
 }
 
 function lookUpCalledJobs(state: JobsState, journals: readonly Journal[], command: RetryJob): CalledJobsPlan {

@@ -19,6 +19,7 @@ import { findUsedSignal } from '../../../model/records/journals/used-signals.js'
 import { refuseOverBudget } from '../../backlog/limits.js';
 import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { isOpenSelect, winnersOf } from '../../../model/records/journals/selects.js';
+import { innerKeyOf, isKnownInnerKey, rememberInnerKey } from '../../signals/inner-signal-keys.js';
 import { settleSelects } from '../outcomes/choose-winner.js';
 import { withSignal } from '../outcomes/signal-outcome.js';
 import { findRecipient, hasRoomFor, journalOf, keysOf, rememberKey, storeJournal, takesSignals } from './recipient.js';
@@ -35,8 +36,11 @@ export function signalHandler(
   const recipient = findRecipient(state, jobId, part);
   if (recipient === undefined) return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
   if (key !== undefined && keysOf(recipient).includes(key)) return replyOf(recipient, name, 'repeated');
+  const { job, place } = recipient;
+  // A handler may get any number of signals, so generated keys would crowd the users' keys out.
+  const innerKey = place && hasUserKey && innerKeyOf(state, place.parent, place.index, key);
+  if (isKnownInnerKey(innerKey)) return replyOf(recipient, name, 'repeated');
   if (!takesSignals(recipient)) return { type: 'jobSignalled', outcome: 'ended' };
-  const { job } = recipient;
   const wait = findEntry(job?.journal, name);
   // The timeout may have passed, although the leader has not fired its timer yet.
   if (job !== undefined && wait?.kind === 'signal') finishWaitIfDue(state, entry, job, wait);
@@ -55,6 +59,7 @@ export function signalHandler(
     if (refusal !== undefined) return refusal;
   }
   rememberKey(state, recipient, key);
+  rememberInnerKey(state, innerKey);
   if (job !== undefined) settleSelects(state, entry, job);
   const journal = journalOf(recipient);
   const isKept =

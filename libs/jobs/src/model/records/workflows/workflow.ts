@@ -199,6 +199,8 @@ const childNote = record({
   lacksResult: added(only(true), 'lacksResult'),
   /** The indexes of the step's items that have `lacksResult`. They are `null` in `result`. Available since feature level 18. */
   emptyItems: added(hashedOnce(list(count)), 'emptyItems'),
+  /** The revision of a step that was changed before its turn. Available since feature level 19. */
+  revision: added(count, 'revision'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
@@ -272,6 +274,11 @@ export const childrenRecord = record({
   heldBack: added(heldBack, 'heldBack'),
   /** Set once the notes have had no room for some values of child jobs. Available since feature level 15. */
   hasUnkeptValues: added(only(true), 'hasUnkeptValues'),
+  /**
+   * In an outermost job, digests of the keys of the latest signals for its items and inner steps, oldest first. Kept
+   * through a retry. Available since feature level 19.
+   */
+  innerSignalKeys: added(hashedOnce(texts), 'innerSignalKeys'),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;
