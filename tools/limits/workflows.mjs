@@ -21,6 +21,12 @@ export const WORKFLOWS = [
         ', or fewer to stay within the limit above',
       ],
       [
+        'What the nested workflows of one run take from the backlog',
+        'they start further items while ',
+        count('libs/jobs/src/features/backlog/limits.ts', 'FREE_ROOM_PER_NESTED_BYTE'),
+        ' times as much is free, and as much as those of all runs take',
+      ],
+      [
         'What one job file includes with `workflow`',
         bytes('libs/config/src/text.ts', 'MAX_TEXT_BYTES'),
         '; a file counts each time that a step names it',
@@ -72,6 +78,11 @@ export const WORKFLOWS = [
         'Early signals that a workflow keeps',
         count('libs/jobs/src/features/signals/signal-job.ts', 'MAX_KEPT_SIGNAL_UNITS'),
         ' characters',
+      ],
+      [
+        'Idempotency keys that a run remembers of the signals for its items and inner steps',
+        'the latest ',
+        count('libs/jobs/src/features/signals/inner-signal-keys.ts', 'MAX_INNER_SIGNAL_KEYS'),
       ],
       ['Timeout of a `wait` or a `poll`', duration(WIRE, 'DELAY_MAX_MS')],
       [

@@ -183,6 +183,21 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await page.getByRole('button', { name: 'Open load' }).waitFor();
   });
 
+  it('the page of a step that a retry has replaced offers no retry, and leads to the new job', async () => {
+    const { client } = cluster;
+    const { jobId } = await client.submit(chain(['test "$SYNOD_ATTEMPT" = 2']));
+    await client.wait(jobId);
+    const earlier = await client.get(`${jobId}.s0`);
+    await client.retry(jobId);
+    expect((await client.wait(jobId)).state).toBe('succeeded');
+    await expect(client.retry(earlier.jobId)).rejects.toThrow(`was replaced by ${jobId}.s0`);
+    await page.goto(`${base}/jobs/${earlier.jobId}`);
+    await see(page, 'A retry has replaced this job.');
+    expect(await page.getByRole('button', { name: 'Retry', exact: true }).count()).toBe(0);
+    await follow(page, 'Open the new one');
+    await see(page, (await client.get(`${jobId}.s0`)).jobId);
+  });
+
   it('a failed step is not offered for marking if a later step needs its result', async () => {
     const { steps } = chain(['false', 'cat "$SYNOD_RESULTS/s0"']).workflow;
     const { jobId } = await cluster.client.submit({

@@ -96,6 +96,7 @@ export class FakeCluster {
   pollsUntilIdle = 0;
   queue: WireQueueInput = QUEUE;
   /** The limit keys of any queue. */
+  leftOutOfRedrive: { needOwnRetry?: number; progressLost?: number; valuesExpired?: number } = {};
   queueKeys: { busiest: WireQueueKeyInput[]; configured: WireQueueKeyInput[]; partial?: boolean } = {
     busiest: [],
     configured: [],
@@ -233,7 +234,7 @@ export class FakeCluster {
       redriveQueue: unary(async ({ queue, limit }) => {
         this.changes.push({ redrive: queue, limit });
         // Retry (redrive) at most five failed jobs per call, so that the CLI has to call again.
-        return limit > 5 ? { redriven: 5, more: true } : { redriven: limit, more: false };
+        return limit > 5 ? { redriven: 5, more: true } : { redriven: limit, more: false, ...this.leftOutOfRedrive };
       }),
       listQueueKeys: unary(async ({ pageSize, pageToken }) => {
         const { busiest, configured, partial = false } = this.queueKeys;

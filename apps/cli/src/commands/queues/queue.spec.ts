@@ -109,6 +109,14 @@ describe('queue', () => {
       { redrive: 'mail', limit: 2 },
     ]);
   });
+
+  it('redrive gives the reason for each job that needs a retry of its own', async () => {
+    cluster.leftOutOfRedrive = { needOwnRetry: 3, progressLost: 1, valuesExpired: 2 };
+    await run('queue', 'redrive', 'mail', '--limit', '1');
+    expect(io.stderr.text).toContain('1 job was left out because there was no room to remember');
+    expect(io.stderr.text).toContain('2 jobs were left out because a stored result or output has expired');
+    expect(io.stderr.text).not.toContain('durable steps');
+  });
 });
 
 describe('job retry, change and explain', () => {

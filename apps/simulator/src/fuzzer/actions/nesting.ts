@@ -2,16 +2,18 @@ import { jobSpecToWire } from '@synod/contracts';
 import { isNested, NESTED_WORKFLOWS_LEVEL, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { stepName } from '../drawing/field-hints.js';
-import { drawNestedWorkflow } from '../drawing/nested-specs.js';
+import { drawApprovals, drawNestedWorkflow } from '../drawing/nested-specs.js';
 import { hasRoom, idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { KEYS } from '../world.js';
+import { KEYS, NESTING_QUEUE } from '../world.js';
 import { ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
 import { jobOrChild, nameOfChild } from './jobs.js';
 
 export const NESTING_ACTIONS: ActionTypes = {
   submitNested: rpcAction('submitJob', weightOfSubmission, (situation) => ({ spec: drawNestedWorkflow(situation) })),
+
+  submitApprovals: rpcAction('submitJob', weightOfApprovals, (situation) => ({ spec: drawApprovals(situation) })),
 
   cancelNested: rpcAction('cancelJob', ifAnyJob(isUnfinishedWithNesting, 2), (situation) => ({
     jobId: jobOrChild(situation, isUnfinishedWithNesting),
@@ -40,9 +42,13 @@ export const NESTING_ACTIONS: ActionTypes = {
   }),
 
   // Most signals are equal, so that one which was sent before a retry is sent again after it.
-  approveInnerStep: rpcAction('signalJob', ifAnyJob(isInnerApproval, 20), (situation) => ({
-    jobId: idOf(someJob(situation, isInnerApproval)),
-    ...(situation.dice.chance(0.9) && { data: '', reject: false, idempotencyKey: situation.dice.pick(KEYS) }),
+  approveStep: rpcAction('signalJob', ifAnyJob(awaitsApproval, 30), (situation) => ({
+    jobId: idOf(someJob(situation, awaitsApproval)),
+    ...(situation.dice.chance(0.9) && {
+      data: '',
+      reject: false,
+      idempotencyKey: situation.dice.chance(0.6) ? KEYS[0] : '',
+    }),
   })),
 
   cancelWaitingStep: rpcAction('cancelJob', ifAnyJob(isUnfinishedWithNesting, 1), aimAtWaitingStep),
@@ -60,8 +66,14 @@ function aimAtWaitingStep(situation: Situation) {
   return { jobId: job === undefined ? idOf(job) : nameOfChild(situation, job), ifRevision: 1 };
 }
 
-function isInnerApproval({ part, waitReason, spec }: JobRecord): boolean {
-  return part?.outerIds !== undefined && waitReason === 'signal' && spec.task.kind === 'wait';
+function awaitsApproval({ waitReason, spec: { task, queue } }: JobRecord): boolean {
+  return waitReason === 'signal' && task.kind === 'wait' && task.timeoutMs === 0 && queue === NESTING_QUEUE;
+}
+
+/** One such run at a time is enough. */
+function weightOfApprovals({ dice, view, jobs }: Situation): number {
+  if (view.featureLevel < NESTED_WORKFLOWS_LEVEL || jobs.some(awaitsApproval)) return 0.02;
+  return dice.habit('approvals', [0, 10, 10]);
 }
 
 /** Nested workflows fill the small world quickly, so some logs have none of these. */

@@ -8,11 +8,31 @@ import { stepName } from './field-hints.js';
 import type { Situation } from './situation.js';
 
 const ITEMS = ['1', '2', '{"rows": 3}'];
+const APPROVAL: WireStepInput = { job: { wait: {} } };
+const TIMEOUT: WireStepInput = { job: { wait: { timeoutMs: 1 } } };
 
 /** Draws a workflow with at least one nested step. Every level declares the parameter `p0`. */
 export function drawNestedWorkflow(situation: Situation): WireJobSpecInput {
   const { dice } = situation;
   return { ...drawWorkflow(situation, 0), queue: dice.chance(0.8) ? NESTING_QUEUE : dice.pick(QUEUES) };
+}
+
+/**
+ * Draws a workflow that needs no worker, so that it soon ends and can be retried: an optional approval, nested approvals,
+ * and a last step that times out.
+ */
+export function drawApprovals({ dice }: Situation): WireJobSpecInput {
+  const nested = (levels: number): WireStepInput => ({
+    job: { workflow: { steps: [{ name: stepName(0), ...(levels > 1 ? nested(levels - 1) : APPROVAL) }] } },
+    ...(dice.chance(0.6) && { items: ITEMS.slice(0, dice.integer(1, 2)) }),
+  });
+  const chain = [...(dice.chance(0.4) ? [APPROVAL] : []), nested(dice.integer(1, NESTING_MAX_LEVELS)), TIMEOUT];
+  const steps = chain.map((step, index) => ({
+    ...step,
+    name: stepName(index),
+    ...(index > 0 && { needs: { [stepName(index - 1)]: 'succeeded' } }),
+  }));
+  return { workflow: { steps }, params: [{ name: 'p0', default: '1' }], queue: NESTING_QUEUE };
 }
 
 function drawWorkflow(situation: Situation, level: number): WireJobSpecInput {
@@ -58,8 +78,7 @@ function withParameter(dice: Dice, job: WireJobSpecInput, paths: readonly string
 }
 
 function drawTask({ dice, view }: Situation, mayWait: boolean): WireJobSpecInput {
-  if (mayWait && dice.chance(dice.habit('approvals', [0.1, 0.1, 1])))
-    return { wait: { timeoutMs: dice.pick([0, 1_000]) } };
+  if (mayWait && dice.chance(0.1)) return { wait: { timeoutMs: dice.pick([0, 1_000]) } };
   if (dice.chance(dice.habit('inner handlers', [0.1, 0.5, 0.9]))) {
     return { handler: { handler: dice.pick(HANDLERS) }, ...(dice.chance(0.2) && { cleanUpTimeoutMs: 5_000 }) };
   }

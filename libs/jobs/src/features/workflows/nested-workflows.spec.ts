@@ -289,6 +289,8 @@ describe('the retry of a workflow with nested steps', () => {
       driver.runStep(name, name.endsWith('last') ? 'failed' : 'succeeded', 'x'.repeat(600_000));
     }
     expect(driver.retryRun(jobId)).toMatchObject({ refusal: { cause: 'progressLost', names: ['each.1'] } });
+    const redrive = driver.command({ type: 'redriveQueue', queue: 'default', limit: 1 });
+    expect(redrive).toMatchObject({ redriven: 0, needOwnRetry: 1, progressLost: 1 });
     expect(driver.retryRun(jobId, { part: 0, item: 1 }).type).toBe('jobChanged');
     expect(driver.readyNames()).toEqual(['each.1.first', 'each.1.second']);
   });
