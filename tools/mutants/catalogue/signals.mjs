@@ -1,7 +1,7 @@
 // Deliberate bugs that the tests must catch, in steps that wait for a signal. They make a step run out of turn or never
 // (pitfall P25).
 import { edit, mutant } from '../mutant.mjs';
-import { FUZZER, SIGNALS, tests, testsNamed } from '../places.mjs';
+import { APPROVAL_FUZZER, SIGNALS, tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const UNIT = tests('libs/jobs', 'signals.spec');
@@ -43,7 +43,7 @@ export const SIGNAL_MUTANTS = [
     title: 'a request that is sent again approves an item that a retry has started afresh',
     quietBecause: 'no request is repeated',
     edits: [edit(jobs('features/signals/signal-job.ts'), 'if (isKnownInnerKey(innerKey)) return', 'if (false) return')],
-    dies: [FUZZER],
+    dies: [APPROVAL_FUZZER],
     quiet,
   }),
   mutant({
@@ -57,7 +57,7 @@ export const SIGNAL_MUTANTS = [
         'undefined',
       ),
     ],
-    dies: [FUZZER],
+    dies: [APPROVAL_FUZZER],
     quiet,
   }),
   mutant({
@@ -65,7 +65,7 @@ export const SIGNAL_MUTANTS = [
     title: 'a retry with other parameters asks again only in the first level of nesting, and in no item',
     quietBecause: 'no workflow is retried',
     edits: [edit(jobs('life-cycle/retry-selection.ts'), 'return asksAgain || reaskedSteps', 'return reaskedSteps')],
-    dies: [FUZZER],
+    dies: [APPROVAL_FUZZER],
     quiet,
   }),
   mutant({
@@ -73,7 +73,7 @@ export const SIGNAL_MUTANTS = [
     title: 'a retry with other parameters keeps the approvals of items that have succeeded',
     quietBecause: 'no workflow is retried',
     edits: [edit(jobs('life-cycle/retry-selection.ts'), '[...unsuccessful, ...answered]', 'unsuccessful')],
-    dies: [FUZZER],
+    dies: [APPROVAL_FUZZER],
     quiet,
   }),
   mutant({

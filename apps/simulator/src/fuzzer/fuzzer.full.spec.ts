@@ -4,6 +4,7 @@ import { parseArguments } from './arguments.js';
 import { drain } from './checks/drain.js';
 import { Cluster } from './cluster/cluster.js';
 import { DeclaredFields } from './coverage/declared-fields.js';
+import { runRandomLog } from './random-log.js';
 import { runScript, runStep } from './run-script.js';
 import type { Script, Step } from './script.js';
 import { shrink } from './shrink.js';
@@ -24,6 +25,11 @@ function submission(slot: number, fields: object): Step {
 it.each(readdirSync(REGRESSIONS))('the script %s, which once had a fault, has none', async (file) => {
   const script = JSON.parse(readFileSync(join(REGRESSIONS, file), 'utf8')) as Script;
   expect(await runScript(script)).toBeUndefined();
+});
+
+it.each([1, 2, 3])('the log of approvals with the seed %i has no fault', async (seed) => {
+  const { fault } = await runRandomLog(seed, { hasOnlyApprovals: true, hasPipelines: false, isCrowded: false });
+  expect(fault).toBeUndefined();
 });
 
 it('a request that the coordinator rejects never reaches the log', async () => {

@@ -20,6 +20,8 @@ export interface LogOptions extends ClusterSetup {
   readonly isCrowded?: boolean | undefined;
   /** Whether the log is mostly about schedules that wait for each other. By default, the seed decides. */
   readonly hasPipelines?: boolean | undefined;
+  /** Whether the log has only runs of approvals and their retries. By default, it has all actions. */
+  readonly hasOnlyApprovals?: boolean | undefined;
 }
 
 const STEPS = 200;
@@ -48,6 +50,17 @@ const FACTORS_BESIDE_PIPELINES: Readonly<Record<string, number>> = {
   fireSchedules: 0.5,
 };
 
+/** The only actions of a log about approvals, with their weights. */
+const WEIGHTS_FOR_APPROVALS: Readonly<Record<string, number>> = {
+  submitApprovals: 1,
+  approveStep: 20,
+  advanceTime: 5,
+  retryWithOtherValue: 8,
+  retryNested: 2,
+  resendCommand: 1,
+  restartTwin: 0.5,
+};
+
 /** Draws the steps of a log while it runs them, and then drains the cluster. The same seed gives the same script. */
 export async function runRandomLog(
   seed: number,
@@ -63,17 +76,19 @@ class RandomLog {
   readonly steps: Step[] = [];
   private readonly isCrowded: boolean;
   private readonly hasPipelines: boolean;
+  private readonly hasOnlyApprovals: boolean;
   private nowMs = START_MS;
   private recentJobIds: readonly JobId[] = [];
 
   constructor(
     private readonly dice: Dice,
-    { isCrowded, hasPipelines, releaseCommit, onApplied, onReached }: LogOptions,
+    { isCrowded, hasPipelines, hasOnlyApprovals = false, releaseCommit, onApplied, onReached }: LogOptions,
   ) {
     const isCrowdedBySeed = dice.chance(0.05);
     const hasPipelinesBySeed = dice.chance(0.2);
     this.isCrowded = isCrowded ?? isCrowdedBySeed;
     this.hasPipelines = hasPipelines ?? hasPipelinesBySeed;
+    this.hasOnlyApprovals = hasOnlyApprovals;
     const afterEntry: EntryListener = (commands, applied, cluster) => {
       const jobIds = applied.events.flatMap((event) => ('jobId' in event ? event.jobId : []));
       this.recentJobIds = [...new Set([...jobIds, ...this.recentJobIds])].slice(0, RECENT_JOBS);
@@ -93,7 +108,9 @@ class RandomLog {
     for (let count = 0; count < (this.isCrowded ? CROWDED_STEPS : STEPS); count += 1) {
       this.nowMs += this.drawPauseMs();
       const situation = this.situation();
-      repaired = await this.runStep(drawSender(situation), [...repaired, ...drawActions(situation)]);
+      const sender = drawSender(situation);
+      const actions = this.hasOnlyApprovals ? [drawApprovalAction(situation)] : drawActions(situation);
+      repaired = await this.runStep(sender, [...repaired, ...actions]);
     }
     await drain(cluster);
   }
@@ -173,6 +190,12 @@ function drawActions(situation: Situation): readonly Action[] {
     const { type, actionType } = dice.weighted(choices, ({ weight }) => weight);
     return { type, input: actionType.draw(situation) };
   });
+}
+
+function drawApprovalAction(situation: Situation): Action {
+  const choices = ACTION_ENTRIES.filter(([type]) => type in WEIGHTS_FOR_APPROVALS);
+  const [type, actionType] = situation.dice.weighted(choices, ([name]) => WEIGHTS_FOR_APPROVALS[name] ?? 0);
+  return { type, input: actionType.draw(situation) };
 }
 
 function factorOf({ dice, hasPipelines }: Situation, type: string): number {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@synod/base';
 import { ChildStates, RUN_SIGNAL_KEYS_LEVEL, stepsOf } from '@synod/jobs';
-import type { JobId, JobRecord, JobsView, SignalJob, Task, TasksRecord } from '@synod/jobs';
+import type { CommandReply, JobId, JobRecord, JobsView, SignalJob, Task, TasksRecord } from '@synod/jobs';
 import type { LogEntry } from './job-changes.js';
 
 type FindJob = (jobId: JobId) => JobRecord | undefined;
@@ -20,20 +20,15 @@ export class ApprovalsModel {
   /** Throws an `InvariantViolation` if the entry has taken a repeated signal for a new one. */
   checkSignals({ commands, isResent, applied }: LogEntry, levelBefore: number): void {
     for (const [index, { body }] of commands.entries()) {
-      const reply = applied.replies[index];
-      if (isResent[index] || body.type !== 'signalJob' || reply?.type !== 'jobSignalled') continue;
-      const isAccepted = reply.outcome === 'delivered' || reply.outcome === 'kept';
-      if (isAccepted && levelBefore >= RUN_SIGNAL_KEYS_LEVEL) this.useKey(body);
+      if (isResent[index] || body.type !== 'signalJob') continue;
+      if (isAcceptedSignal(applied.replies[index]) && levelBefore >= RUN_SIGNAL_KEYS_LEVEL) this.useKey(body);
     }
   }
 
   /** Checks the runs that the entry has retried with other parameters. `findBefore` has not seen the entry. */
-  checkRetries({ commands, applied }: LogEntry, findBefore: FindJob): void {
-    // Such a command may have approved a step again, right after the retry.
-    if (commands.some(({ body }) => body.type === 'signalJob' || (body.type === 'retryJob' && body.markedSteps)))
-      return;
-    for (const event of applied.events) {
-      if (event.type !== 'jobReopened') continue;
+  checkRetries(entry: LogEntry, findBefore: FindJob): void {
+    for (const event of entry.applied.events) {
+      if (event.type !== 'jobReopened' || mayHaveApprovedAgain(entry, event.jobId)) continue;
       const before = findBefore(event.jobId);
       const run = this.view.job(event.jobId);
       if (before === undefined || run?.parts === undefined || isDeepStrictEqual(valuesOf(before), valuesOf(run)))
@@ -78,6 +73,19 @@ export class ApprovalsModel {
       return inside.map((path) => `${index}.${path}`);
     }).flat();
   }
+}
+
+function isAcceptedSignal(reply: CommandReply | undefined): boolean {
+  return reply?.type === 'jobSignalled' && (reply.outcome === 'delivered' || reply.outcome === 'kept');
+}
+
+/** Whether the entry has a mark or a signal with or after its first retry of the run. */
+function mayHaveApprovedAgain({ commands, applied }: LogEntry, runId: JobId): boolean {
+  const first = commands.findIndex(({ body }) => body.type === 'retryJob' && body.jobId === runId);
+  return commands.some(({ body }, index) => {
+    const marks = body.type === 'retryJob' && body.jobId === runId && body.markedSteps !== undefined;
+    return index >= first && (marks || isAcceptedSignal(applied.replies[index]));
+  });
 }
 
 function valuesOf({ spec }: JobRecord): Record<string, string> {

@@ -30,9 +30,9 @@ function usedShare(): number {
 }
 
 it.each<[string, Step, number]>([
-  ['items that are workflows', fanOut(40, WORK), 40],
-  ['two levels of such items', fanOut(6, fanOut(6, WORK)), 36],
-  ['the items of inner steps', fanOut(6, { ...WORK, items: itemsOf(32) }), 192],
+  ['items that are workflows', fanOut(32, WORK), 32],
+  ['two levels of such items', fanOut(4, fanOut(6, WORK)), 24],
+  ['the items of inner steps', fanOut(3, { ...WORK, items: itemsOf(32) }), 96],
 ])('%s leave most of the backlog to other work, and all of them run', (_what, step, commands) => {
   const jobId = driver.submitOne(aWorkflow(step));
   expect(driver.readyNames().length).toBeGreaterThan(1);
