@@ -52,6 +52,18 @@ it('a retry that would replay an expired result is refused, and one with an empt
   expect(retry(attempt.jobId, { fresh: true })).toMatchObject(RETRIED);
 });
 
+it('a redrive counts a workflow that it leaves out for an expired result', () => {
+  driver = new ValueDriver();
+  const jobId = driver.submitOne(aWorkflow(aHandlerStep('load'), aHandlerStep('other')));
+  failAfterStep(driver.assign(driver.part(jobId, 0), 'w1'));
+  driver.cancel(jobId);
+  driver.passRetention();
+  retry(jobId, { part: 1 });
+  driver.run(jobId, 1, 'failed');
+  const reply = driver.command({ type: 'redriveQueue', queue: 'default', limit: 1 });
+  expect(reply).toMatchObject({ redriven: 0, needOwnRetry: 1, valuesExpired: 1 });
+});
+
 it('the retry of a workflow is refused if a step would replay an expired result', () => {
   const jobId = driver.submitOne(aWorkflow(aHandlerStep('load')));
   failAfterStep(driver.assign(driver.part(jobId, 0), 'w1'));
