@@ -13,6 +13,7 @@ import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { MESSAGE_MUTANTS } from './catalogue/messages.mjs';
 import { RESERVED_KEY_MUTANTS } from './catalogue/reserved-keys.mjs';
 import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
+import { ISOLATION_MUTANTS } from './catalogue/isolation.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { OUTDATED_RUN_MUTANTS } from './catalogue/outdated-runs.mjs';
@@ -76,6 +77,7 @@ export const MUTANTS = Object.freeze([
     ...STORED_PACK_MUTANTS,
     ...UNIQUE_JOB_MUTANTS,
     ...WORKER_HOLD_MUTANTS,
+    ...ISOLATION_MUTANTS,
     ...PREFETCH_MUTANTS,
     ...RECALL_MUTANTS,
     ...LONE_JOB_MUTANTS,

@@ -296,6 +296,8 @@ export type {
   SetMemoryLimits,
 } from './model/records/queues/backlog.js';
 export type { SetWorkerHolds, WorkerHold } from './model/records/workers/worker-hold.js';
+export { maxNeighboursOf, mayShareWorker } from './model/records/jobs/suspects.js';
+export type { IsolationView } from './services/placement/isolation.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
 export type { SetWorkdays, WorkdaySet } from './model/records/schedules/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';

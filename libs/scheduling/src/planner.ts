@@ -3,6 +3,7 @@ import type { Ring, RingOptions } from '@synod/hashing';
 import { isSchedulable, placementOf, specToPlace, VALUES_LABEL, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { futureJobClass, mayStartAtOnce } from './future-job.js';
+import { IsolationRound } from './isolation-round.js';
 import { ClassMerge } from './order/class-merge.js';
 import type { JobOrder } from './order/job-order.js';
 import { QueueMerge } from './order/queue-merge.js';
@@ -27,7 +28,10 @@ export type PlannerView = Pick<
   'workers' | 'workersRevision' | 'readyClasses' | 'readyCount' | 'activeInQueue' | 'queueRoom' | 'queuePlacement'
 > &
   Partial<
-    Pick<JobsView, 'sharing' | 'prefetching' | 'workerHolds' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'>
+    Pick<
+      JobsView,
+      'sharing' | 'prefetching' | 'workerHolds' | 'isolation' | 'values' | 'hasStoppedHandlers' | 'handlersInTheWay'
+    >
   >;
 
 export interface PlannerOptions {
@@ -135,9 +139,10 @@ export class Planner {
     if (limit <= 0 || view.readyCount() === 0) return plan;
     const round = this.beginRound(view, eligible);
     if (round.workers.length === 0) return plan;
-    const merge = this.jobOrder(view);
     const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
-    const prefetching = new PrefetchRound(round, this.options.prefetch, holds);
+    const merge = holds.withSuspects(this.jobOrder(view));
+    const isolation = new IsolationRound(round, view.isolation, this.reservations);
+    const prefetching = new PrefetchRound(round, this.options.prefetch, holds, isolation);
     const unplaced: UnplacedJob[] = [];
     const { hasStoppedHandlers } = view;
     let failedJobs = 0;
@@ -156,14 +161,24 @@ export class Planner {
         merge.dropClass();
         continue;
       }
+      const maxNeighbours =
+        job.maxNeighbours !== undefined && view.isolation?.isInForce() ? job.maxNeighbours : undefined;
       let proposed: ProposedAssignment | undefined;
       try {
         let closed = holds.closedTo(readyClass, job.jobId);
         if (inTheWay) closed = [...closed, ...inTheWay.own.map(({ workerId }) => workerId)];
-        const workerIndex =
-          this.chooseWorker(round, readyClass, job, closed) ??
-          (inTheWay ? undefined : prefetching.choose(readyClass, job.jobId));
-        if (workerIndex !== undefined) proposed = this.reserve(round, readyClass, job, workerIndex, closed);
+        if (maxNeighbours === undefined) {
+          if (isolation.isolatedWorkers.length > 0) closed = [...closed, ...isolation.isolatedWorkers];
+          const workerIndex =
+            this.chooseWorker(round, readyClass, job, closed) ??
+            (inTheWay ? undefined : prefetching.choose(readyClass, job.jobId));
+          if (workerIndex !== undefined) proposed = this.reserve(round, readyClass, job, workerIndex, closed);
+        } else {
+          proposed = isolation.place(readyClass, maxNeighbours, (excluded) =>
+            this.place(round, readyClass, job, [...closed, ...excluded]),
+          );
+          if (proposed === undefined) prefetching.passOver(readyClass);
+        }
       } catch (error) {
         this.options.failed(error, job.jobId);
         prefetching.passOver(readyClass);
@@ -179,8 +194,9 @@ export class Planner {
         continue;
       }
       if (proposed === undefined) {
-        unplaced.push({ readyClass, jobId: job.jobId });
-        if (holds.trySkip(readyClass)) merge.advance();
+        const isSuspect = maxNeighbours !== undefined;
+        unplaced.push({ readyClass, jobId: job.jobId, isSuspect });
+        if (isSuspect ? isolation.trySkip() : holds.trySkip(readyClass)) merge.advance();
         else merge.dropClass();
         continue;
       }
@@ -217,16 +233,19 @@ export class Planner {
     const needs = spec.cleanUpTimeoutMs === undefined ? spec : specToPlace({ spec });
     const readyClass = futureJobClass(needs, `submission ${this.plannedSubmissions}`);
     const round = this.beginRound(view, eligible);
-    let workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), []);
+    const isolation = new IsolationRound(round, view.isolation, this.reservations);
+    const closed = isolation.isolatedWorkers;
+    let workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), closed);
     if (workerIndex === undefined) {
       const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
-      workerIndex = new PrefetchRound(round, this.options.prefetch, holds).chooseForSubmission(readyClass, spec);
+      const prefetching = new PrefetchRound(round, this.options.prefetch, holds, isolation);
+      workerIndex = prefetching.chooseForSubmission(readyClass, spec);
     }
     this.pools.dropUnused(round.roundNumber);
     if (workerIndex === undefined) return undefined;
     const worker = round.workers[workerIndex] as WorkerRecord;
     if (rivals.some((rival) => workerFits(worker, rival))) return undefined;
-    const proposed = this.reserve(round, readyClass, readyClass.first(), workerIndex, []);
+    const proposed = this.reserve(round, readyClass, readyClass.first(), workerIndex, closed);
     // The submission may be refused or turn out to be a repeat. Its worker must then keep its turn.
     this.tieBreakIndex = round.tieBreakIndex;
     return proposed;
@@ -328,7 +347,18 @@ export class Planner {
     return this.reservations.ofQueue(queue) < view.queueRoom(queue);
   }
 
-  /** `closed` lists the workers that are held against the job, or that still run its earlier handler. */
+  /** Proposes a worker with free capacity, if there is one that isn't `closed`. */
+  private place(
+    round: PlanRound,
+    readyClass: ReadyClass,
+    job: ReadyJob,
+    closed: readonly string[],
+  ): ProposedAssignment | undefined {
+    const workerIndex = this.chooseWorker(round, readyClass, job, closed);
+    return workerIndex === undefined ? undefined : this.reserve(round, readyClass, job, workerIndex, closed);
+  }
+
+  /** `closed` lists the workers that are held against the job, that isolation rules out, or that still run its earlier handler. */
   private chooseWorker(
     round: PlanRound,
     readyClass: ReadyClass,

@@ -1,5 +1,6 @@
 import { isSchedulable, prefetchLimit, workerFits } from '@synod/jobs';
 import type { JobId, JobSpec, ReadyClass, WorkerRecord } from '@synod/jobs';
+import type { IsolationRound } from './isolation-round.js';
 import type { PlanRound } from './plan-round.js';
 import type { HoldRound } from './worker-holds/hold-round.js';
 
@@ -39,6 +40,7 @@ export class PrefetchRound {
     private readonly round: PlanRound,
     private readonly view: PrefetchView,
     private readonly holds: Pick<HoldRound, 'isHeld'>,
+    private readonly isolation: Pick<IsolationRound, 'runsSuspects'>,
   ) {}
 
   /**
@@ -69,6 +71,7 @@ export class PrefetchRound {
       const { workerIndex, maxLoad } = next;
       if ((this.round.loads[workerIndex] as number) >= maxLoad || this.isAwaited(workerIndex)) continue;
       const { workerId } = this.round.workers[workerIndex] as WorkerRecord;
+      if (this.isolation.runsSuspects(workerId)) continue;
       if (jobId !== undefined && !this.view.allows(jobId, workerId)) continue;
       candidates.push(next);
       return workerIndex;

@@ -13,6 +13,8 @@ interface Reserved {
  * its job, capacity on its worker, and a place within its queue's limits, so that these aren't given out twice.
  */
 export class Reservations {
+  /** The suspects among the proposed jobs. `IsolationRound` adds them, and they are freed with their reservations. */
+  readonly suspects = new Map<JobId, { readonly workerId: string; readonly maxNeighbours: number }>();
   private readonly byJob = new Map<JobId, Reserved>();
   private readonly byWorker = new Map<string, number>();
   private readonly byQueue = new Map<string, number>();
@@ -50,6 +52,7 @@ export class Reservations {
     const { proposed, queue } = reserved;
     if (proposed.jobRevision !== settled.jobRevision || proposed.workerId !== settled.workerId) return;
     this.byJob.delete(settled.jobId);
+    this.suspects.delete(settled.jobId);
     lower(this.byWorker, settled.workerId);
     if (!proposed.prefetch) lower(this.byQueue, queue);
     if (reserved.resources !== undefined) this.hold(settled.workerId, queue, reserved.resources, -1);
@@ -77,6 +80,7 @@ export class Reservations {
 
   clear(): void {
     this.byJob.clear();
+    this.suspects.clear();
     this.byWorker.clear();
     this.byQueue.clear();
     this.resources.clear();

@@ -291,6 +291,7 @@ export class StateRestore {
       previous = fencingToken.counter;
       worker.restoreActive(job);
       state.workers.prefetched.add(worker, job);
+      state.workers.suspects.add(workerId, job);
       state.activeByQueue.add(job.spec.queue, workerId);
     }
   }

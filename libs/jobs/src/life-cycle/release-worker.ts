@@ -9,6 +9,7 @@ export function releaseWorker(state: JobsState, job: JobEntry, { workerId, prefe
   const worker = state.workers.get(workerId);
   assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
   if (prefetched) state.workers.prefetched.remove(worker, job);
+  if (!state.workers.suspects.isEmpty) state.workers.suspects.remove(workerId, job);
   state.activeByQueue.remove(job.spec.queue, workerId);
   return worker;
 }

@@ -51,6 +51,7 @@ export function assignJob(
   if (!isRecallable(state, job)) state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
   state.workers.prefetched.add(worker, job);
+  if (job.lostAttempts > 0) state.workers.suspects.add(workerId, job);
   state.activeByQueue.add(job.spec.queue, workerId);
   const surplus = worker.activeJobs.size - worker.description.capacity;
   assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);

@@ -24,6 +24,7 @@ import type { Omission } from '../features/backup/begin-hold.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedules/schedule.js';
+import type { IsolationView } from '../services/placement/isolation.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import type { RefillsView } from '../features/jobs/refill.js';
 import type { PrefetchingView } from '../services/placement/prefetching-view.js';
@@ -154,8 +155,9 @@ export interface JobsView {
   /** Returns the pods that have claimed their attempts. */
   claimedPods(): readonly WorkerRecord[];
   readonly onlineWorkers: number;
-  /** The workers that are held for large jobs. */
+  /** The workers that are held for large jobs and suspects. */
   readonly workerHolds: WorkerHoldsView;
+  readonly isolation: IsolationView;
   /** Whether any worker lists a handler that is still running after it was told to stop. */
   readonly hasStoppedHandlers: boolean;
   /** The stopped handlers that restrict the job's next attempt, or undefined if none does. */

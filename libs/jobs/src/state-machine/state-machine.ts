@@ -40,6 +40,7 @@ import type { QueueRetention } from '../model/records/queues/retention.js';
 import { readyPlace } from '../features/queues/ready-place.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedules/schedule.js';
+import { isolationView } from '../services/placement/isolation.js';
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
@@ -176,6 +177,7 @@ export function restoreJobsStateMachine(
 class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
+  readonly isolation = isolationView(() => this.state);
   readonly refills = refillsView(() => this.state);
   readonly prefetching = prefetchingView(() => this.state);
   readonly bundles = bundlesView(() => this.state);

@@ -243,6 +243,7 @@ const CODES: Readonly<
       PendingReason['code'],
       | 'resourcesTaken'
       | 'workerHeld'
+      | 'isolation'
       | 'pod'
       | 'handlerRunning'
       | 'needs'

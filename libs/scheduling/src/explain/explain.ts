@@ -2,6 +2,7 @@ import { awaitedEntry, specToPlace, waitProperties } from '@synod/jobs';
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { awaitedRunReason, heldStepReasons } from './awaited-run-reason.js';
 import type { ExplainingView } from './awaited-run-reason.js';
+import { suspectText } from './isolation-reasons.js';
 import { journalNotes } from './journal-notes.js';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
@@ -54,8 +55,10 @@ export function explainJob(
   const jobsBefore = hasPlace
     ? ((view.readyPlace(jobId) ?? view.prefetching.slotWait(jobId))?.jobsBefore ?? 0)
     : undefined;
+  const asSuspect = headline(hindrances)?.code === 'isolation' ? undefined : suspectText(view, job);
   const summary =
     (stoppedPodSummary(view, job) ?? summaryOf(job, hindrances)) +
+    (asSuspect === undefined ? '' : `; ${asSuspect}`) +
     stoppedHandlerNote(view, job) +
     journalNotes(job) +
     valueStoreNote(view, job) +

@@ -30,6 +30,7 @@ export interface PendingReason {
     | 'workersUnheard'
     | 'resourcesTaken'
     | 'workerHeld'
+    | 'isolation'
     | 'pod'
     | 'needs'
     | 'arrayFull'

@@ -2,6 +2,7 @@ import type { JobRecord, JobSpec, JobsView, WorkerRecord } from '@synod/jobs';
 import { freeAmount, workerFits } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 import { holdEffects } from './hold-reasons.js';
+import { closedByIsolation, occupantsText, suspectText } from './isolation-reasons.js';
 import { flagsOf, missingNeeds } from './missing-needs.js';
 import { labelsFor, resourcesText, roomFor } from './worker-search.js';
 
@@ -22,14 +23,15 @@ export interface WorkerAvailability {
 
 /**
  * Finds the first reason why no worker can take the job. It checks, in order, whether any worker is online, meets the
- * job's requirements, is neither cordoned nor draining, is reachable, and has room that is not held for another job.
+ * job's requirements, is neither cordoned nor draining, is reachable, and has room that the job may use.
  */
 export function workerAvailability(
   view: JobsView,
-  { jobId, spec }: JobRecord,
+  job: JobRecord,
   isReachable: (workerId: string) => boolean,
   nowMs: number,
 ): WorkerAvailability {
+  const { jobId, spec } = job;
   const online = view.workers().filter(({ state }) => state === 'online');
   const hasRoom = (worker: WorkerRecord): boolean => roomFor(worker, spec.resources) > 0;
   const because = (code: PendingReason['code'], message: string, remedy: string, after: readonly WorkerRecord[]) => {
@@ -62,12 +64,20 @@ export function workerAvailability(
     return because('workersUnheard', `no worker that fits has sent a recent heartbeat: ${silent}`, remedy, open);
   }
   const holds = holdEffects(view, jobId, reachable, nowMs);
-  const usable = reachable.filter(({ workerId }) => !holds.closed.has(workerId));
+  const withHolds = (message: string): string => [message, ...holds.notes].join('; ');
+  const isolated = new Set(closedByIsolation(view, job, reachable));
+  const usable = reachable.filter((worker) => !holds.closed.has(worker.workerId) && !isolated.has(worker));
   if (usable.some(hasRoom)) return { reason: undefined, ...takersOf(usable, spec) };
+  const asSuspect = suspectText(view, job);
+  const inTheWay = [...isolated].filter((worker) => asSuspect !== undefined || hasRoom(worker));
+  if (inTheWay.length > 0) {
+    const cause = asSuspect ?? 'the workers with room run jobs that are kept apart after repeated losses';
+    const message = withHolds(`${cause}: ${listed(inTheWay, (worker) => occupantsText(view, worker))}`);
+    return because('isolation', message, `wait for those jobs to end, or ${anotherWorker(spec)}`, usable);
+  }
   if (reachable.some(hasRoom)) {
     return because('workerHeld', holds.notes.join('; '), `wait for the hold to end, or ${anotherWorker(spec)}`, usable);
   }
-  const withHolds = (message: string): string => [message, ...holds.notes].join('; ');
   if (reachable.some((worker) => roomFor(worker) > 0)) {
     const message = `it needs ${resourcesText(spec.resources ?? {})}: ${listed(reachable, (worker) => whatIsFree(worker, spec))}`;
     return because('resourcesTaken', withHolds(message), `wait for a job to end, or ${anotherWorker(spec)}`, reachable);

@@ -16,6 +16,12 @@ export function keepsOff(
   hasFree: (wanted: Resources) => boolean,
 ): boolean {
   if (job.priority > holder.priority) return false;
+  const needsFewerNeighbours = (holder.maxNeighbours ?? Infinity) < (job.maxNeighbours ?? Infinity);
+  if (!needsFewerNeighbours && !takesResourcesOf(holder, job, hasFree)) return false;
+  return hold.freeAtMs === undefined || nowMs + longestRunMs(job.spec) > hold.freeAtMs;
+}
+
+function takesResourcesOf(holder: Contender, job: Contender, hasFree: (wanted: Resources) => boolean): boolean {
   const needed = Object.entries(holder.spec.resources ?? {});
   const wanted = new Map(Object.entries(job.spec.resources ?? {}));
   // A job that is at least as large fits no sooner than the holder, so the ordinary order decides between the two.
@@ -24,6 +30,5 @@ export function keepsOff(
     const taken = wanted.get(name);
     return taken === undefined || hasFree({ [name]: amount + taken });
   });
-  if (leavesEnough) return false;
-  return hold.freeAtMs === undefined || nowMs + longestRunMs(job.spec) > hold.freeAtMs;
+  return !leavesEnough;
 }

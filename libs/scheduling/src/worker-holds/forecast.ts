@@ -1,8 +1,8 @@
 import { freeAmount, hasResources, withResources } from '@synod/jobs';
-import type { JobsView, Resources, WorkerRecord } from '@synod/jobs';
+import type { Contender, JobsView, Resources, WorkerRecord } from '@synod/jobs';
 import { longestRunMs } from './admission.js';
 
-/** An active attempt that uses a resource which a waiting job needs. */
+/** An active attempt that uses a resource which a waiting job needs, or that is in the way of a suspect. */
 export interface Occupant {
   /** The counter of the attempt's fencing token, which identifies the attempt. */
   readonly token: number;
@@ -18,14 +18,30 @@ export interface Forecast {
   readonly occupants: readonly Occupant[];
   /** When timeouts will have freed enough. Infinity if they never will. */
   readonly freeAtMs: number;
-  /** How much must be released: the missing fraction of each needed resource, summed. */
+  /** How much must be released: the missing fraction of each needed resource, summed. For a suspect, the attempts. */
   readonly shortfall: number;
 }
 
 type ForecastView = Pick<JobsView, 'activeAttempts' | 'job'>;
 
-export function forecast(view: ForecastView, worker: WorkerRecord, needed: Resources): Forecast {
+/** Whether a hold for the job has to empty the worker. A launcher gives each job a pod, so it needn't be empty. */
+export function needsEmptyWorker({ maxNeighbours }: Contender, { launcher }: WorkerRecord): boolean {
+  return maxNeighbours !== undefined && launcher === undefined;
+}
+
+/** Whether the worker's attempts keep the job from starting there. */
+export function isOccupied(worker: WorkerRecord, job: Contender): boolean {
+  if (needsEmptyWorker(job, worker)) return worker.activeAttempts > 0;
+  return !hasResources(worker.labels, job.spec.resources, worker.heldResources);
+}
+
+export function forecast(view: ForecastView, worker: WorkerRecord, job: Contender): Forecast {
   const { workerId, labels, heldResources } = worker;
+  if (needsEmptyWorker(job, worker)) {
+    const all = occupantsOf(view, workerId);
+    return { workerId, occupants: all, freeAtMs: all.at(-1)?.endsByMs ?? Infinity, shortfall: all.length };
+  }
+  const needed = job.spec.resources ?? {};
   const occupants = occupantsOf(view, workerId, Object.keys(needed));
   let shortfall = 0;
   for (const [name, amount] of Object.entries(needed)) {
@@ -40,12 +56,12 @@ export function compareForecasts(left: Forecast, right: Forecast): number {
   return left.shortfall - right.shortfall || left.occupants.length - right.occupants.length;
 }
 
-/** Returns the worker's attempts that use any of the named resources, those that must end soonest first. */
-export function occupantsOf(view: ForecastView, workerId: string, names: readonly string[]): Occupant[] {
+/** Returns the worker's attempts, or only those that use a named resource. Those that must end soonest come first. */
+export function occupantsOf(view: ForecastView, workerId: string, names?: readonly string[]): Occupant[] {
   const occupants: Occupant[] = [];
   for (const { jobId, spec, fencingToken } of view.activeAttempts(workerId)) {
-    const { resources } = spec;
-    if (resources === undefined || !names.some((name) => Object.hasOwn(resources, name))) continue;
+    const { resources = {} } = spec;
+    if (names !== undefined && !names.some((name) => Object.hasOwn(resources, name))) continue;
     const { assignedAtMs = 0, startedAtMs = 0 } = view.job(jobId)?.attempts.at(-1) ?? {};
     const endsByMs = Math.max(assignedAtMs, startedAtMs) + longestRunMs(spec);
     occupants.push({ token: fencingToken.counter, resources, assignedAtMs, endsByMs });

@@ -5,7 +5,7 @@ import { Stalls } from './stalls.js';
 import { WaitingLine } from './waiting-line.js';
 import type { UnplacedJob } from './waiting-line.js';
 
-/** How long a job waits for resources before a worker is held for it. */
+/** How long a job waits for resources or isolation before a worker is held for it. */
 export const HOLD_AFTER_MS = 3_000;
 
 interface Candidate {
@@ -16,7 +16,7 @@ interface Candidate {
 }
 
 /**
- * Decides on the leader which workers are held for large jobs (ADR 0036). Pass it to the `Planner`, which reports the
+ * Decides on the leader which workers are held for large jobs and suspects (ADR 0036). Pass it to the `Planner`, which reports the
  * jobs that found no worker, and call `review` at intervals.
  */
 export class HoldPlanner {
@@ -68,7 +68,7 @@ export class HoldPlanner {
       .filter(({ job }) => !stored.some(({ jobId }) => jobId === job.jobId))
       .map(({ job, sinceMs }) => ({
         job,
-        isDue: job.spec.resources !== undefined && this.nowMs() - sinceMs >= HOLD_AFTER_MS,
+        isDue: (job.spec.resources ?? job.maxNeighbours) !== undefined && this.nowMs() - sinceMs >= HOLD_AFTER_MS,
       }));
     return [...holders, ...others].sort((left, right) => right.job.priority - left.job.priority);
   }

@@ -1,6 +1,6 @@
-import { hasResources, workerFits } from '@synod/jobs';
+import { workerFits } from '@synod/jobs';
 import type { Contender, JobsView, WorkerHold, WorkerRecord } from '@synod/jobs';
-import { compareForecasts, forecast } from './forecast.js';
+import { compareForecasts, forecast, isOccupied } from './forecast.js';
 import type { Stalls } from './stalls.js';
 
 /** The most workers that are held at once. Further jobs get a hold when one of these holds ends. */
@@ -49,13 +49,13 @@ export class HoldReview {
       const updated = this.withProgress(job, hold, worker);
       if (this.nowMs < updated.stallsAtMs) return this.add(job, updated);
       // A hold that is not in force has kept no job off its worker, so its end says nothing about that worker.
-      if (!job.isThrottled) this.stalls.record(hold, worker, job.spec.resources ?? {});
+      if (!job.isThrottled) this.stalls.record(hold, worker, job);
     }
     this.holdBest(job, this.uncontested);
   }
 
   private withProgress(job: Contender, hold: WorkerHold, worker: WorkerRecord): WorkerHold {
-    const current = forecast(this.view, worker, job.spec.resources ?? {});
+    const current = forecast(this.view, worker, job);
     const occupants = current.occupants.filter(({ assignedAtMs }) => assignedAtMs <= hold.sinceMs).length;
     return {
       ...hold,
@@ -69,17 +69,14 @@ export class HoldReview {
   private holdBest(job: Contender, workers: readonly WorkerRecord[]): void {
     const { view, stalls, nowMs } = this;
     const { jobId, spec } = job;
-    const needed = spec.resources ?? {};
-    const occupied = workers.filter(
-      (worker) => workerFits(worker, spec) && !hasResources(worker.labels, needed, worker.heldResources),
-    );
+    const occupied = workers.filter((worker) => workerFits(worker, spec) && isOccupied(worker, job));
     if (occupied.length === 0) return this.claim(job);
     // A job that can't start now takes no worker from another job.
     const taken = job.isThrottled ? [...view.workerHolds.stored(), ...this.holds] : [];
     const [best] = occupied
       .filter(({ workerId }) => !taken.some((hold) => hold.workerId === workerId))
       .filter(({ workerId }) => !stalls.isStuck(jobId, workerId))
-      .map((worker) => forecast(view, worker, needed))
+      .map((worker) => forecast(view, worker, job))
       .sort(compareForecasts);
     if (best === undefined) return;
     const stallTimeoutMs = stalls.nextTimeoutMs(jobId);

@@ -1,5 +1,9 @@
 import { workerFits } from '@synod/jobs';
-import type { HoldInForce, JobId, ReadyClass, WorkerHoldsView, WorkerRecord } from '@synod/jobs';
+import type { Contender, HoldInForce, JobId, ReadyClass, WorkerHoldsView, WorkerRecord } from '@synod/jobs';
+import { futureJobClass } from '../future-job.js';
+import { ClassMerge } from '../order/class-merge.js';
+import type { JobOrder } from '../order/job-order.js';
+import { OrderChain } from '../order/order-chain.js';
 import { isFree } from '../plan-round.js';
 import type { PlanRound } from '../plan-round.js';
 import { keepsOff } from './admission.js';
@@ -24,6 +28,16 @@ export class HoldRound {
 
   isHeld(workerId: string): boolean {
     return this.holds.some(({ hold }) => hold.workerId === workerId);
+  }
+
+  /**
+   * Appends the suspects that have a hold to `order`. The planner drops a class at the first ordinary job that a hold
+   * keeps off, so it might otherwise never reach a suspect of the same class, while the held worker stands empty.
+   */
+  withSuspects(order: JobOrder): JobOrder {
+    if (this.holds.length === 0) return order;
+    const suspects = this.holds.map(({ job }) => job).filter(({ maxNeighbours }) => maxNeighbours !== undefined);
+    return new OrderChain(order, new ClassMerge(suspects.map(classOfOne).values()));
   }
 
   /** Returns the ids of the workers that have room for the job, but are held against it. */
@@ -51,15 +65,20 @@ export class HoldRound {
   private holdsWithRoom(readyClass: ReadyClass): readonly HoldInForce[] {
     const { round, holds } = this;
     const { resources } = readyClass;
-    if (holds.length === 0 || resources === undefined) return NONE;
+    if (holds.length === 0) return NONE;
     return holds.filter((held) => {
+      if (resources === undefined && held.job.maxNeighbours === undefined) return false;
       const workerIndex = this.indexOf(held);
       const fits = workerFits(round.workers[workerIndex] as WorkerRecord, readyClass);
-      return fits && isFree(round, workerIndex) && round.hasFree(workerIndex, resources);
+      return fits && isFree(round, workerIndex) && round.hasFree(workerIndex, resources ?? {});
     });
   }
 
   private indexOf({ hold }: HoldInForce): number {
     return this.round.indexById.get(hold.workerId) as number;
   }
+}
+
+function classOfOne({ jobId, classKey, spec, readyJob }: Contender): ReadyClass {
+  return { ...futureJobClass(spec, jobId), classKey, first: () => readyJob, jobs: () => [readyJob].values() };
 }

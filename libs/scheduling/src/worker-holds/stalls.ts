@@ -1,6 +1,6 @@
 import { hasResources } from '@synod/jobs';
-import type { JobId, JobsView, Resources, WorkerHold, WorkerRecord } from '@synod/jobs';
-import { occupantsOf } from './forecast.js';
+import type { Contender, JobId, JobsView, WorkerHold, WorkerRecord } from '@synod/jobs';
+import { needsEmptyWorker, occupantsOf } from './forecast.js';
 
 /** How long a job's first hold may go without progress. */
 export const FIRST_STALL_TIMEOUT_MS = 60_000;
@@ -21,11 +21,12 @@ export class Stalls {
 
   constructor(private readonly view: Pick<JobsView, 'activeAttempts' | 'job' | 'workerHolds'>) {}
 
-  record({ jobId, stallTimeoutMs }: WorkerHold, worker: WorkerRecord, needed: Resources): void {
-    const missing = Object.entries(needed)
+  record({ jobId, stallTimeoutMs }: WorkerHold, worker: WorkerRecord, job: Contender): void {
+    const missing = Object.entries(job.spec.resources ?? {})
       .filter(([name, amount]) => !hasResources(worker.labels, { [name]: amount }, worker.heldResources))
       .map(([name]) => name);
-    const tokens = occupantsOf(this.view, worker.workerId, missing).map(({ token }) => token);
+    const occupants = occupantsOf(this.view, worker.workerId, needsEmptyWorker(job, worker) ? undefined : missing);
+    const tokens = occupants.map(({ token }) => token);
     const blockers = this.byJob.get(jobId)?.blockers ?? new Map<string, readonly number[]>();
     if (tokens.length > 0) blockers.set(worker.workerId, tokens);
     this.byJob.set(jobId, { blockers, nextTimeoutMs: Math.min(2 * stallTimeoutMs, MAX_STALL_TIMEOUT_MS) });

@@ -4,6 +4,7 @@ import type { Contender, JobId, ReadyClass, WorkerHoldsView } from '@synod/jobs'
 export interface UnplacedJob {
   readonly readyClass: ReadyClass;
   readonly jobId: JobId;
+  readonly isSuspect: boolean;
 }
 
 export interface WaitingJob {
@@ -21,19 +22,20 @@ interface Place {
 
 /**
  * Remembers the first job of each class that found no worker, in the planner's own order. A class keeps its place
- * through rounds that don't reach it, such as those in which its queue is at a limit.
+ * through rounds that don't reach it, such as those in which its queue is at a limit. The suspects of a class have a
+ * place of their own.
  */
 export class WaitingLine {
   private readonly byClass = new Map<string, Place>();
 
   constructor(private readonly view: WorkerHoldsView) {}
 
-  /** Records the jobs of one round, in order. Rounds in which no job waits for resources are ignored. */
+  /** Records the jobs of one round, in order. Rounds in which no job waits for resources or isolation are ignored. */
   record(unplaced: readonly UnplacedJob[], nowMs: () => number): void {
-    if (unplaced.every(({ readyClass }) => readyClass.resources === undefined)) return;
+    if (unplaced.every(({ readyClass, isSuspect }) => readyClass.resources === undefined && !isSuspect)) return;
     const seen = new Set<string>();
-    for (const { readyClass, jobId } of unplaced) {
-      const { classKey } = readyClass;
+    for (const { readyClass, jobId, isSuspect } of unplaced) {
+      const classKey = keyOf(readyClass.classKey, isSuspect);
       if (seen.has(classKey)) continue;
       seen.add(classKey);
       const known = this.byClass.get(classKey);
@@ -47,7 +49,8 @@ export class WaitingLine {
     const waiting: (WaitingJob & Pick<Place, 'rank'>)[] = [];
     for (const [classKey, { jobId, sinceMs, rank }] of this.byClass) {
       const job = this.view.contender(jobId);
-      if (job?.classKey === classKey) waiting.push({ job, sinceMs, rank });
+      const isInClass = job !== undefined && keyOf(job.classKey, job.maxNeighbours !== undefined) === classKey;
+      if (isInClass) waiting.push({ job, sinceMs, rank });
       else this.byClass.delete(classKey);
     }
     return waiting.sort((left, right) => left.rank - right.rank);
@@ -63,4 +66,8 @@ export class WaitingLine {
     const known = this.view.contender(knownId);
     return known !== undefined && known.priority === this.view.contender(rivalId)?.priority;
   }
+}
+
+function keyOf(classKey: string, isSuspect: boolean): string {
+  return isSuspect ? `suspects of ${classKey}` : classKey;
 }

@@ -1,4 +1,5 @@
 import type { ActionTypes } from './action-type.js';
+import { CRASH_LOOP_ACTIONS } from './crash-loops.js';
 import { DEFINITION_ACTIONS } from './definitions.js';
 import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
@@ -27,6 +28,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...ORDER_ACTIONS,
   ...WORKER_ACTIONS,
   ...RECALL_ACTIONS,
+  ...CRASH_LOOP_ACTIONS,
   ...SCHEDULE_ACTIONS,
   ...PIPELINE_ACTIONS,
   ...DEFINITION_ACTIONS,

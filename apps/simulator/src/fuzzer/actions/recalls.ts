@@ -126,7 +126,7 @@ function shortSpec({ dice }: Situation): Message {
   return { queue, workflow: { steps: ['s0', 's1'].map((name) => ({ name, job: spec })) } };
 }
 
-function refsOf(view: JobsView, workerId: string) {
+export function refsOf(view: JobsView, workerId: string) {
   return view.activeAttempts(workerId).map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
 }
 

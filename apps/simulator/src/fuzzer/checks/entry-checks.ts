@@ -5,6 +5,7 @@ import { jobsInState, KEYS } from '../world.js';
 import { checkBoundedWork } from './bounded-work.js';
 import { checkCleanUp } from './clean-ups.js';
 import { checkFinishedSteps } from './finished-steps.js';
+import { checkIsolation } from './isolation.js';
 import type { JobChange, LogEntry } from './job-changes.js';
 import { checkMessages } from './messages.js';
 import { checkNewestWins } from './newest-wins.js';
@@ -33,6 +34,7 @@ const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
   checkTwin,
   checkBoundedWork,
   checkHandlerJobs,
+  checkIsolation,
   checkNewestWins,
   checkSuccessors,
 ];

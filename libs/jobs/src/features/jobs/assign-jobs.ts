@@ -3,6 +3,7 @@ import type { AssignmentRefusal, StoredReply } from '../../model/commands/replie
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { cancelAheadOfSweep } from '../durable-steps/calls/cancel-called-jobs.js';
+import { breaksIsolation } from '../../services/placement/isolation.js';
 import { prefetchLimit } from '../../services/placement/prefetch.js';
 import { mayPrefetch } from '../../services/placement/prefetch-order.js';
 import { specToPlace } from '../../model/records/journals/journal-needs.js';
@@ -52,6 +53,8 @@ export function assign(
   const hasStoppedHandlers = state.workers.stoppedHandlers.size > 0;
   const inTheWay = hasStoppedHandlers ? handlersInTheWay(state, job.jobId) : undefined;
   if (inTheWay?.awaited || inTheWay?.own.some(({ workerId }) => workerId === worker.workerId)) return 'jobChanged';
+  const mayMeetSuspect = job.lostAttempts > 0 || !state.workers.suspects.isEmpty;
+  if (mayMeetSuspect && breaksIsolation(state, job, worker)) return 'workerFull';
   const { capacity } = worker.description;
   const isFull = worker.activeJobs.size + worker.attemptsInPods >= capacity;
   if (isFull && !(proposed.prefetch && mayPrefetch(state, job, worker) && !worker.description.launcher))

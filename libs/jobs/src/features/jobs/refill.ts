@@ -59,6 +59,7 @@ function asIfEnded<Result>(state: JobsState, ends: readonly AttemptReport[], rea
     state.queues.of(job).moved(job, job.state, undefined);
     state.activeByQueue.remove(job.terms.queue, workerId);
     state.workers.get(workerId)?.countAttempt(job, -1);
+    if (job.lostAttempts > 0) state.workers.suspects.remove(workerId, job);
   }
   try {
     return read();
@@ -67,6 +68,7 @@ function asIfEnded<Result>(state: JobsState, ends: readonly AttemptReport[], rea
       state.queues.of(job).moved(job, undefined, job.state);
       state.activeByQueue.add(job.terms.queue, workerId);
       state.workers.get(workerId)?.countAttempt(job, 1);
+      if (job.lostAttempts > 0) state.workers.suspects.add(workerId, job);
     }
   }
 }

@@ -68,6 +68,7 @@ function takeAttempt(state: JobsState, entry: EntryContext, worker: WorkerEntry,
   const claimed = { ...afterQuota(attempt.pod, entry.timeMs), status: '' };
   if (isCancelled || attempt.evicting || entry.timeMs > claimed.startByMs) return false;
   state.workers.get(pod.launcherId)?.removeActive(job);
+  state.workers.suspects.remove(pod.launcherId, job);
   state.activeByQueue.remove(job.spec.queue, pod.launcherId);
   attempt.pod = claimed;
   state.jobs.moveAttempt(job, attempt, worker.workerId);

@@ -1,6 +1,9 @@
 import type { JobsState } from '../../model/jobs-state.js';
+import { ISOLATION_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobId, JobSpec } from '../../model/records/jobs/job.js';
 import { specToPlace, VALUES_LABEL } from '../../model/records/journals/journal-needs.js';
+import { readyJob } from '../../model/tables/queues/ready-index.js';
+import type { ReadyJob } from '../../model/tables/queues/ready-view.js';
 import { workerFits } from '../../services/placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/workers/worker.js';
 import type { WorkerHold } from '../../model/records/workers/worker-hold.js';
@@ -14,6 +17,9 @@ export interface Contender {
   readonly priority: number;
   /** True while the job's queue is at its concurrency or rate limit. */
   readonly isThrottled: boolean;
+  /** Set if the job is a suspect that must be isolated: how many other suspects may share its worker. */
+  readonly maxNeighbours: number | undefined;
+  readonly readyJob: ReadyJob;
 }
 
 export interface HoldInForce {
@@ -44,7 +50,9 @@ function holdsInForce(state: JobsState): HoldInForce[] {
     const job = contenderOf(state, hold.jobId);
     if (job === undefined || job.isThrottled) continue;
     const worker = state.workers.get(hold.workerId)?.toRecord();
-    if (worker !== undefined && isSchedulable(worker) && workerFits(worker, job.spec)) inForce.push({ hold, job });
+    if (worker === undefined || !isSchedulable(worker) || !workerFits(worker, job.spec)) continue;
+    // A launcher isolates no job, so it is held only for resources.
+    inForce.push({ hold, job: worker.launcher === undefined ? job : { ...job, maxNeighbours: undefined } });
   }
   return inForce;
 }
@@ -58,5 +66,14 @@ function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
   const block = state.queues.block(spec.queue, state.timeMs);
   if (block === 'queuePaused') return undefined;
   const maxPriority = state.queues.find(spec.queue)?.setup?.settings.maxPriority ?? Infinity;
-  return { jobId, classKey, spec, priority: Math.min(job.priority, maxPriority), isThrottled: block !== undefined };
+  const ready = readyJob(job);
+  return {
+    jobId,
+    classKey,
+    spec,
+    priority: Math.min(job.priority, maxPriority),
+    isThrottled: block !== undefined,
+    maxNeighbours: state.featureLevel >= ISOLATION_LEVEL ? ready.maxNeighbours : undefined,
+    readyJob: ready,
+  };
 }

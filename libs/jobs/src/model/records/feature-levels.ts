@@ -228,6 +228,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'nested workflows take only a share of the backlog',
       'revisions that tell apart the jobs of one step, and a step that has no job yet',
       'a redrive counts lost progress and expired values',
+      'jobs that have lost many attempts are kept apart from other jobs',
     ],
   },
 ];
@@ -507,6 +508,9 @@ export const CHILD_REVISIONS_LEVEL = 19;
 
 /** The feature level from which a redrive counts the jobs that it leaves out for lost progress or expired values. */
 export const REDRIVE_REASONS_LEVEL = 19;
+
+/** The feature level from which a job that has lost many attempts shares its worker only with a few such jobs. */
+export const ISOLATION_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

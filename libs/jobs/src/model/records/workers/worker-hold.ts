@@ -8,8 +8,8 @@ export const workerHold = record({
   jobId: text,
   sinceMs: count,
   /**
-   * How many attempts that were assigned by `sinceMs` still use a resource that the job needs. The hold makes progress
-   * when this number falls.
+   * How many attempts that were assigned by `sinceMs` are still in the job's way. The hold makes progress when
+   * this number falls.
    */
   occupants: count,
   /** How long the hold may go without progress. */
@@ -19,7 +19,7 @@ export const workerHold = record({
   /** When the timeouts of the worker's attempts will have made room for the job. Undefined if they never will. */
   freeAtMs: orUndefined(count),
 });
-/** Keeps smaller jobs off a worker until it has room for a large job. See ADR 0036. Available since feature level 11. */
+/** Keeps smaller jobs off a worker until it has room for a large job or a suspect. See ADR 0036. Available since feature level 11. */
 export type WorkerHold = ValueOf<typeof workerHold>;
 
 export const setWorkerHoldsCommand = record({ type: only('setWorkerHolds'), holds: list(workerHold) });

@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import type { AttemptRecord, JobSpec } from '../../records/jobs/job.js';
+import { maxNeighboursOf } from '../../records/jobs/suspects.js';
 import { specToPlace } from '../../records/journals/journal-needs.js';
 import type { ReadyClass, ReadyJob } from './ready-view.js';
 import { compareText } from '../../../collections/compare.js';
@@ -66,23 +67,25 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
 function readyJobOf(store: JobStore, handle: JobHandle): ReadyJob {
   const fields = store.fieldsOf(handle);
   if ('terms' in fields) return readyJob(fields);
-  const { revision, spec, attempts } = fields;
-  return readyJob({ jobId: store.idOf(handle), revision, terms: spec, attempts });
+  const { revision, spec, attempts, lostAttempts } = fields;
+  return readyJob({ jobId: store.idOf(handle), revision, terms: spec, attempts, lostAttempts });
 }
 
-interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms'> {
+interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms' | 'lostAttempts'> {
   readonly attempts: readonly Pick<AttemptRecord, 'state' | 'workerId'>[];
 }
 
 /** Returns what the planner needs to know of a job. */
-export function readyJob({ jobId, revision, terms, attempts }: ReadyFields): ReadyJob {
+export function readyJob({ jobId, revision, terms, attempts, lostAttempts }: ReadyFields): ReadyJob {
   const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
   // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
   if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
   const lost = attempts.filter(({ state }) => state === 'lost');
+  const maxNeighbours = maxNeighboursOf(lostAttempts, terms.maxLostAttempts);
   return {
     ...job,
+    ...(maxNeighbours === undefined ? {} : { maxNeighbours }),
     ...(placementOptions === undefined ? {} : { placementOptions }),
     ...(terms.ownPlacement === undefined ? {} : { ownPlacement: true }),
     ...(lost.length === 0 ? {} : { lostOn: [...new Set(lost.map(({ workerId }) => workerId))].sort(compareText) }),

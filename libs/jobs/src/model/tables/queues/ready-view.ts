@@ -29,6 +29,8 @@ export interface ReadyJob extends PlacementRequest {
   readonly placementKey: string;
   /** The ids of the workers on which an earlier attempt of this job was lost. Absent if there are none. */
   readonly lostOn?: readonly string[];
+  /** Set if the job is a suspect: how many other suspects may share its worker, once isolation is in force. */
+  readonly maxNeighbours?: number;
 }
 
 /**

@@ -71,7 +71,7 @@ export class WorkerEntry extends Row {
    * first such attempt is declared lost, and cleared when the worker comes online again.
    */
   loss: WorkerLoss | undefined = undefined;
-  /** Set while the leader holds this worker for a large job. */
+  /** Set while the leader holds this worker for a large job or a suspect. */
   hold: WorkerHold | undefined = undefined;
   /** Change this with `WorkerTable.setStoppedHandlers`. */
   stoppedHandlers: readonly ListedHandler[] = [];

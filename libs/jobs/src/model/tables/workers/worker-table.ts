@@ -6,6 +6,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { WorkerHold } from '../../records/workers/worker-hold.js';
 import type { PodWorker } from '../../records/workers/pod.js';
+import { ActiveSuspects } from './active-suspects.js';
 import { PrefetchedJobs } from './prefetched-jobs.js';
 import { StoppedHandlerIndex } from './stopped-handler-index.js';
 import { WorkerEntry } from './worker-entry.js';
@@ -21,6 +22,7 @@ export class WorkerTable {
   /** An index of the online workers' stopped handlers. `OrphanedJobs` adds its jobs to it. */
   readonly stoppedHandlers = new StoppedHandlerIndex();
   readonly prefetched = new PrefetchedJobs();
+  readonly suspects = new ActiveSuspects();
   private readonly byId = new Map<string, WorkerEntry>();
   /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
   private sorted: WorkerEntry[] | undefined = undefined;
