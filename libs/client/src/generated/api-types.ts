@@ -2208,8 +2208,8 @@ export interface Worker {
   /** The resources that the worker's attempts have reserved. */
   readonly heldResources?: Resources;
   /**
-   * Since when the worker has been held for a large job, in Unix milliseconds. A hold keeps smaller jobs off the
-   * worker until the large job fits. Unset if the worker is not held.
+   * Since when the worker has been held, in Unix milliseconds. A hold keeps other jobs off the worker until a
+   * large job fits, or a job that must run apart after many lost attempts. Unset if the worker is not held.
    */
   readonly heldSinceMs?: number | undefined;
   /** The job for which the worker is held. Unset if there is none, or if the caller may not see that job. */

@@ -1405,7 +1405,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Worker.movedJobs": "For a lost worker, the number of its jobs that run again elsewhere.",
   "Worker.resources": "The resources that the worker offers, in the same units as a job's `resources`.",
   "Worker.heldResources": "The resources that the worker's attempts have reserved.",
-  "Worker.heldSinceMs": "Since when the worker has been held for a large job, in Unix milliseconds. A hold keeps smaller jobs off the worker until the large job fits. Unset if the worker is not held.",
+  "Worker.heldSinceMs": "Since when the worker has been held, in Unix milliseconds. A hold keeps other jobs off the worker until a large job fits, or a job that must run apart after many lost attempts. Unset if the worker is not held.",
   "Worker.heldForJobId": "The job for which the worker is held. Unset if there is none, or if the caller may not see that job.",
   "Worker.podTemplates": "The names of the pod templates that a launcher of pods offers. Empty for every other worker.",
   "SetWorkerSchedulingRequest.evictAfterMs": "Applies only when setting the worker to DRAINING: how long its running attempts may continue, in milliseconds. After that they are stopped and run on other workers, without counting as lost. Attempts of at-most-once jobs are never stopped in this way. By default, there is no time limit.",

@@ -3313,8 +3313,8 @@ class Worker:
     held_resources: Mapping[str, float] = dataclasses.field(default_factory=dict)
     """The resources that the worker's attempts have reserved."""
     held_since: dt.datetime | None = None
-    """Since when the worker has been held for a large job. A hold keeps smaller jobs off the worker until
-    the large job fits. Unset if the worker is not held."""
+    """Since when the worker has been held. A hold keeps other jobs off the worker until a large job fits,
+    or a job that must run apart after many lost attempts. Unset if the worker is not held."""
     held_for_job_id: str | None = None
     """The job for which the worker is held. Unset if there is none, or if the caller may not see that job."""
     pod_templates: Sequence[str] = dataclasses.field(default_factory=list)
