@@ -58,9 +58,14 @@ describe('a cluster (3 coordinators, 1 agent) that requires tokens', () => {
   it('retries a command that fails, but only on request', async () => {
     const script = 'echo attempt $SYNOD_ATTEMPT; [ $SYNOD_ATTEMPT -ge 2 ]';
     expect(await cluster.cli(['run', '--', 'sh', '-c', script])).toMatchObject({ status: 1, stdout: 'attempt 1\n' });
-    const { status, stdout } = await cluster.cli(['run', '--retries', '3', '--', 'sh', '-c', script]);
-    expect(status).toBe(0);
-    expect(stdout).toContain('attempt 2\n');
+    const retried = await cluster.cli(['run', '--retries', '3', '--', 'sh', '-c', script]);
+    expect(retried).toMatchObject({ status: 0, stdout: 'attempt 2\n' });
+  });
+
+  it('a pipe gets only the last attempt of each array task, even if that attempt prints nothing', async () => {
+    const script = '[ $SYNOD_ATTEMPT = 2 ] || { echo half; exit 1; }; [ $SYNOD_ARRAY_INDEX = 0 ] || echo whole';
+    const result = await cluster.cli(['run', '--array', '2', '--retries', '1', '--', 'sh', '-c', script]);
+    expect(result).toMatchObject({ status: 0, stdout: '[1] whole\n' });
   });
 
   it('cancels a running command', async () => {

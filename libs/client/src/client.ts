@@ -642,6 +642,8 @@ export class SynodClient {
    * twice, even after a switch to another coordinator. For a workflow or an array, streams the output of its child jobs,
    * and each chunk names its child in `part`.
    *
+   * With `follow`, a job that runs again repeats its output in chunks with a higher `attempt`.
+   *
    * The stream starts at the job's latest attempt. A handler with durable steps continues in a new attempt after each
    * wait, and doesn't repeat its earlier lines. To read those, pass the `attempt` of each of the job's `attempts`.
    */

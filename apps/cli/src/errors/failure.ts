@@ -45,6 +45,7 @@ export type CliErrorCode =
   | 'localClusterUnknown'
   | 'recordUnknown'
   | 'signInFailed'
+  | 'spoolFailed'
   | 'tokenUnknown'
   | 'waitedTooLong';
 

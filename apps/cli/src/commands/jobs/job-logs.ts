@@ -1,6 +1,7 @@
 import type { LogChunk, LogOptions, LogStreamName } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { withChildName } from '@synod/wire';
+import { EXIT } from '../../errors/failure.js';
 import { checked, withExamples } from '../../flags/flags.js';
 import { findDurableJob, outputOfAllAttempts } from '../../output/durable-output.js';
 import { lastLines } from '../../output/last-lines.js';
@@ -21,6 +22,7 @@ export interface LogsFlags {
   readonly stdoutPosition?: number;
   readonly stderrPosition?: number;
   readonly cursor?: string;
+  readonly bestEffort?: boolean;
 }
 
 export function addLogs(job: UsageCommand, session: CliSession): void {
@@ -30,6 +32,7 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .description(
       "Prints the output of a job's latest attempt: its stdout to stdout and its stderr to stderr. A file or a " +
         'pipe gets them byte for byte. ' +
+        'If that stdout of a command has a gap, or --follow meets a further attempt after it, the status is 1. ' +
         'For a job with durable steps, prints the output of all attempts, unless an attempt or a position is given. ' +
         'With --output json, prints one object per line: ' +
         '{"attempt","stream","position","data","truncated","times"}, with data in base64. To resume, pass position ' +
@@ -47,13 +50,49 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .option('--timestamps', 'prefix each line with the time at which the worker received it')
     .option('--stdout-position <bytes>', 'skip this many bytes of stdout', checked('--stdout-position', bytes))
     .option('--stderr-position <bytes>', 'skip this many bytes of stderr', checked('--stderr-position', bytes))
-    .option('--cursor <cursor>', 'resume the output of a workflow or an array after this cursor');
+    .option('--cursor <cursor>', 'resume the output of a workflow or an array after this cursor')
+    .option('--best-effort', 'exit with 0 even if a file or a pipe gets output with a gap, or from several attempts');
   withExamples(command, [
     ['synod job logs ID --follow --timestamps', 'follow the output, with timestamps'],
     ['synod job logs ID --tail 20 --follow', 'print the last 20 lines, then follow'],
     ['synod job logs ID --attempt 1 --stderr', "print the first attempt's stderr"],
   ]);
-  command.action(async (jobId: string, flags: LogsFlags) => printLogs(session, jobId, flags));
+  command.action(async (jobId: string, flags: LogsFlags) => {
+    const printed = await printLogs(session, jobId, flags);
+    const flaw = isUsedAsData(session, flags) ? await flawOf(session, jobId, flags, printed) : undefined;
+    if (flaw === undefined) return;
+    session.note(`${flaw}; to accept that, add --best-effort`);
+    session.exitStatus = EXIT.failure;
+  });
+}
+
+/** What was printed of the job's own stdout, as opposed to that of its child jobs. */
+interface PrintedStdout {
+  firstAttempt: number | undefined;
+  hasGap: boolean;
+}
+
+/** Whether a file or a pipe gets the exact bytes of stdout, and nothing in them marks a gap or another attempt. */
+function isUsedAsData({ io, structured }: CliSession, { tail, timestamps, bestEffort }: LogsFlags): boolean {
+  return io.stdout.isTTY !== true && !structured && tail === undefined && !timestamps && !bestEffort;
+}
+
+/** Says why the printed stdout of a command is not the whole output of one attempt. A handler's output is only a log. */
+async function flawOf(
+  { client }: CliSession,
+  jobId: string,
+  flags: LogsFlags,
+  { firstAttempt, hasGap }: PrintedStdout,
+): Promise<string | undefined> {
+  const followsAttempts = flags.follow === true && flags.attempt === undefined;
+  if (firstAttempt === undefined || (!hasGap && !followsAttempts)) return undefined;
+  const { spec, attempts } = await client.get(jobId, { loadResult: false });
+  if (spec.exec === undefined) return undefined;
+  const last = attempts.at(-1)?.attempt ?? firstAttempt;
+  if (followsAttempts && last > firstAttempt) {
+    return `stdout has the output of attempts ${firstAttempt} to ${last}, and --attempt ${last} prints only the last`;
+  }
+  return hasGap ? 'stdout lacks some of the output' : undefined;
 }
 
 /** Prints a job's output. With JSON or YAML output, the fields of `about` are added to each printed object. */
@@ -62,7 +101,7 @@ export async function printLogs(
   jobId: string,
   flags: LogsFlags,
   about: object = {},
-): Promise<void> {
+): Promise<PrintedStdout> {
   const both = flags.stdout === flags.stderr;
   const wanted = (stream: LogStreamName) => both || flags[stream] === true;
   const stamper = flags.timestamps === true ? new LogStamper() : undefined;
@@ -82,14 +121,20 @@ export async function printLogs(
       ? client.logs(jobId, from)
       : outputOfAllAttempts(session, durableJob, from);
   const output = flags.tail === undefined ? read(options) : lastLines(read, options, flags.tail, wanted);
+  const printed: PrintedStdout = { firstAttempt: undefined, hasGap: false };
   let isEmpty = true;
   for await (const chunk of output) {
     isEmpty = false;
     if (wanted(chunk.stream) || isMissingChild(chunk)) await printChunk(session, chunk, stamper, about);
+    if (chunk.stream === 'stdout' && wanted('stdout') && chunk.part === undefined) {
+      printed.firstAttempt ??= chunk.attempt;
+      printed.hasGap ||= chunk.truncated;
+    }
   }
   // A step or a task whose record is gone can still be named through its parent, as in `ID.load`.
   if (isEmpty && jobId.includes('.') && (await client.get(jobId, { loadResult: false })).attemptsNotKept)
     session.note(`the output of ${jobId} is no longer kept; see the history in synod cluster status`);
+  return printed;
 }
 
 async function printChunk(

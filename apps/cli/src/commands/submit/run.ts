@@ -1,7 +1,6 @@
 import { readHttpResult, SynodClientError, type Job, type JobSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
-import { OUTPUT_LOST } from '@synod/wire';
-import { EXIT } from '../../errors/failure.js';
+import { CliError, EXIT } from '../../errors/failure.js';
 import { unsentFileHint } from '../../files/unsent-file-hint.js';
 import { noteSentFiles } from '../../files/sent-file-notices.js';
 import { uploadBundles } from '../../files/upload.js';
@@ -21,7 +20,7 @@ import { statusOfResult } from '../../values/result-status.js';
 import { IdleTimeout } from '../../waiting/idle-timeout.js';
 import { reportOutcome } from '../../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../../waiting/waiting.js';
-import { bytesToPrint, goneText } from '../jobs/job-logs.js';
+import { RunOutput } from './run-output.js';
 
 /**
  * After the job has finished, the CLI stops waiting for the remaining output if none arrives for this long. The value
@@ -40,6 +39,9 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
       "Submits a command as a job, streams its stdout and stderr, and exits with the command's exit status. If " +
         'signal N killed the command, the status is 128 + N; if the job ended without an exit status, it is 1, with ' +
         'the reason on stderr. Ctrl-C cancels the job and waits for it to end; a second Ctrl-C exits immediately. ' +
+        'A file or a pipe gets the stdout of one attempt. With --retries or polling, it gets the last attempt when the ' +
+        'job has finished, and earlier attempts go to stderr. Otherwise stdout is streamed, and the status is 1 if ' +
+        'another attempt follows output. ' +
         "With --output json or yaml, stdout holds only the finished job as an object, and both of the command's " +
         'streams go to stderr. With --http, sends a request instead and prints the response body; exits with 0 if ' +
         'the response status was expected, otherwise with 1.',
@@ -70,7 +72,12 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     for (const notice of jobNotices(spec)) session.note(notice);
     await noteSentFiles(session, spec);
     await uploadBundles(session.client, [spec]);
-    session.exitStatus = await new JobRun(session).run(spec, keyOptions(flags));
+    const output = await RunOutput.open(session, spec);
+    try {
+      session.exitStatus = await new JobRun(session, output).run(spec, keyOptions(flags));
+    } finally {
+      await output.close();
+    }
   });
 }
 
@@ -82,11 +89,14 @@ class JobRun {
   private cancelTimer: NodeJS.Timeout | undefined;
   /** The exit status to use because stdout or stderr can no longer be written. Undefined while both work. */
   private lossStatus: number | undefined;
-  /** True if some of the job's output could not be retrieved. */
+  /** True if some of the job's output could not be retrieved, or if stdout got another attempt than the last. */
   private isIncomplete = false;
   private hasOutput = false;
 
-  constructor(private readonly session: CliSession) {}
+  constructor(
+    private readonly session: CliSession,
+    private readonly output: RunOutput,
+  ) {}
 
   async run(spec: JobSpec, key: ReturnType<typeof keyOptions>): Promise<number> {
     const { io, client } = this.session;
@@ -112,14 +122,15 @@ class JobRun {
   private async follow(): Promise<number> {
     const { client, structured } = this.session;
     const idleTimeout = new IdleTimeout(OUTPUT_IDLE_TIMEOUT_MS);
-    const output = this.copyOutput(idleTimeout);
+    const copying = this.copyOutput(idleTimeout);
     const ended = client.wait(this.jobId, { signal: this.leaving.signal, loadResult: structured });
     const job = await reportWhileWaiting(this.session, ended, () =>
       jobStatusLine(this.session, this.jobId, () => this.hasOutput),
     );
     idleTimeout.set();
-    await output;
+    await copying;
     idleTimeout.clear();
+    if (this.lossStatus === undefined && !(await this.output.finish(job))) this.isIncomplete = true;
     if (structured) await this.session.print(this.session.document(job));
     else await this.printAnswer(job);
     return this.statusOf(job);
@@ -141,7 +152,7 @@ class JobRun {
       );
       return EXIT.interrupted;
     }
-    const missesOutput = this.isIncomplete || job.attempts.at(-1)?.errorType === OUTPUT_LOST;
+    const missesOutput = this.isIncomplete;
     const status = reportOutcome(this.session, job, missesOutput);
     const hint = unsentFileHint(job);
     if (hint !== undefined) this.session.note(hint);
@@ -154,21 +165,20 @@ class JobRun {
   }
 
   private async copyOutput(idleTimeout: IdleTimeout): Promise<void> {
-    const { client, structured } = this.session;
+    const { client } = this.session;
     const signal = AbortSignal.any([idleTimeout.signal, this.leaving.signal]);
-    let attempt = 1;
     try {
       for await (const chunk of client.logs(this.jobId, { follow: true, lossless: true, signal })) {
         if (this.lossStatus !== undefined) return;
         this.hasOutput = true;
-        if (chunk.attempt !== attempt && chunk.part === undefined)
-          this.session.note(`attempt ${chunk.attempt} of job ${this.jobId} begins`);
-        attempt = chunk.attempt;
-        if (chunk.truncated) this.reportMissing(goneText(chunk));
-        await idleTimeout.during(this.session.printLog(structured ? 'stderr' : chunk.stream, bytesToPrint(chunk)));
+        await idleTimeout.during(this.output.write(this.jobId, chunk));
       }
     } catch (error) {
       if (this.leaving.signal.aborted || this.lossStatus !== undefined) return;
+      if (error instanceof CliError) {
+        this.session.note(error.message);
+        return this.outputLost(error.exitStatus);
+      }
       if (!(error instanceof SynodClientError)) throw error;
       this.reportMissing(`the end of the output is missing; see: synod job logs ${this.jobId}`);
     }
@@ -204,7 +214,7 @@ class JobRun {
   }
 
   /**
-   * Called when the CLI can no longer write to its stdout or stderr. Cancels the job, just as SIGPIPE would end a local
+   * Called when the CLI can no longer write to its stdout, its stderr or its spool. Cancels the job, just as SIGPIPE would end a local
    * command.
    */
   private outputLost(status: number): void {

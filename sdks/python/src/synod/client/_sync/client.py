@@ -544,7 +544,8 @@ class Client:
             sys.stdout.buffer.write(chunk.data)
         ```
 
-        A workflow or an array gives the output of its child jobs, which `chunk.part` names.
+        A workflow or an array gives the output of its child jobs, which `chunk.part` names. A job that runs again
+        repeats its output in chunks with a higher `chunk.attempt`.
 
         The stream starts at the job's latest attempt. A handler with durable steps continues in a new attempt after
         each wait, and doesn't repeat its earlier lines. To read those, pass the `attempt` of each of `job.attempts`.
