@@ -102,7 +102,7 @@ function Hold({ heldSinceMs, heldForJobId }: Worker) {
       ) : (
         'a large job'
       )}
-      . The hold started <Ago timeMs={heldSinceMs} />.
+      , or for one that must run apart after lost attempts. The hold started <Ago timeMs={heldSinceMs} />.
     </small>
   );
 }

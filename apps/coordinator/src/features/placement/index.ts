@@ -80,7 +80,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
       addGauge(
         registry,
         'synod_planner_held_workers',
-        'Workers that are held for large jobs',
+        'Workers that are held for large jobs or suspects',
         () => view.workerHolds.inForce().length,
       );
       addGauge(

@@ -76,7 +76,7 @@ export function lossBackOffMs(losses: number): number {
 
 /**
  * Like {@link lossBackOffMs}, but shortened by a hash of the job's id. A job that kills its worker is lost together with
- * the worker's other jobs. With equal waits, they would all return together, and be lost again until all had failed.
+ * the worker's other jobs. Unequal waits often separate them before they have to be isolated as suspects.
  */
 export function spreadLossBackOffMs(losses: number, job: JobPosition): number {
   return withJitter(lossBackOffMs(losses), LOSS_JITTER_PERCENT, job, losses);
