@@ -8,7 +8,7 @@ import type { Reservations } from './reservations.js';
  * How many suspects without a worker the planner passes over in one round. Beyond that, the later jobs of a class wait
  * for its suspects, so that the cost of a plan doesn't depend on the backlog.
  */
-export const MAX_SUSPECT_SKIPS = 1_000;
+const MAX_SUSPECT_SKIPS = 1_000;
 
 /** Keeps suspects apart from other jobs during one run of the planner. */
 export class IsolationRound {
@@ -79,6 +79,7 @@ export class IsolationRound {
     const { round } = this;
     const worker = round.workers[workerIndex] as WorkerRecord;
     if (!isSchedulable(worker) || !isFree(round, workerIndex) || !workerFits(worker, readyClass)) return false;
+    if (readyClass.resources !== undefined && !round.hasFree(workerIndex, readyClass.resources)) return false;
     const suspects = this.suspectsByWorker.get(worker.workerId) ?? [];
     return worker.launcher !== undefined || mayShareWorker(maxNeighbours, round.loads[workerIndex] as number, suspects);
   }
