@@ -257,8 +257,7 @@ describe('a suspect among busy workers', () => {
     const [other = ''] = scene.submit(1);
     scene.settle();
     expect(scene.explain(suspect)?.summary).toContain('shares a worker only with up to 4 other such jobs');
-    expect(scene.explain(other)?.hindrances).toMatchObject([
-      { code: 'isolation', message: expect.stringContaining(`after repeated losses: w1 runs ${suspect}`) },
-    ]);
+    expect(scene.explain(other)?.hindrances).toMatchObject([{ code: 'isolation' }]);
+    expect(scene.explain(other)?.summary).toContain(`after repeated losses: w1 runs ${suspect}`);
   });
 });
