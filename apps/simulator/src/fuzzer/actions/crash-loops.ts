@@ -17,7 +17,7 @@ const LOST = { ...FAILURE, outcome: 'lost', exitCode: undefined } as const;
 export const CRASH_LOOP_ACTIONS: ActionTypes = {
   /** A worker loses all its attempts a few times. Then it is offered those jobs again, and a new one. */
   crashLoop: action({
-    weight: whileThereIsRoom(1),
+    weight: whileThereIsRoom(2),
     draw: ({ dice }) => ({
       workerId: dice.pick(WORKERS),
       limits: dice.list(1, 4, () => dice.pick([3, 4, 4, 5, 6])),
@@ -52,7 +52,7 @@ function submit(cluster: Cluster, limits: readonly number[]) {
     queue: QUEUE,
     maxLostAttempts,
   }));
-  return callRpc(cluster.rpcs, 'submitJobs', { specs });
+  return Promise.all(specs.map((spec) => callRpc(cluster.rpcs, 'submitJob', { spec })));
 }
 
 async function offerJobs(cluster: Cluster, workerId: string, isNewestFirst: boolean): Promise<void> {
