@@ -41,7 +41,10 @@ export const CRASH_LOOP_ACTIONS: ActionTypes = {
 
 function connect(cluster: Cluster, workerId: string, capacity: number) {
   const { machine } = cluster;
-  const hello = { ...capableWorker(workerId), incarnation: machine.worker(workerId)?.incarnation ?? 1, capacity };
+  const capable = capableWorker(workerId);
+  // A worker that answers recalls prefetches nothing while older jobs are ready, which is usual here.
+  const features = capable.features.filter((feature) => feature !== 'recalls');
+  const hello = { ...capable, features, incarnation: machine.worker(workerId)?.incarnation ?? 1, capacity };
   const worker = workerDescriptionFromHello(received('Hello', hello));
   return cluster.propose({ type: 'openAgentSession', worker, held: refsOf(machine, workerId) });
 }
