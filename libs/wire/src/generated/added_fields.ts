@@ -366,6 +366,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Job.date",
   "Job.displayName",
   "Job.durationMs",
+  "Job.filesNotKept",
   "Job.item",
   "Job.journal",
   "Job.markedSucceeded",
