@@ -110,6 +110,20 @@ groups:
         annotations:
           summary: 'Unfinished jobs take half of the memory of {{ $labels.instance }}.'
           description: 'Begin with: synod cluster backlog'
+      - alert: SynodIdempotencyKeysNearLimit
+        expr: max by (cluster, namespace, job) (synod_idempotency_keys{kind="user"} / synod_idempotency_max_keys{kind="user"}) >= 0.7
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Idempotency keys are near the limit at which requests with new keys are refused.'
+          description: 'Begin with: synod cluster status'
+      - alert: SynodReservedKeysNearLimit
+        expr: max by (cluster, namespace, job) (synod_reserved_keys / synod_reserved_max_keys) >= 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Reserved unique keys are near the limit at which jobs with new keys are refused.'
+          description: 'Begin with: synod cluster status'
       - alert: SynodIdempotencyKeysDropped
         expr: max by (cluster, namespace, job, queue, kind) (synod_idempotency_problem) == 1
         for: 1m

@@ -11,6 +11,7 @@ import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { MESSAGE_MUTANTS } from './catalogue/messages.mjs';
+import { IDEMPOTENCY_KEY_MUTANTS } from './catalogue/idempotency-keys.mjs';
 import { RESERVED_KEY_MUTANTS } from './catalogue/reserved-keys.mjs';
 import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
 import { ISOLATION_MUTANTS } from './catalogue/isolation.mjs';
@@ -85,6 +86,7 @@ export const MUTANTS = Object.freeze([
     ...DURABLE_STEP_MUTANTS,
     ...MESSAGE_MUTANTS,
     ...RESERVED_KEY_MUTANTS,
+    ...IDEMPOTENCY_KEY_MUTANTS,
     ...CLEAN_UP_MUTANTS,
     ...VALUE_MUTANTS,
     ...OUTDATED_RUN_MUTANTS,

@@ -52,6 +52,11 @@ const FAULTS: Readonly<Record<string, Series>> = {
     'synod_backlog_budget_bytes{}': '10x70',
   },
   SynodBacklogNearMemory: { 'synod_backlog_used_bytes{}': '6x70', 'synod_memory_limit_bytes{}': '10x70' },
+  SynodIdempotencyKeysNearLimit: {
+    'synod_idempotency_keys{kind="user"}': '7x70',
+    'synod_idempotency_max_keys{kind="user"}': '10x70',
+  },
+  SynodReservedKeysNearLimit: { 'synod_reserved_keys{}': '8x70', 'synod_reserved_max_keys{}': '10x70' },
   SynodIdempotencyKeysDropped: { 'synod_idempotency_problem{queue="q",kind="jobs"}': '1x70' },
   SynodClusterTimeWrong: { 'synod_cluster_time_offset_seconds{}': '100x70' },
   SynodComponentDegraded: { 'synod_component_degraded_since_timestamp_seconds{component="stats"}': '1x70' },

@@ -156,27 +156,29 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     expect(new Set(receivers.with('/hook', title).map(({ headers }) => headers['webhook-id'])).size).toBe(1);
   });
 
-  it('name the queue that loses idempotency keys early, as the status and the metrics do', async () => {
+  it('name the queue that fills the room for idempotency keys, before its new keys are refused', async () => {
     const { client } = cluster;
     const later = { exec: { command: 'true' }, delayMs: 86_400_000 };
-    const pay = () => client.submit({ ...later, queue: 'quiet' }, { idempotencyKey: 'invoice-17' });
-    const { jobId } = await pay();
-    // This budget has room for 2,441 keys, and a key with 999 duplicates counts as 201.
-    await client.setBacklogBudget(2 * 2 ** 20);
     const burst = Array.from({ length: 1_000 }, () => ({ ...later, queue: 'busy', uniqueKey: 'u' }));
-    for (let at = 0; at < 13; at += 1) await client.submitMany(burst, { idempotencyKey: `burst-${at}` });
-    await client.setBacklogBudget(2 ** 32);
+    const submitBurst = (at: number) => client.submitMany(burst, { idempotencyKey: `burst-${at}` });
+    // This budget has room for 2,441 keys, and a key with 1,000 duplicates counts as 201.
+    await client.setBacklogBudget(2 * 2 ** 20);
+    for (let at = 0; at < 9; at += 1) await submitBurst(at);
 
-    expect(await pay()).toEqual({ jobId, replayed: true });
-    const warning = 'the queue busy has lost idempotency keys early';
-    expect(await hook('The queue busy loses idempotency keys early')).toMatchObject({
+    const warning = 'idempotency keys are at 74% of their limit of 2441, and the queue busy has 1809 of them';
+    expect(await hook('The cluster is running out of room for jobs')).toMatchObject({
       type: 'cluster',
       details: expect.arrayContaining([expect.stringContaining(warning)]) as unknown,
     });
     expect((await cluster.cli(['cluster', 'status'])).stdout).toContain(warning);
     const metrics = await (await fetch(`${cluster.httpOf(await cluster.leader())}/metrics`)).text();
-    expect(metrics).toContain('synod_idempotency_dropped_keys{kind="user",queue="busy"} 1\n');
-    expect(metrics).toContain('synod_idempotency_problem{kind="user",queue="busy"} 1\n');
+    expect(metrics).toContain('synod_idempotency_max_keys{kind="user"} 2441\n');
+
+    await submitBurst(9);
+    await expect(submitBurst(10)).rejects.toMatchObject({ facts: { reason: 'IDEMPOTENCY_KEYS_FULL' } });
+    expect(await submitBurst(0)).toMatchObject({ replayed: true });
+    await client.submit({ ...later, queue: 'quiet' }, { idempotencyKey: 'invoice-17' });
+    await client.setBacklogBudget(2 ** 32);
   });
 
   it('can be tested, and a wrong one is refused with its line', async () => {

@@ -77,6 +77,7 @@ export {
   COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
+  LASTING_KEYS_LEVEL,
   MAX_FEATURE_LEVEL,
   POD_QUOTAS_LEVEL,
   CARRIED_INPUTS_LEVEL,
@@ -283,8 +284,8 @@ export type { StoredValue, ValueStoreSettings, ValuesView } from './services/val
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/workers/worker-hold.js';
 export { USER_KEYS_SHARE } from './model/key-capacity.js';
-export type { KeyPoolUsage, KeysView, ReservationsUsage } from './features/idempotency-keys/keys-view.js';
-export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, poolKindOf } from './model/records/jobs/idempotency-key.js';
+export type { KeyPoolUsage, KeysView, KeyUsage } from './features/idempotency-keys/keys-view.js';
+export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX, isMarkedKey } from './model/records/jobs/idempotency-key.js';
 export type { KeyDrops, KeyKind } from './model/records/jobs/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';
 export type {

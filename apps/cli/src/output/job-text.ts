@@ -78,6 +78,7 @@ export function jobText(
     ...outdatedLines(job),
     ...repairs.map((advice): [string, string] => ['repair', advice]),
     ...notCountedLines(job),
+    ...lostFilesLines(job),
     ['task', taskText(spec)],
     ...containerLines(spec),
     ...filesLines(spec),
@@ -147,6 +148,16 @@ export function outdatedMark({ outdated }: Job, paint: Paint): string {
 function outdatedLines({ outdated }: Job): [string, string][] {
   if (outdated === undefined) return [];
   return [['outdated', outdated.message + (outdated.replaced ? '; a later run has replaced this one' : '')]];
+}
+
+function lostFilesLines({ filesNotKept }: Job): [string, string][] {
+  if (!filesNotKept) return [];
+  return [
+    [
+      'note',
+      "it can't be retried, because its files have expired or were displaced by newer uploads: submit it again with its files",
+    ],
+  ];
 }
 
 function notCountedLines({ notCounted }: Job): [string, string][] {

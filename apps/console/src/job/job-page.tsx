@@ -86,6 +86,12 @@ function Details({ job }: { job: Job }) {
       )}
       <OutdatedNote job={job} />
       {job.notCounted && <p class="note warn">This run doesn’t count for its day: {job.notCounted}.</p>}
+      {job.filesNotKept && (
+        <p class="note warn">
+          This job can’t be retried, because its files have expired or were displaced by newer uploads. Submit it again
+          with its files.
+        </p>
+      )}
       {job.markedSucceeded && <p class="note idle">It was marked as succeeded by hand, so it has no result.</p>}
       <CleanUpNote job={job} />
       <OvertakenNote job={job} />

@@ -13,6 +13,8 @@ export const PIPELINE_QUEUE = 'pipelines';
 /** No request limits or pauses this queue, so that retries of nested workflows are seldom refused. */
 export const NESTING_QUEUE = 'nested';
 export const KEYS = ['key', 'key/2'] as const;
+/** An idempotency key as a library generates it. */
+export const GENERATED_KEY = 'synod-auto-0b9e4c1a-7d52-4f3e-9a68-c2d41e5f7b80';
 /** These differ from the unique keys, whose model knows no aliases. */
 export const ALIASES = ['alias-1', 'alias-2', 'alias-3', 'alias-4'];
 export const WORKERS = ['w1', 'w1.2'] as const;

@@ -17,7 +17,7 @@ export function describeBundleRefusal(refusal: BundleRefusal): StatusDescription
     case 'bundleExpired':
       return status(
         'BUNDLE_EXPIRED',
-        `The job can't run again, because ${filesOf(refusal)} have expired and are no longer kept: submit the job again with its files.`,
+        `The job can't run again, because ${filesOf(refusal)} have expired or were displaced by newer uploads: submit the job again with its files.`,
         { metadata: { sha256: refusal.sha256 } },
       );
     case 'bundleUploadLost':

@@ -252,6 +252,8 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       );
     case 'uniqueKeysFull':
       return describeFullReservations(refusal);
+    case 'idempotencyKeysFull':
+      return describeFullIdempotencyKeys(refusal);
     case 'keysNotTracked':
     case 'keysHaveSettings':
     case 'tooManyKeySettings':
@@ -607,12 +609,26 @@ function describeFullReservations({
   limit,
   queue,
 }: Extract<CommandRefusal, { code: 'uniqueKeysFull' }>): StatusDescription {
-  const share = queue === undefined ? '' : ` Queue ${queue} has the most, and the last tenth stays for other queues.`;
   return tooMany(
     'UNIQUE_KEYS_FULL',
     limit,
-    `The cluster has room for ${limit} reserved unique keys, and forgets none early.${share} Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
+    `The cluster has room for ${limit} reserved unique keys, and forgets none early.${shareText(queue)} Try again when some have expired, or delete finished jobs that have uniqueForMs. A shorter uniqueForMs needs less room.`,
   );
+}
+
+function describeFullIdempotencyKeys({
+  limit,
+  queue,
+}: Extract<CommandRefusal, { code: 'idempotencyKeysFull' }>): StatusDescription {
+  return tooMany(
+    'IDEMPOTENCY_KEYS_FULL',
+    limit,
+    `The cluster has room for ${limit} idempotency keys, and forgets none early.${shareText(queue)} Try again when some have expired, or make room with: synod cluster backlog --budget SIZE. Keys with a shorter lifetime need less room.`,
+  );
+}
+
+function shareText(queue: string | undefined): string {
+  return queue === undefined ? '' : ` Queue ${queue} has the most, and the last tenth stays for other queues.`;
 }
 
 function describeUncancellableKey({

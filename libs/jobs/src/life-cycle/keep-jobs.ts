@@ -1,6 +1,7 @@
 // A job that ends under a keep policy, or under its queue's limit on jobs, is kept while `state.keptJobs` has it (ADR 0099).
 import { budgetFor } from '../model/entry-budget.js';
 import type { EntryContext } from '../model/entry-context.js';
+import { DEFAULT_KEPT_FOR_MS } from '../model/records/queues/retention.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { keptJobsCapacity } from '../model/key-capacity.js';
 import { mintJobId, parseJobId } from '../model/records/jobs/job-id.js';
@@ -13,9 +14,6 @@ import { keyStepOf } from '../model/records/workflows/step-graph.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobOrder } from '../model/storage/ordered-jobs.js';
 import { expireAliases, freeAliases } from './aliases.js';
-
-/** The same as the history's default. A change needs a new feature level. */
-const DEFAULT_KEPT_FOR_MS = 30 * 24 * 3_600_000;
 
 /** Applies the keep policy and the queue's limit to a job that has just ended. */
 export function keepFinishedJob(state: JobsState, entry: EntryContext, job: JobEntry): void {

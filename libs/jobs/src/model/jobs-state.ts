@@ -41,7 +41,7 @@ import { OrphanedJobs } from './tables/jobs/orphaned-jobs.js';
 import { KEY_ROWS } from './tables/keys/earlier-keys.js';
 import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
 import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
-import { reservationsDueMs } from './key-capacity.js';
+import { reservationsDueMs, userKeysDueMs } from './key-capacity.js';
 import { KEY_RESERVATION_ROWS, KeyReservations } from './tables/keys/key-reservations.js';
 import { COUNTERS_KEY } from './rows/checkpoint-keys.js';
 import { JobRows } from './storage/job-rows.js';
@@ -157,7 +157,7 @@ export class JobsState {
   private readonly allRows: readonly CheckpointedRows[];
 
   readonly specs = new SharedSpecs();
-  readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, () => this.timeMs);
+  readonly bundles = new BundleTable(this.rows.archives, this.rows.chunks, this);
   readonly backlog = new BacklogAccount(this.rows.backlog);
   readonly valueUses = new ValueUses();
   readonly valueStore = new ValueStoreRow(this.rows.valueStore);
@@ -243,7 +243,7 @@ export class JobsState {
       this.revisionAfter(revision),
     );
     this.schedules = new ScheduleTable(rows.schedules, store);
-    this.jobs = new JobTable(options.groupId, this.jobRows, ready, this.queues, this.schedules);
+    this.jobs = new JobTable(options.groupId, this.jobRows, ready, this.queues, this.schedules, this.bundles);
     this.workers = new WorkerTable(options.maxOfflineWorkers, rows.workers);
     this.orphanedJobs = new OrphanedJobs(rows.orphanedJobs, this.workers.stoppedHandlers);
     this.nodes = new NodeTable(options.maxNodes, rows.nodes);
@@ -279,7 +279,7 @@ export class JobsState {
 
   /**
    * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle, a
-   * value, a finished job or a reserved key expires. Undefined if none of these is pending. The next slice of a sweep is always due.
+   * value, a finished job or a key expires. Undefined if none of these is pending. The next slice of a sweep is always due.
    */
   get nextDueMs(): number | undefined {
     if (this.sweeps.size > 0) return this.timeMs;
@@ -292,6 +292,7 @@ export class JobsState {
       this.jobs.retentionEnds.nextDueMs,
       this.keptJobs.nextDueMs,
       reservationsDueMs(this),
+      userKeysDueMs(this),
     );
     return dueMs === Infinity ? undefined : dueMs;
   }

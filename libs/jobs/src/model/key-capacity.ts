@@ -1,5 +1,6 @@
 // All replicas must use the same values for the constants in this file, so a change needs a new feature level.
 import type { JobsState } from './jobs-state.js';
+import { LASTING_KEYS_LEVEL } from './records/feature-levels.js';
 import type { KeyPoolKind } from './records/jobs/idempotency-key.js';
 
 /** Users' keys may take this share of the backlog's budget, or of the voters' memory limit, in addition to the jobs. */
@@ -10,7 +11,7 @@ const KEY_BYTES = (4 * 2 ** 30 * USER_KEYS_SHARE) / 5_000_000;
 const HEAP_FRACTION = 1 / 16;
 /** Half of a default history, so that the history seldom drops the record of a job that still counts as kept. */
 const MAX_KEPT_JOBS = 500_000;
-/** Expired reservations are removed this late, so that many of them share one log entry. */
+/** Expired keys are removed this late, so that many of them share one log entry. */
 const REMOVAL_DELAY_MS = 1_000;
 
 /** Returns how many keys a pool may hold. Reserved unique keys and kept jobs reduce the room for users' keys. */
@@ -25,9 +26,9 @@ export function reservationCapacity(state: JobsState): number {
   return Math.floor(roomForUsersKeys(state) / 2);
 }
 
-/** Returns the last tenth of the room for reserved keys, which the queue with the most keys must leave to the others. */
-export function spareReservations(state: JobsState): number {
-  return Math.ceil(reservationCapacity(state) / 10);
+/** Returns the last tenth of a pool's room, which the queue with the most keys must leave to the others. */
+export function spareRoom(capacity: number): number {
+  return Math.ceil(capacity / 10);
 }
 
 /**
@@ -38,6 +39,13 @@ export function reservationsDueMs(state: JobsState): number {
   const { size } = state.keyReservations;
   const isHalfFull = size > 0 && 2 * size > reservationCapacity(state);
   return isHalfFull ? state.keyReservations.firstExpiryMs + REMOVAL_DELAY_MS : Infinity;
+}
+
+/** Like {@link reservationsDueMs}, for users' idempotency keys. */
+export function userKeysDueMs(state: JobsState): number {
+  const { weight, firstExpiryMs } = state.keys.pools.user;
+  if (weight === 0 || state.featureLevel < LASTING_KEYS_LEVEL) return Infinity;
+  return 2 * weight > keyCapacity(state, 'user') ? firstExpiryMs + REMOVAL_DELAY_MS : Infinity;
 }
 
 /** Kept jobs may take a quarter of the room, so their keys leave half of the reservations to unfinished jobs. */

@@ -89,6 +89,13 @@ export const JOB_ERRORS = {
     action:
       'Wait until some reservations have expired, or delete finished jobs that have `uniqueForMs`. A shorter `uniqueForMs` needs less room.',
   },
+  IDEMPOTENCY_KEYS_FULL: {
+    status: 'RESOURCE_EXHAUSTED',
+    retry: 'later',
+    meaning: 'The cluster has no room for another idempotency key, and forgets none early. The request had no effect.',
+    action:
+      'Wait until some keys have expired, or make room with `synod cluster backlog --budget SIZE`. Keys with a shorter lifetime need less room.',
+  },
   TOO_MANY_DELETIONS: {
     status: 'RESOURCE_EXHAUSTED',
     retry: 'yes',

@@ -1,10 +1,12 @@
 import { formatBytes } from '@synod/base';
 import { memoryLimitText, moreMemoryAdvice } from '@synod/contracts';
-import type { BacklogUsage, ReservationsUsage } from '@synod/jobs';
+import type { BacklogUsage, KeysView, KeyUsage } from '@synod/jobs';
 import { BACKLOG_MEMORY_SHARE } from '@synod/wire';
 
 /** The share of a limit from which the backlog causes a warning. */
 const WARNING_SHARE = 0.8;
+/** Idempotency keys cause a warning sooner, because nobody can remove one, and a shorter lifetime helps only slowly. */
+const KEY_WARNING_SHARE = 0.7;
 
 export interface MemberMemory {
   readonly id: string;
@@ -54,18 +56,35 @@ export function backlogWarnings(
   return warnings;
 }
 
-/** Returns a warning if the reserved unique keys are near their limit. It names only a queue that the caller may see. */
-export function reservationWarnings(
-  { keys, maxKeys, largest }: ReservationsUsage,
+/**
+ * Returns a warning for each kind of key that is near the limit at which new ones are refused. It names only a queue that
+ * the caller may see. `margin` lowers each threshold by that share of its limit.
+ */
+export function keyRoomWarnings(
+  view: Pick<KeysView, 'pools' | 'reservations'>,
   maySee: (queue: string) => boolean,
+  margin = 0,
 ): BacklogWarning[] {
-  if (keys === 0 || keys < WARNING_SHARE * maxKeys) return [];
-  const user = largest && maySee(largest.queue) ? `, and the queue ${largest.queue} has ${largest.keys} of them` : '';
-  const problem = `reserved unique keys are at ${percent(keys, maxKeys)} of their limit of ${maxKeys}${user}`;
-  const advice =
-    'from 90%, the queue with the most keys gets no new ones, so shorten uniqueForMs, delete finished jobs, or make ' +
-    'room with synod cluster backlog --budget SIZE and enough memory';
-  return [{ problem, advice }];
+  const warningsOf = (usage: KeyUsage | undefined, name: string, share: number, remedy: string): BacklogWarning[] => {
+    if (usage === undefined || usage.keys === 0 || usage.keys / usage.maxKeys < share - margin) return [];
+    const { keys, maxKeys, largest } = usage;
+    const user = largest && maySee(largest.queue) ? `, and the queue ${largest.queue} has ${largest.keys} of them` : '';
+    const problem = `${name} are at ${percent(keys, maxKeys)} of their limit of ${maxKeys}${user}`;
+    const advice =
+      `from 90%, the queue with the most keys gets no new ones, so ${remedy}, or make ` +
+      'room with synod cluster backlog --budget SIZE and enough memory';
+    return [{ problem, advice }];
+  };
+  const usersKeys = view.pools().find(({ kind }) => kind === 'user');
+  return [
+    ...warningsOf(
+      view.reservations(),
+      'reserved unique keys',
+      WARNING_SHARE,
+      'shorten uniqueForMs, delete finished jobs',
+    ),
+    ...warningsOf(usersKeys, 'idempotency keys', KEY_WARNING_SHARE, 'give the keys a shorter lifetime'),
+  ];
 }
 
 export function warningText({ problem, advice }: BacklogWarning): string {

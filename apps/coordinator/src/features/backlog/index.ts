@@ -12,7 +12,7 @@ import { addKeyMetrics } from './key-metrics.js';
 import { LimitPublisher } from './limit-publisher.js';
 import { MemoryReports } from './memory-reports.js';
 
-export { backlogWarnings, reservationWarnings, warningText } from './backlog-warnings.js';
+export { backlogWarnings, keyRoomWarnings, warningText } from './backlog-warnings.js';
 export type { MemberMemory } from './backlog-warnings.js';
 export { keyWarning, keyWarnings } from './key-warnings.js';
 

@@ -209,6 +209,11 @@ describe('a bundle that has expired', () => {
     for (const jobId of jobIds) await bench.post(`/v1/jobs/${jobId}:cancel`);
     while ((await usedBytes()) > 0);
 
+    for (const jobId of jobIds) {
+      expect((await bench.get(`/v1/jobs/${jobId}`)).json).toMatchObject({ filesNotKept: true });
+      const summary = expect.stringContaining('displaced by newer uploads') as string;
+      expect((await bench.get(`/v1/jobs/${jobId}/explain`)).json).toMatchObject({ summary });
+    }
     const reason = expect.stringContaining('(brief.py) have expired') as string;
     for (const path of jobIds.flatMap((jobId) => [`/v1/jobs/${jobId}:retry`, `/v1/jobs/${jobId}:resubmit`])) {
       expect(await bench.post(path)).toMatchObject({ status: 409, json: { code: 'BUNDLE_EXPIRED', detail: reason } });

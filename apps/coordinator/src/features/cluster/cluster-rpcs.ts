@@ -17,7 +17,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { reachesMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
-import { backlogWarnings, keyWarnings, reservationWarnings, warningText } from '../backlog/index.js';
+import { backlogWarnings, keyRoomWarnings, keyWarnings, warningText } from '../backlog/index.js';
 import type { MemberMemory } from '../backlog/index.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { timeWarningsOf } from '../cluster-time/index.js';
@@ -84,7 +84,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         const { jobs, maxJobs, usedBytes, budgetBytes, limitedBy } = backlog;
         const warnings = [
           ...backlogWarnings(backlog, knownMemories(members)),
-          ...reservationWarnings(modules.view.idempotencyKeys.reservations(), (queue) => maySee(call, queue)),
+          ...keyRoomWarnings(modules.view.idempotencyKeys, (queue) => maySee(call, queue)),
           ...keyWarnings(modules.view.idempotencyKeys.drops(), modules.clock.wallMs()),
         ];
         const values = valueStoreCondition(modules.view.values, members, modules.coordinatorId);

@@ -12,7 +12,7 @@ export interface ClusterCondition {
   readonly isHeld: boolean;
   /** True if the cluster is held after a recovery that left out log entries, and not after a restore. */
   readonly isRecovered?: boolean;
-  /** The limits that the unfinished jobs are near, and the queues that have lost idempotency keys. */
+  /** The limits that the unfinished jobs or the keys are near, and the queues that have lost idempotency keys. */
   readonly backlogProblems: readonly string[];
   /** Says so if cluster time is far from the members' clocks. */
   readonly timeProblems?: readonly string[];

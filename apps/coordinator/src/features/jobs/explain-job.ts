@@ -14,6 +14,7 @@ import { withOutdated } from '../../api/shown-outdated.js';
 import { explainingViewOfCaller, withNotCounted } from '../schedules/index.js';
 import type { LivenessReader } from '../workers/index.js';
 import { isChildName } from '../workflows/index.js';
+import { lacksFiles } from './lacks-files.js';
 
 interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
@@ -47,7 +48,10 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
       (workerId) => liveness.get(workerId)?.eligible ?? true,
       nowMs,
     );
-    const standing = standingText(withNotCounted(view, withOutdated(view, call, job))) + deletedUpstreamText(view, job);
+    const standing =
+      standingText(withNotCounted(view, withOutdated(view, call, job))) +
+      deletedUpstreamText(view, job) +
+      lostFilesText(view, job);
     if (explained !== undefined) {
       const { state, jobsBefore, summary, hindrances } = explained;
       return {
@@ -78,6 +82,11 @@ function deletedUpstreamText(view: JobsView, { jobId, state, spec }: JobRecord):
   const deletedId = upstreamsOf(spec).find((scheduleId) => view.schedule(scheduleId) === undefined);
   if (deletedId === undefined) return '';
   return `; to retry it with a file that no longer waits for ${deletedId}: synod workflow retry ${jobId} --file FILE`;
+}
+
+function lostFilesText(view: JobsView, job: JobRecord): string {
+  if (!lacksFiles(view, job)) return '';
+  return "; it can't be retried, because its files have expired or were displaced by newer uploads: submit it again with its files";
 }
 
 function allowedFailuresText(job: JobRecord): string {

@@ -55,6 +55,7 @@ import { countRpcs } from './count-jobs.js';
 import { deleteRpcs } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
 import { copyOf } from './ended-jobs.js';
+import { lacksFiles } from './lacks-files.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
 import { withOutdated } from '../../api/shown-outdated.js';
 import { explainJobHandler } from './explain-job.js';
@@ -152,6 +153,7 @@ export function jobRpcs(modules: JobRpcModules) {
         if (known.keptForMs !== undefined && modules.view.keptJobs.isRemoved(known)) converted.removed = true;
         const replacedBy = await replacementOf(modules.findJob, known);
         if (replacedBy !== undefined) converted.replacedBy = replacedBy;
+        if (lacksFiles(modules.view, known)) converted.filesNotKept = true;
         showValuesOfJob(modules.view, converted, call);
         const showsItems = known.parts !== undefined && (await showsItemsOf(known, modules.findJob, maySeeRun));
         const [job] = await withPendingReasons(explainingViewOfCaller(modules.view, call, modules.wallMs()), [

@@ -1,4 +1,4 @@
-import { poolKindOf } from '@synod/jobs';
+import { isMarkedKey } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 
 /**
@@ -10,7 +10,7 @@ const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** Whether the user has chosen a signal's idempotency key. A key that a library may have generated doesn't count. */
 export function isUserKey(key: string, { metadata }: Pick<CallContext, 'metadata'>): boolean {
-  if (key === '' || poolKindOf(key, undefined) === 'generated') return false;
+  if (key === '' || isMarkedKey(key)) return false;
   const [userAgent = ''] = metadata.get('user-agent');
   return !(UUID.test(key) && CLIENTS_WITH_UNMARKED_KEYS.test(userAgent.toString()));
 }

@@ -21,7 +21,10 @@ import { BacklogAlert } from './backlog-alert.js';
 export interface AlertMonitorModules {
   readonly coordinatorId: string;
   readonly memoryBytes: number;
-  readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
+  readonly view: Pick<
+    JobsView,
+    'idempotencyKeys' | 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'
+  >;
   readonly backlog: () => BacklogUsage;
   readonly peers: () => readonly PeerStatus[];
   /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
@@ -61,7 +64,10 @@ export class AlertMonitor implements LeaderTask {
 
   constructor(private readonly modules: AlertMonitorModules) {
     this.times = new ScheduleTimes(modules.view);
-    this.backlog = new BacklogAlert({ id: modules.coordinatorId, memoryBytes: modules.memoryBytes });
+    this.backlog = new BacklogAlert(
+      { id: modules.coordinatorId, memoryBytes: modules.memoryBytes },
+      modules.view.idempotencyKeys,
+    );
     this.loops = [new LeaderLoop(() => this.check(), modules)];
   }
 

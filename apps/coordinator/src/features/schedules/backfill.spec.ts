@@ -288,6 +288,17 @@ describe('the size of a backfill', () => {
     expect(commands).toEqual([]);
   });
 
+  it.each<WireBackfillScheduleRequestInput>([{}, { downstream: true }])(
+    'a backfill with %j whose idempotency keys have no room is refused before it proposes anything',
+    async (options) => {
+      // This budget has room for 1,221 keys.
+      state.apply({ type: 'setBacklogBudget', budgetBytes: 2 ** 20 });
+      const filled = fill(2, 19, { ...firstMinutes(1_221), idempotencyKey: 'k', ...options });
+      await expect(filled).rejects.toMatchObject({ code: 'idempotencyKeysFull' });
+      expect(commands).toEqual([]);
+    },
+  );
+
   it('the times that missing leaves out do not count towards the limit', async () => {
     await fill(2, 19, firstMinutes(1));
     const { fired, skipped, unfinished } = await fill(2, 19, { ...ONE_TOO_MANY, missing: true });

@@ -20,6 +20,7 @@ import { daysText, repairCommand } from './repair-warnings.js';
 import { repair, tooLarge } from './repair.js';
 import type { RepairModules } from './repair.js';
 import { invalidField } from './requested-dates.js';
+import { requireRoomForKeys } from './room-for-keys.js';
 import { requireTiming } from './schedule-timing.js';
 
 export interface BackfillModules extends RepairModules {
@@ -131,6 +132,7 @@ async function fireAlone(modules: BackfillModules, call: Backfill): Promise<void
     if (count > MAX_PLANNED_RUNS) report.warnings.push(TOO_LARGE_WARNING);
   } else {
     const asked = await allAskedTimes(modules, call);
+    requireRoomForKeys(modules.view, terms.key, [{ record, runs: asked }]);
     for (const { command, batch } of backfillCommands(modules, record, asked, terms)) {
       const reply = expectReply(await modules.propose(command), 'scheduleBackfilled');
       // No job finishes in the middle of a command. So once a time on a working day is skipped, the later times are too.

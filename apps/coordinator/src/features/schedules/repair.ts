@@ -14,6 +14,7 @@ import { MAX_PLANNED_RUNS, RepairPlan } from './repair-plan.js';
 import type { PlannedRun, PlannedSchedule } from './repair-plan.js';
 import { daysText, repairCommand, repairWarnings } from './repair-warnings.js';
 import { datesOf } from './run-dates.js';
+import { requireRoomForKeys } from './room-for-keys.js';
 
 export interface RepairModules extends DownstreamModules {
   readonly nowMs: number;
@@ -46,6 +47,7 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
   const schedules = plan.inOrder(view);
   const warnings = await repairWarnings(modules, plan, schedules);
   requireRoom(view, schedules);
+  requireRoomForKeys(view, request.terms.key, schedules);
   if (request.dryRun) return { schedules, warnings };
 
   const obstacle = await fireAll(modules, request, schedules, plannedAtSlot);

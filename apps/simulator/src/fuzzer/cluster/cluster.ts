@@ -23,6 +23,7 @@ import type {
 import { UsedDaysChecker } from '../../used-days/used-days-checker.js';
 import { ApprovalsModel } from '../checks/approvals.js';
 import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
+import { IdempotencyKeysModel } from '../checks/idempotency-keys.js';
 import { handlerJobChanges } from '../checks/job-changes.js';
 import { ReservedKeysModel } from '../checks/reserved-keys.js';
 import { WritesModel } from '../checks/writes.js';
@@ -94,6 +95,7 @@ export class Cluster {
   private readonly usedDays: UsedDaysChecker;
   private readonly reservedKeys = new ReservedKeysModel((jobId) => this.findJob(jobId));
   private readonly approvals: ApprovalsModel;
+  private readonly idempotencyKeys: IdempotencyKeysModel;
   private readonly writesModel = new WritesModel();
   private proposals: Proposal[] = [];
   private sent: readonly Uint8Array[] = [];
@@ -103,6 +105,7 @@ export class Cluster {
     private readonly setup: ClusterSetup = {},
   ) {
     this.usedDays = new UsedDaysChecker((situation) => setup.onReached?.(situation));
+    this.idempotencyKeys = new IdempotencyKeysModel(options);
     this.machine = createJobsStateMachine(options);
     this.machine.checkTransitions();
     this.approvals = new ApprovalsModel(this.machine, (jobId) => this.findJob(jobId));
@@ -258,6 +261,7 @@ export class Cluster {
     const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     this.history.applied(applied, machine);
     this.reservedKeys.check({ commands, isResent, applied }, commandEnds);
+    this.idempotencyKeys.check({ commands, isResent, applied }, commandEnds, levelBefore);
     this.writesModel.check({ commands, isResent, applied }, levelBefore);
     this.approvals.checkSignals({ commands, isResent, applied }, levelBefore);
     this.check?.({

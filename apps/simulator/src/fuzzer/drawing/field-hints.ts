@@ -5,6 +5,7 @@ import {
   BUNDLES,
   ENTRY_NAMES,
   HANDLERS,
+  GENERATED_KEY,
   KEYS,
   NOTIFICATIONS,
   QUEUES,
@@ -96,8 +97,8 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
     values: ({ dice, view }) => dice.pickIfAny(view.listSchedules('', 2))?.scheduleId ?? SCHEDULES[0],
   },
   schedule: { values: SCHEDULES },
-  idempotencyKey: { chance: 0.15, values: KEYS },
-  idempotencyKeyLifetimeMs: { values: [60_000, 7_200_000], chance: 0.06 },
+  idempotencyKey: { chance: 0.15, values: [...KEYS, ...KEYS, 'key/3', 'key/4', GENERATED_KEY] },
+  idempotencyKeyLifetimeMs: { values: [60_000, 3_600_000, 7_200_000], chance: 0.06 },
   ifRevision: { ...RARELY, values: someRevision },
   labels: {
     values: [{ team: 'a' }, { team: 'b', 10: 'x' }, { traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01` }],

@@ -1,12 +1,13 @@
 import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
+import { DEAD_LETTER_FILES_LEVEL } from '../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { bundlesOf } from '../../model/records/values/bundles-of-spec.js';
 import { chargedBytes } from '../../model/records/values/bundle.js';
 
 /** Checks invariant J14: the bundles of unfinished jobs and of schedules are stored whole, and counted as in use. */
-export function checkBundles({ bundles, jobs, schedules, staged }: JobsState): void {
+export function checkBundles({ bundles, jobs, schedules, staged, featureLevel }: JobsState): void {
   const expected = new Map<string, number>();
   const count = (spec: JobSpec): void => {
     for (const { sha256 } of bundlesOf(spec)) expected.set(sha256, (expected.get(sha256) ?? 0) + 1);
@@ -26,4 +27,11 @@ export function checkBundles({ bundles, jobs, schedules, staged }: JobsState): v
   const spareBytes = spare.reduce((sum, { sizeBytes }) => sum + chargedBytes(sizeBytes), 0);
   assert(spareBytes === bundles.spareBytes, 'J14 spare bundles are counted');
   for (const { sha256 } of spare) assert(!uses.has(sha256), 'J14 a bundle in use is not spare', () => sha256);
+
+  for (const { part, spec, jobId } of jobs.finishedJobs.deadLetters.values()) {
+    if (part !== undefined || featureLevel < DEAD_LETTER_FILES_LEVEL) continue;
+    const stored = bundlesOf(spec).flatMap(({ sha256 }) => bundles.bundle(sha256) ?? []);
+    const isCounted = stored.every((bundle) => bundles.deadLetterQueuesOf(bundle).includes(spec.queue));
+    assert(isCounted, 'J14 the bundles of a dead letter are kept for it', () => jobId);
+  }
 }

@@ -2,8 +2,10 @@ import type { Command } from '../../model/commands/commands.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import type { ExecTask, JobId, JobSpec } from '../../model/records/jobs/job.js';
+import { DEAD_LETTER_FILES_LEVEL } from '../../model/records/feature-levels.js';
 import { UNCLAIMED_SLICE_LIFETIME_MS } from '../../model/tables/jobs/staged-jobs.js';
 import { MAX_UPLOADERS, MIN_CHARGED_BYTES, UPLOAD_LIFETIME_MS } from '../../model/records/values/bundle.js';
+import { aWorkflowWorker } from '../workflows/workflows.spec-support.js';
 
 const RETENTION_MS = 10_000;
 /** The two chunks of every archive in these tests, of three and two bytes. */
@@ -198,8 +200,9 @@ describe('a bundle', () => {
     expect(driver.machine.bundles.has('x')).toBe(false);
   });
 
-  it('that has expired keeps a dead letter from being retried, redriven or copied', () => {
-    const driver = begun();
+  it('that has expired below level 19 keeps a dead letter from being retried, redriven or copied', () => {
+    const driver = new Driver();
+    driver.raiseLevel(DEAD_LETTER_FILES_LEVEL - 1);
     upload(driver, 'x');
     driver.open(aWorker('w1'));
     const jobIds = driver.submit(withFiles('x'), aSpec());
@@ -227,6 +230,129 @@ describe('a bundle', () => {
     expect(() => restoreJobsStateMachine({}, copy.appliedSlot, records)).toThrow(
       expect.objectContaining({ code: 'imageDamaged' }) as Error,
     );
+  });
+});
+
+describe('the files of a dead letter', () => {
+  const DAY_MS = 24 * 3_600_000;
+
+  function withWorker(options = {}, level?: number): Driver {
+    const driver = new Driver(options);
+    driver.raiseLevel(level);
+    driver.open(aWorkflowWorker('w1'));
+    return driver;
+  }
+
+  /** Fails every job that becomes ready, and so their workflows and arrays too. */
+  function failAll(driver: Driver): void {
+    for (;;) {
+      const [ready] = [...driver.machine.readyClasses()].flatMap((it) => [...it.jobs()]);
+      if (ready === undefined) return;
+      driver.finish('w1', driver.assign(ready.jobId, 'w1'), anEnd('failed'));
+    }
+  }
+
+  function deadLetter(driver: Driver, sha256: string, spec = withFiles(sha256)): JobId {
+    upload(driver, sha256);
+    const [jobId = ''] = driver.submit(spec);
+    failAll(driver);
+    expect(driver.job(jobId).state).toBe('failed');
+    return jobId;
+  }
+
+  const stored = (driver: Driver, ...hashes: string[]) => hashes.filter((it) => driver.machine.bundles.has(it));
+
+  it.each([
+    ['a command', withFiles('x')],
+    ['a workflow', workflowOf(withFiles('x'))],
+    ['a nested workflow', workflowOf(workflowOf(withFiles('x')))],
+    ['an array', withFiles('x', { array: { size: 2, maxRunning: 1, maxFailed: 0 } })],
+  ])('outlast their retention if it is %s, also after a restart', (_, spec) => {
+    const driver = withWorker();
+    const jobId = deadLetter(driver, 'x', spec);
+    pass(driver, 29 * DAY_MS);
+    expect(restored(driver).nextDueMs).toBe(driver.machine.nextDueMs);
+    expect(driver.machine.nextDueMs).toBeUndefined();
+    expect(driver.retry(jobId)).toMatchObject({ type: 'jobChanged' });
+    failAll(driver);
+    pass(driver, 29 * DAY_MS);
+    expect(driver.command({ type: 'redriveQueue', queue: 'default', limit: 10 })).toMatchObject({ redriven: 1 });
+  });
+
+  it('stay if it is a run of a schedule that has been deleted', () => {
+    const driver = withWorker();
+    upload(driver, 'x');
+    driver.command(setSchedule(withFiles('x')));
+    driver.command({ type: 'triggerSchedule', scheduleId: 's' });
+    failAll(driver);
+    driver.command({ type: 'deleteSchedule', scheduleId: 's' });
+    pass(driver, 29 * DAY_MS);
+    expect(stored(driver, 'x')).toEqual(['x']);
+  });
+
+  it('stay if it failed below level 19, and the level rises within their retention', () => {
+    const driver = withWorker({}, DEAD_LETTER_FILES_LEVEL - 1);
+    deadLetter(driver, 'x');
+    driver.raiseLevel();
+    pass(driver, 29 * DAY_MS);
+    expect(stored(driver, 'x')).toEqual(['x']);
+  });
+
+  it('stay for 30 days after its end if it has moved to the history', () => {
+    const driver = withWorker({ maxDeadLetters: 0 });
+    upload(driver, 'x');
+    driver.submit(withFiles('x'));
+    failAll(driver);
+    pass(driver, 30 * DAY_MS - 1);
+    expect(restored(driver).nextDueMs).toBe(driver.nowMs + 1);
+    pass(driver, 1);
+    expect(stored(driver, 'x')).toEqual([]);
+  });
+
+  it('go once the last dead letter that needs them is deleted', () => {
+    const driver = withWorker();
+    const jobIds = [deadLetter(driver, 'x'), deadLetter(driver, 'x')];
+    for (const jobId of jobIds) {
+      pass(driver, DAY_MS);
+      expect(stored(driver, 'x')).toEqual(['x']);
+      const deletion = {
+        jobId,
+        revision: driver.job(jobId).revision,
+        queues: ['default'],
+        childCount: 0,
+        ancestorIds: [],
+        related: [],
+      };
+      expect(driver.command({ type: 'deleteJob', ...deletion })).toMatchObject({ type: 'jobDeleted' });
+    }
+    pass(driver, 1);
+    expect(stored(driver, 'x')).toEqual([]);
+  });
+
+  it('make room for an upload, the oldest first, and its retry is then refused', () => {
+    const driver = withWorker();
+    const jobId = deadLetter(driver, 'old');
+    pass(driver, DAY_MS);
+    deadLetter(driver, 'young');
+    pass(driver, DAY_MS);
+    upload(driver, 'new');
+    expect(stored(driver, 'old', 'young', 'new')).toEqual(['young', 'new']);
+    expect(driver.retry(jobId)).toMatchObject(refusedAs('bundleExpired'));
+  });
+
+  it("make room only after the younger files of a schedule's kept run that has succeeded", () => {
+    const driver = withWorker();
+    deadLetter(driver, 'failed');
+    pass(driver, DAY_MS);
+    upload(driver, 'kept');
+    driver.command(setSchedule(withFiles('kept')));
+    const { jobId } = driver.command({ type: 'triggerSchedule', scheduleId: 's' }) as { readonly jobId: JobId };
+    driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('succeeded'));
+    driver.command(setSchedule(aSpec()));
+    pass(driver, DAY_MS);
+    expect(stored(driver, 'failed', 'kept')).toEqual(['failed', 'kept']);
+    upload(driver, 'new');
+    expect(stored(driver, 'failed', 'kept', 'new')).toEqual(['failed', 'new']);
   });
 });
 

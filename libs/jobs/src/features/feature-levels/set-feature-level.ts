@@ -28,4 +28,5 @@ export function raiseFeatureLevel(state: JobsState, level: number): void {
   assert(level <= state.options.maxFeatureLevel, 'the feature level is supported', () => `${level}`);
   if (state.featureLevel < REVISIONS_RISE_LEVEL && level >= REVISIONS_RISE_LEVEL) state.passOwnRevisions();
   state.raiseLevel(level);
+  state.bundles.levelRaised();
 }

@@ -1,4 +1,5 @@
 import type { Command, SubmitJobs } from '../../model/commands/commands.js';
+import { LASTING_KEYS_LEVEL } from '../../model/records/feature-levels.js';
 import { GENERATED_KEY_PREFIX } from '../../model/records/jobs/idempotency-key.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { ON_REQUEST_TIMING } from '../../model/records/schedules/schedule.js';
@@ -8,6 +9,8 @@ import { aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spe
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
+/** The last feature level at which a full pool drops users' keys. */
+const LEVEL_OF_DROPS = LASTING_KEYS_LEVEL - 1;
 const GIB = 2 ** 30;
 const MARKED = `${GENERATED_KEY_PREFIX}0b9e4c1a-7d52-4f3e-9a68-c2d41e5f7b80-`;
 
@@ -51,10 +54,10 @@ function notifyOfCluster(): void {
 describe('generated idempotency keys', () => {
   it.each([
     ['marked keys', MARKED, undefined],
-    ['unmarked keys of exactly one hour', 'plain-', HOUR_MS],
+    ['the keys of writes with an id', `${GENERATED_KEY_PREFIX}hash-`, HOUR_MS],
   ])("%s displace no user's key, even in the same queue", (_, prefix, lifetimeMs) => {
-    start({ maxIdempotencyKeys: 2, maxUserKeys: 2 });
-    const mine = [...flood('short', 1, 'web', 10 * MINUTE_MS), ...flood('nearly an hour', 1, 'web', HOUR_MS + 1)];
+    start({ maxIdempotencyKeys: 2, maxUserKeys: 3 });
+    const mine = [...flood('short', 1, 'web', 10 * MINUTE_MS), ...flood('an hour', 1, 'web', HOUR_MS)];
     const generated = flood(prefix, 10, 'web', lifetimeMs);
     expect(known([...mine, ...generated])).toEqual([...mine, ...generated.slice(-2)]);
   });
@@ -74,7 +77,7 @@ describe('generated idempotency keys', () => {
   });
 
   it('a key is found in either pool, and moves to the other only after it has expired', () => {
-    start();
+    start({}, LEVEL_OF_DROPS);
     driver.command(submission('k', 'web', HOUR_MS));
     expect(driver.command(submission('k', 'web'))).toMatchObject({ replayed: true });
     driver.nowMs += HOUR_MS;
@@ -85,27 +88,27 @@ describe('generated idempotency keys', () => {
   it('dropping a generated key is counted, but raises an alert only while a library may still retry', () => {
     start({ maxIdempotencyKeys: 1 });
     notifyOfCluster();
-    flood('first', 1, 'web', HOUR_MS);
+    flood(`${MARKED}first`, 1, 'web');
     driver.nowMs += MINUTE_MS;
-    flood('second', 1, 'web', HOUR_MS);
+    flood(`${MARKED}second`, 1, 'web');
     expect(drops()).toMatchObject([{ kind: 'generated', queue: 'web', count: 1, warnsUntilMs: 0 }]);
     expect(driver.machine.notifications.incidents()).toEqual([]);
-    flood('third', 1, 'web', HOUR_MS);
+    flood(`${MARKED}third`, 1, 'web');
     expect(driver.machine.notifications.incidents()).toMatchObject([{ facts: { keyKind: 'generated' } }]);
   });
 });
 
 describe("users' idempotency keys", () => {
-  it("keys of seven days in one queue don't push out the shorter keys of another", () => {
-    start({ maxUserKeys: 5 });
+  it("below level 19, keys of seven days in one queue don't push out the shorter keys of another", () => {
+    start({ maxUserKeys: 5 }, LEVEL_OF_DROPS);
     const before = flood('before', 1, 'quiet', 10 * MINUTE_MS);
     const busy = flood('busy', 10, 'busy', 7 * DAY_MS);
     const after = flood('after', 1, 'quiet');
     expect(known([...before, ...busy, ...after])).toEqual([...before, ...busy.slice(-3), ...after]);
   });
 
-  it('a new key stays, even if it expires first and outweighs the whole pool', () => {
-    start({ maxUserKeys: 3 });
+  it('below level 19, a new key stays, even if it expires first and outweighs the whole pool', () => {
+    start({ maxUserKeys: 3 }, LEVEL_OF_DROPS);
     flood('long', 3, 'web', 7 * DAY_MS);
     const specs = Array.from({ length: 50 }, () => aSpec({ queue: 'web', uniqueKey: 'u' }));
     const heavy = { ...submission('heavy', 'web', 1_000), specs };
@@ -113,8 +116,8 @@ describe("users' idempotency keys", () => {
     expect(driver.command(heavy)).toEqual({ ...first, replayed: true });
   });
 
-  it('an expired key makes room before any other key is dropped', () => {
-    start({ maxUserKeys: 3 });
+  it('below level 19, an expired key makes room before any other key is dropped', () => {
+    start({ maxUserKeys: 3 }, LEVEL_OF_DROPS);
     const long = flood('long', 2, 'busy', DAY_MS);
     flood('short', 1, 'quiet', 1_000);
     driver.nowMs += 1_000;
@@ -146,8 +149,8 @@ describe("users' idempotency keys", () => {
     expect(driver.command(trigger)).toEqual({ ...first, replayed: true });
   });
 
-  it('dropping a key early is counted for its queue, and raises one alert that names the queue', () => {
-    start({ maxUserKeys: 2 });
+  it('below level 19, dropping a key is counted for its queue, and raises one alert that names the queue', () => {
+    start({ maxUserKeys: 2 }, LEVEL_OF_DROPS);
     notifyOfCluster();
     flood('busy', 5, 'busy', 7 * DAY_MS);
     expect(drops()).toMatchObject([{ kind: 'user', queue: 'busy', count: 3, warnsUntilMs: driver.nowMs + DAY_MS }]);
@@ -157,7 +160,7 @@ describe("users' idempotency keys", () => {
   });
 
   it('the drops of at most a hundred queues are counted, and those of the latest', () => {
-    start({ maxUserKeys: 1 });
+    start({ maxUserKeys: 1 }, LEVEL_OF_DROPS);
     driver.apply(...Array.from({ length: 120 }, (_, at) => driver.envelope(submission(`k${at}`, `q${at}`))));
     expect(drops()).toHaveLength(100);
     expect(drops().at(-1)?.queue).toBe('q118');
@@ -186,8 +189,8 @@ describe("the room for users' idempotency keys", () => {
     expect(driver.machine.backlog().usedBytes).toBe(2 * usedBytes);
   });
 
-  it('shrinks by one key for each new key after the budget has fallen', () => {
-    start();
+  it('shrinks by one key for each new key after the budget has fallen, below level 19', () => {
+    start({}, LEVEL_OF_DROPS);
     flood('before', 20, 'web');
     driver.command({ type: 'setBacklogBudget', budgetBytes: 10_000 });
     expect(userPool()).toMatchObject({ keys: 20, maxKeys: 12 });
@@ -211,7 +214,7 @@ describe('idempotency keys from before feature level 13', () => {
     start({ maxIdempotencyKeys: 2, maxUserKeys: 2 }, 12);
     const earlier = [...flood('day', 2, 'web'), ...flood('hour', 2, 'web', HOUR_MS)];
     expect(driver.machine.idempotencyKeys.pools()).toEqual([]);
-    driver.raiseLevel();
+    driver.raiseLevel(LEVEL_OF_DROPS);
     const later = [...flood('user', 5, 'web').slice(-2), ...flood('generated', 5, 'web', HOUR_MS).slice(-2)];
     const { machine, options } = driver;
     const restored = restoreJobsStateMachine(options, machine.appliedSlot, machine.records(), machine.stateHash());

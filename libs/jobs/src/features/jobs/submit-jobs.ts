@@ -6,7 +6,9 @@ import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
 import { hashSubmission, matchesSubmission } from '../idempotency-keys/submission-hashes.js';
 import type { SubmissionHashes } from '../idempotency-keys/submission-hashes.js';
-import { poolKindOf } from '../../model/records/jobs/idempotency-key.js';
+import { poolKindOf } from '../idempotency-keys/pool-kinds.js';
+import { makeRoomForKeys } from '../idempotency-keys/room-for-keys.js';
+import { keyWeight } from '../../model/records/jobs/idempotency-key.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
@@ -46,6 +48,9 @@ export function submitJobs(
   const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
   const newSpecs = withoutDuplicates(state, command.specs);
   const newCount = newSpecs.length + (staged?.jobCount ?? 0);
+  const queue = command.specs[0]?.queue ?? '';
+  const kind = poolKindOf(state, idempotencyKey, lifetimeMs, queue);
+  const weight = idempotencyKey === '' ? 0 : keyWeight(count - newCount);
   const answer =
     answerOfKey(state, entry, idempotencyKey, hashes, count) ??
     refuseSubmittedBundles(state, command, { caller }) ??
@@ -57,6 +62,7 @@ export function submitJobs(
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
     refusalByCaps(state, newSpecs, slices) ??
+    makeRoomForKeys(state, { kind, queue, weight }) ??
     makeRoomForReservations(state, [...command.specs, ...command.specs.flatMap(aliasesAsKeys)]);
   if (answer !== undefined) {
     for (const slice of slices) state.staged.delete(slice);
@@ -81,8 +87,8 @@ export function submitJobs(
     const submission = { specsHashA, specsHashB, slot, firstIndex, count };
     rememberKey(state, {
       key: idempotencyKey,
-      kind: poolKindOf(idempotencyKey, lifetimeMs),
-      queue: command.specs[0]?.queue ?? '',
+      kind,
+      queue,
       lifetimeMs,
       submission: duplicates === undefined ? submission : Object.assign(submission, { duplicates }),
     });

@@ -2,13 +2,16 @@
 // each run gets a key of its own, and one more key remembers what the call has asked for.
 import { assert } from '@synod/base';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
-import type { BackfillKey } from '../../model/commands/commands.js';
+import type { BackfillKey, BackfillSchedule } from '../../model/commands/commands.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { poolKindOf } from '../../model/records/jobs/idempotency-key.js';
 import { mintJobId, parseJobId } from '../../model/records/jobs/job-id.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
+import { poolKindOfBackfill } from '../idempotency-keys/pool-kinds.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
+import { makeRoomForKeys } from '../idempotency-keys/room-for-keys.js';
+import type { WantedKeys } from '../idempotency-keys/room-for-keys.js';
 
 export interface BackfilledTime {
   readonly scheduleId: string;
@@ -29,6 +32,28 @@ export function backfilledRun(state: JobsState, key: BackfillKey, time: Backfill
   return known && mintJobId(state.options.groupId, known.slot, known.firstIndex);
 }
 
+/** Returns the keys that a backfill stores for `runCount` new runs. */
+export function keysOfBackfill(state: JobsState, key: BackfillKey, queue: string, runCount: number): WantedKeys {
+  const storesCall = runCount > 0 && !state.keys.has(keyOfCall(key), state.timeMs);
+  return { kind: poolKindOfBackfill(key.idempotencyKey), queue, weight: runCount + Number(storesCall) };
+}
+
+/** Makes room for the keys of the command's new runs, or returns a refusal. */
+export function makeRoomForBackfillKeys(
+  state: JobsState,
+  { scheduleId, key, nominalMs, dates, dayOffMs }: BackfillSchedule,
+  queue: string,
+): StoredReply | undefined {
+  if (key === undefined) return undefined;
+  const daysOff = new Set(dayOffMs);
+  const newTimes = nominalMs.filter(
+    (time, index) =>
+      !daysOff.has(time) &&
+      backfilledRun(state, key, { scheduleId, date: dates?.[index], nominalMs: time }) === undefined,
+  );
+  return makeRoomForKeys(state, keysOfBackfill(state, key, queue, newTimes.length));
+}
+
 /** Stores a run for which {@link backfilledRun} has found nothing. */
 export function rememberBackfilledRun(
   state: JobsState,
@@ -39,7 +64,7 @@ export function rememberBackfilledRun(
   const id = parseJobId(run.jobId);
   assert(id !== undefined, 'a backfilled run has a valid id');
   const terms = {
-    kind: poolKindOf(key.idempotencyKey, undefined),
+    kind: poolKindOfBackfill(key.idempotencyKey),
     queue: run.queue,
     lifetimeMs: undefined,
     submission: { slot: id.slot, firstIndex: id.index, count: 1, ...hashOfRequest(key) },

@@ -12,7 +12,7 @@ import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
-import { backfilledRun, isBackfillKeyReused, rememberBackfilledRun } from './backfill-keys.js';
+import { backfilledRun, isBackfillKeyReused, makeRoomForBackfillKeys, rememberBackfilledRun } from './backfill-keys.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { carryProgressOver, withOriginalDate } from './moved-runs.js';
@@ -20,7 +20,7 @@ import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import { jobSpec } from '../../model/records/jobs/job.js';
 import { clearAlert } from '../../services/notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
-import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
+import { makeRoomForTriggerKey, rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
 import { previousKeyAfterChange } from '../../model/records/schedules/webhook-keys.js';
 import { workdaysUnknown } from './workdays-unknown.js';
 import { hasReachedMaxRuns, scheduleRules } from '../../model/records/schedules/schedule.js';
@@ -186,6 +186,8 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
   const inputs = scheduledInputs(schedule, params);
   // A command without a revision may be older than a required parameter.
   if (inputs?.params?.length !== schedule.rules.params?.length) return revisionMismatch(schedule.revision);
+  const keyRefusal = makeRoomForTriggerKey(state, command, schedule.job.queue);
+  if (keyRefusal !== undefined) return keyRefusal;
   const isForOtherDay = date !== undefined && date !== today && state.featureLevel >= RUN_ALERTS_LEVEL;
   // A run for another day is a backfill of that day: it waits for its turn, and neither skips nor cancels anything.
   const usualOverlap = isForOtherDay && schedule.rules.overlap !== 'allowAll' ? 'bufferAll' : schedule.rules.overlap;
@@ -219,6 +221,8 @@ export function backfillSchedule(state: JobsState, entry: EntryContext, command:
   if (key !== undefined && isBackfillKeyReused(state, key)) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey: key.idempotencyKey } };
   }
+  const keyRefusal = makeRoomForBackfillKeys(state, command, schedule.job.queue);
+  if (keyRefusal !== undefined) return keyRefusal;
   const writer = new DecisionWriter(state, entry, schedule);
   const jobIds = nominalMs.map(() => '');
   const daysOff = new Set(dayOffMs);

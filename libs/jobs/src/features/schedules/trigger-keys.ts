@@ -7,7 +7,9 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import { mintJobId, parseJobId } from '../../model/records/jobs/job-id.js';
 import type { JobId } from '../../model/records/jobs/job.js';
 import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
+import { poolKindOfTrigger } from '../idempotency-keys/pool-kinds.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
+import { makeRoomForKeys } from '../idempotency-keys/room-for-keys.js';
 
 /**
  * Answers a trigger whose idempotency key is known: with the job of the earlier trigger, or with a refusal if that
@@ -34,6 +36,16 @@ export function isKnownTrigger(state: JobsState, { scheduleId, idempotencyKey }:
   return idempotencyKey !== undefined && state.keys.has(storedKey(scheduleId, idempotencyKey), state.timeMs);
 }
 
+/** Makes room for a trigger's new idempotency key, or returns a refusal. */
+export function makeRoomForTriggerKey(
+  state: JobsState,
+  { idempotencyKey }: TriggerSchedule,
+  queue: string,
+): StoredReply | undefined {
+  if (idempotencyKey === undefined) return undefined;
+  return makeRoomForKeys(state, { kind: poolKindOfTrigger(state, idempotencyKey), queue, weight: 1 });
+}
+
 /** Stores a trigger's idempotency key with the job that the trigger submitted. The key must be new. */
 export function rememberTriggerKey(
   state: JobsState,
@@ -45,8 +57,7 @@ export function rememberTriggerKey(
   assert(id !== undefined, 'a triggered job has a valid id');
   rememberKey(state, {
     key: storedKey(command.scheduleId, command.idempotencyKey),
-    // No library generates keys for triggers.
-    kind: 'user',
+    kind: poolKindOfTrigger(state, command.idempotencyKey),
     queue,
     lifetimeMs: undefined,
     submission: { slot: id.slot, firstIndex: id.index, count: 1, ...hashOfValues(command) },

@@ -5,7 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { RESERVATION_SHARES_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobTerms } from '../../model/storage/job-entry.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
-import { reservationCapacity, spareReservations } from '../../model/key-capacity.js';
+import { reservationCapacity, spareRoom } from '../../model/key-capacity.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { aliasedSpecsOf } from '../../model/records/workflows/step-graph.js';
 
@@ -21,7 +21,7 @@ export function makeRoomForReservations(state: JobsState, specs: readonly JobTer
   const { keyReservations, timeMs, options } = state;
   const adding = queuesByNewKey.size;
   const limit = reservationCapacity(state);
-  const spare = state.featureLevel >= RESERVATION_SHARES_LEVEL ? spareReservations(state) : 0;
+  const spare = state.featureLevel >= RESERVATION_SHARES_LEVEL ? spareRoom(limit) : 0;
   const excess = keyReservations.size + adding - (limit - spare);
   // The limit may have fallen by millions, and one command must not remove them all.
   keyReservations.forgetExpired(timeMs, Math.min(excess, adding + options.maxJobsPerSlice));
@@ -51,7 +51,7 @@ function findLargestUser({ keyReservations }: JobsState, queues: Iterable<string
   for (const queue of queues) {
     const name = held.nameFor(queue);
     const count = (counts.get(name) ?? held.weightOf(name)) + 1;
-    if (count > spare && count >= (held.largest?.weight ?? 0)) return queue;
+    if (held.exceedsShare(count, spare)) return queue;
     counts.set(name, count);
   }
   return undefined;

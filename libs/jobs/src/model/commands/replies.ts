@@ -160,6 +160,8 @@ const commandRefusal = choice('code', {
   }),
   /** `queue` is set if there is still room, but only for other queues. That is available since feature level 17. */
   uniqueKeysFull: record({ code: only('uniqueKeysFull'), limit: count, queue: added(text) }),
+  /** `queue` is set if there is still room, but only for other queues. Available since feature level 19. */
+  idempotencyKeysFull: record({ code: only('idempotencyKeysFull'), limit: count, queue: optional(text) }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
   definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
   tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),

@@ -229,6 +229,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'revisions that tell apart the jobs of one step, and a step that has no job yet',
       'a redrive counts lost progress and expired values',
       'jobs that have lost many attempts are kept apart from other jobs',
+      "users' idempotency keys are refused for lack of room, and never dropped",
+      'dead letters keep their files while there is room',
     ],
   },
 ];
@@ -511,6 +513,12 @@ export const REDRIVE_REASONS_LEVEL = 19;
 
 /** The feature level from which a job that has lost many attempts shares its worker only with a few such jobs. */
 export const ISOLATION_LEVEL = 19;
+
+/** The feature level from which a user's idempotency key is never dropped, and new keys are refused instead. */
+export const LASTING_KEYS_LEVEL = 19;
+
+/** The feature level from which the bundles of dead letters outlast their retention. */
+export const DEAD_LETTER_FILES_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

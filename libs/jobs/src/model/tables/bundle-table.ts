@@ -2,6 +2,7 @@ import { assert } from '@synod/base';
 import { KeyedRow, keyedRowKind } from '../rows/keyed-rows.js';
 import type { RowTable } from '../rows/rows.js';
 import { compareText } from '../../collections/compare.js';
+import { DEAD_LETTER_FILES_LEVEL } from '../records/feature-levels.js';
 import type { JobSpec } from '../records/jobs/job.js';
 import { bundlesOf } from '../records/values/bundles-of-spec.js';
 import { archiveChunk, archiveRecord, chargedBytes, chunkBytes, notSpare } from '../records/values/bundle.js';
@@ -29,13 +30,15 @@ export class BundleTable {
   private readonly uses = new Map<string, number>();
   /** The schedules whose kept runs need each bundle, which may not be stored. Rebuilt like `uses`. */
   private readonly keepers = new Map<string, Set<string>>();
+  /** For each bundle, which may not be stored, how often each queue's dead letters name it. Rebuilt like `uses`. */
+  private readonly deadLetters = new Map<string, Map<string, number>>();
   /** The earliest time at which an archive expires, or Infinity. Undefined if it has to be computed again. */
   private cachedDueMs: number | undefined = Infinity;
 
   constructor(
     private readonly archiveRows: RowTable<KeyedRow<ArchiveRecord>>,
     private readonly chunkRows: RowTable<KeyedRow<ArchiveChunk>>,
-    private readonly timeMs: () => number,
+    private readonly state: { readonly timeMs: number; readonly featureLevel: number },
   ) {}
 
   /** The number of bundles, without incomplete uploads. */
@@ -73,6 +76,14 @@ export class BundleTable {
     return this.keepers.get(sha256);
   }
 
+  /** Returns the queues whose dead letters need the bundle, whether those are in the state or in the history. */
+  deadLetterQueuesOf({ sha256, retiredDeadLetter }: ArchiveRecord): readonly string[] {
+    if (this.state.featureLevel < DEAD_LETTER_FILES_LEVEL) return [];
+    const queues = [...(this.deadLetters.get(sha256)?.keys() ?? [])];
+    if (retiredDeadLetter && retiredDeadLetter.untilMs > this.state.timeMs) queues.push(retiredDeadLetter.queue);
+    return queues;
+  }
+
   /** The number of bundles that kept runs need. */
   get keptCount(): number {
     return this.keepers.size;
@@ -108,14 +119,15 @@ export class BundleTable {
     this.cachedDueMs = undefined;
   }
 
-  /** Deletes the abandoned uploads and the unused bundles whose time is over. Those of kept runs become spare. */
+  /** Deletes the abandoned uploads and the unused bundles whose time is over. Those that a retry needs become spare. */
   expire(): void {
-    const timeMs = this.timeMs();
+    const { timeMs } = this.state;
     if (this.nextDueMs > timeMs) return;
     const expired = this.archives().filter((archive) => this.dueMsOf(archive) <= timeMs);
     expired.sort((left, right) => compareText(left.archiveId, right.archiveId));
     for (const archive of expired) {
-      if (archive.committed && this.keepers.has(archive.sha256)) this.set({ ...archive, spare: true });
+      const isNeeded = this.keepers.has(archive.sha256) || this.deadLetterQueuesOf(archive).length > 0;
+      if (archive.committed && isNeeded) this.set({ ...archive, spare: true });
       else this.delete(archive);
     }
   }
@@ -142,7 +154,7 @@ export class BundleTable {
         this.uses.set(sha256, uses - 1);
       } else {
         this.uses.delete(sha256);
-        this.set({ ...bundle, usedAtMs: Math.max(bundle.usedAtMs, this.timeMs()) });
+        this.set({ ...bundle, usedAtMs: Math.max(bundle.usedAtMs, this.state.timeMs) });
       }
     }
   }
@@ -160,6 +172,34 @@ export class BundleTable {
     assert(keepers?.delete(scheduleId) === true, 'J14 a bundle is kept for the schedules that name it', () => sha256);
     if (keepers.size > 0) return;
     this.keepers.delete(sha256);
+    this.cachedDueMs = undefined;
+  }
+
+  /** Counts a dead letter with this spec that enters the state, or with a `change` of -1 one that leaves it. */
+  countDeadLetter(spec: JobSpec, change: 1 | -1): void {
+    for (const { sha256 } of bundlesOf(spec)) {
+      const byQueue = this.deadLetters.get(sha256) ?? new Map<string, number>();
+      const count = (byQueue.get(spec.queue) ?? 0) + change;
+      if (count > 0) byQueue.set(spec.queue, count);
+      else byQueue.delete(spec.queue);
+      if (byQueue.size > 0) this.deadLetters.set(sha256, byQueue);
+      else this.deadLetters.delete(sha256);
+      this.cachedDueMs = undefined;
+    }
+  }
+
+  /** Notes that a dead letter with this spec has moved to the history, and needs its bundles until `untilMs`. */
+  keepForRetiredDeadLetter(spec: JobSpec, untilMs: number): void {
+    if (this.state.featureLevel < DEAD_LETTER_FILES_LEVEL) return;
+    for (const { sha256 } of bundlesOf(spec)) {
+      const bundle = this.bundle(sha256);
+      if (bundle === undefined || untilMs <= (bundle.retiredDeadLetter?.untilMs ?? 0)) continue;
+      this.set({ ...bundle, retiredDeadLetter: { queue: spec.queue, untilMs } });
+    }
+  }
+
+  /** Call this after the feature level has risen, because the level decides which bundles expire. */
+  levelRaised(): void {
     this.cachedDueMs = undefined;
   }
 
@@ -205,9 +245,11 @@ export class BundleTable {
     return row;
   }
 
-  private dueMsOf({ committed, sha256, usedAtMs, retentionMs, spare }: ArchiveRecord): number {
-    const isNeeded = spare ? this.keepers.has(sha256) : committed && this.uses.has(sha256);
-    return isNeeded ? Infinity : usedAtMs + retentionMs;
+  private dueMsOf({ committed, sha256, usedAtMs, retentionMs, spare, retiredDeadLetter }: ArchiveRecord): number {
+    if (!spare) return committed && this.uses.has(sha256) ? Infinity : usedAtMs + retentionMs;
+    const hasDeadLetters = this.state.featureLevel >= DEAD_LETTER_FILES_LEVEL && this.deadLetters.has(sha256);
+    if (hasDeadLetters || this.keepers.has(sha256)) return Infinity;
+    return Math.max(usedAtMs + retentionMs, retiredDeadLetter?.untilMs ?? 0);
   }
 }
 

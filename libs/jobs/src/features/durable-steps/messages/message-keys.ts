@@ -3,7 +3,7 @@
 import type { SendMessage } from '../../../model/commands/commands.js';
 import type { StoredReply } from '../../../model/commands/replies.js';
 import type { JobsState } from '../../../model/jobs-state.js';
-import { poolKindOf } from '../../../model/records/jobs/idempotency-key.js';
+import { keyWeight } from '../../../model/records/jobs/idempotency-key.js';
 import { mintJobId } from '../../../model/records/jobs/job-id.js';
 import type { SpecsHash } from '../../../model/records/jobs/specs-hash.js';
 import { SpecsHasher } from '../../../model/records/jobs/specs-hash.js';
@@ -11,7 +11,9 @@ import type { ValueRef } from '../../../model/records/values/value-ref.js';
 import type { JobEntry } from '../../../model/storage/job-entry.js';
 import { scopedKey } from '../../../model/tables/jobs/unique-keys.js';
 import { HashLanes } from '../../../record-declarations/hash-lanes.js';
+import { poolKindOf } from '../../idempotency-keys/pool-kinds.js';
 import { rememberKey } from '../../idempotency-keys/remember-key.js';
+import { makeRoomForKeys } from '../../idempotency-keys/room-for-keys.js';
 
 /** Returns the original reply if the key was used for this message, and a refusal if it was used for anything else. */
 export function replyOfKnownKey(state: JobsState, command: SendMessage): StoredReply | undefined {
@@ -27,6 +29,18 @@ export function replyOfKnownKey(state: JobsState, command: SendMessage): StoredR
   return { type: 'messageSent', jobId, created: existing === undefined, replayed: true };
 }
 
+/** Makes room for a message's new key, or returns a refusal. `created` is whether the message creates its job. */
+export function makeRoomForMessageKey(
+  state: JobsState,
+  { idempotencyKey: key, idempotencyKeyLifetimeMs: lifetimeMs }: SendMessage,
+  queue: string,
+  created: boolean,
+): StoredReply | undefined {
+  if (key === '') return undefined;
+  const kind = poolKindOf(state, key, lifetimeMs, queue);
+  return makeRoomForKeys(state, { kind, queue, weight: keyWeight(created ? 0 : 1) });
+}
+
 export function rememberMessageKey(state: JobsState, command: SendMessage, job: JobEntry, created: boolean): void {
   const { idempotencyKey: key, idempotencyKeyLifetimeMs: lifetimeMs } = command;
   if (key === '') return;
@@ -37,7 +51,8 @@ export function rememberMessageKey(state: JobsState, command: SendMessage, job: 
     count: 1,
     ...(!created && { duplicates: { 0: job.jobId } }),
   };
-  rememberKey(state, { key, kind: poolKindOf(key, lifetimeMs), queue: job.terms.queue, lifetimeMs, submission });
+  const { queue } = job.terms;
+  rememberKey(state, { key, kind: poolKindOf(state, key, lifetimeMs, queue), queue, lifetimeMs, submission });
 }
 
 /** Replaces a message's data by its reference. An idempotency key takes both forms for the same message. */

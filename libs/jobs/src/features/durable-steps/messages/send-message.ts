@@ -26,7 +26,7 @@ import { refuseForeignBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import { refuseUngrantedSecrets } from '../../../services/secrets/grants.js';
 import { handlerOf } from '../../unique-jobs/handler-conflict.js';
-import { rememberMessageKey, replyOfKnownKey } from './message-keys.js';
+import { makeRoomForMessageKey, rememberMessageKey, replyOfKnownKey } from './message-keys.js';
 import { refusalOfRoom, refusalOfStoredData } from './room-for-messages.js';
 import { refuseForeignValues } from '../../../services/values/check-specs.js';
 import { makeRoomForReservations } from '../../unique-jobs/room-for-reservations.js';
@@ -50,11 +50,17 @@ export function sendMessage(
   let job = recipientOf(state, command);
   const created = job === undefined;
   if (job !== undefined) {
-    const refusal = refuseDelivery(state, job, command) ?? refuseData(state, job, command, caller);
+    const refusal =
+      refuseDelivery(state, job, command) ??
+      makeRoomForMessageKey(state, command, job.terms.queue, created) ??
+      refuseData(state, job, command, caller);
     if (refusal !== undefined) return refusal;
   } else {
     if (command.job === undefined) return refused({ code: 'jobUnknown', jobId: command.jobId });
-    const refusal = refuseCreation(state, entry, command.job, caller) ?? refuseData(state, job, command, caller);
+    const refusal =
+      refuseCreation(state, entry, command.job, caller) ??
+      makeRoomForMessageKey(state, command, command.job.queue, created) ??
+      refuseData(state, job, command, caller);
     if (refusal !== undefined) return refusal;
     job = createJob(state, entry, state.specs.share(command.job), state.jobs.origins.of(principal, command.source));
   }

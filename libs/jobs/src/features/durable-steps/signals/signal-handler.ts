@@ -24,15 +24,17 @@ import { settleSelects } from '../outcomes/choose-winner.js';
 import { withSignal } from '../outcomes/signal-outcome.js';
 import { findRecipient, hasRoomFor, journalOf, keysOf, rememberKey, storeJournal, takesSignals } from './recipient.js';
 import type { Recipient } from './recipient.js';
+import { lastingKeyOf, makeRoomForLastingKey, rememberLastingKey } from './lasting-keys.js';
 import { freeJournalBytes } from '../../../model/records/journals/journal-limits.js';
 
 /** Gives a signal to a job's handler. Each name accepts one signal, until a retry removes it from the journal. */
 export function signalHandler(
   state: JobsState,
   entry: EntryContext,
-  { jobId, part, name, key, hasUserKey, rejected, data, reason, sender }: SignalHandler,
+  command: SignalHandler,
   { principal, stampMs }: CommandEnvelope,
 ): StoredReply {
+  const { jobId, part, name, key, hasUserKey, rejected, data, reason, sender } = command;
   const recipient = findRecipient(state, jobId, part);
   if (recipient === undefined) return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
   if (key !== undefined && keysOf(recipient).includes(key)) return replyOf(recipient, name, 'repeated');
@@ -40,7 +42,11 @@ export function signalHandler(
   // A handler may get any number of signals, so generated keys would crowd the users' keys out.
   const innerKey = place && hasUserKey && innerKeyOf(state, place.parent, place.index, key);
   if (isKnownInnerKey(innerKey)) return replyOf(recipient, name, 'repeated');
+  const lastingKey = lastingKeyOf(state, recipient, command);
+  if (lastingKey && state.keys.has(lastingKey.key, state.timeMs)) return replyOf(recipient, name, 'repeated');
   if (!takesSignals(recipient)) return { type: 'jobSignalled', outcome: 'ended' };
+  const keyRefusal = lastingKey && makeRoomForLastingKey(state, lastingKey);
+  if (keyRefusal !== undefined) return keyRefusal;
   const wait = findEntry(job?.journal, name);
   // The timeout may have passed, although the leader has not fired its timer yet.
   if (job !== undefined && wait?.kind === 'signal') finishWaitIfDue(state, entry, job, wait);
@@ -51,6 +57,7 @@ export function signalHandler(
   const obstacle = obstacleOf(journalOf(recipient), { name, signal });
   // If this request came again after a restart, its key would otherwise pass for a new one.
   if (obstacle === 'repeated') rememberKey(state, recipient, signal.key);
+  if (obstacle === 'repeated' && lastingKey) rememberLastingKey(state, entry.slot, lastingKey);
   if (obstacle !== undefined) return replyOf(recipient, name, obstacle);
   if (job !== undefined && wait?.kind === 'signal' && wait.state === 'waiting') {
     finishWait(state, entry, job, withSignal(wait, signal));
@@ -60,6 +67,7 @@ export function signalHandler(
   }
   rememberKey(state, recipient, key);
   rememberInnerKey(state, innerKey);
+  if (lastingKey) rememberLastingKey(state, entry.slot, lastingKey);
   if (job !== undefined) settleSelects(state, entry, job);
   const journal = journalOf(recipient);
   const isKept =

@@ -56,3 +56,14 @@ it('the key of a used signal is recognized however many other signals have come'
   restart();
   expect(signal(userKey('first'))).toBe('repeated');
 });
+
+it("a user's key of a signal is recognized however many rounds have followed", () => {
+  for (let round = 0; round <= MAX_HANDLER_SIGNAL_KEYS + 1; round += 1) {
+    restart();
+    driver.beginWait(attempt);
+    expect(signal(userKey(`round ${round}`))).toBe('delivered');
+  }
+  restart();
+  driver.beginWait(attempt);
+  expect(signal(userKey('round 0'))).toBe('repeated');
+});

@@ -12,7 +12,7 @@ import type { ValueOf } from '../../../record-declarations/shape.js';
 export const GENERATED_KEY_PREFIX = 'synod-auto-';
 /** A UUID follows the prefix, so that a name such as `synod-auto-deploy-42` remains a user's key. */
 const MARKED_KEY = new RegExp(`^${GENERATED_KEY_PREFIX}[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}`);
-/** The libraries of versions 0.1 and 0.2 don't mark their keys, but always give them this lifetime. */
+/** The lifetime of the keys that libraries and coordinators generate for submissions and messages. */
 export const GENERATED_KEY_LIFETIME_MS = 3_600_000;
 
 export const keyPoolKind = word('user', 'generated');
@@ -23,8 +23,9 @@ export const keyKind = word('user', 'generated', 'webhook');
 /** The kinds of key by which a repeated request is recognized. `webhook` stands for the ids of webhook deliveries. */
 export type KeyKind = ValueOf<typeof keyKind>;
 
-export function poolKindOf(key: string, lifetimeMs: number | undefined): KeyPoolKind {
-  return lifetimeMs === GENERATED_KEY_LIFETIME_MS || MARKED_KEY.test(key) ? 'generated' : 'user';
+/** Whether a library has marked this key as one that it has generated. */
+export function isMarkedKey(key: string): boolean {
+  return MARKED_KEY.test(key);
 }
 
 export const fingerprint = record({ a: integer, b: integer, c: integer, d: integer });

@@ -47,3 +47,6 @@ export function retainedUntilMs(
   const keptMs = retentionMs(retentions.get(job.spec.queue), retainedAs(job));
   return keptMs === undefined || job.finishedAtMs === undefined ? undefined : job.finishedAtMs + keptMs;
 }
+
+/** How long a queue without a retention keeps its jobs, as the history does by default. A change needs a new feature level. */
+export const DEFAULT_KEPT_FOR_MS = 30 * 24 * 3_600_000;

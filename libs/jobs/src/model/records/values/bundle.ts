@@ -31,10 +31,15 @@ export const archiveRecord = record({
   /** The ids of the tokens that uploaded the content, oldest first. An empty id stands for callers without a token. */
   uploaders: texts,
   /**
-   * Set once the retention is over, while a schedule's kept runs still need the bundle. Such a spare bundle gives way
-   * to uploads. Available since feature level 13.
+   * Set once the retention is over, while dead letters or a schedule's kept runs still need the bundle. Such a spare
+   * bundle gives way to uploads. Available since feature level 13.
    */
   spare: added(only(true)),
+  /**
+   * Among the dead letters that need the bundle and have moved to the history, the one that is kept longest: its queue,
+   * and until when it is kept. Available since feature level 19.
+   */
+  retiredDeadLetter: added(record({ queue: text, untilMs: count }), 'retiredDeadLetter'),
 });
 export type ArchiveRecord = ValueOf<typeof archiveRecord>;
 

@@ -8,6 +8,7 @@ import type { WaitReason } from '../../records/jobs/wait-reasons.js';
 import { FINAL_JOB_STATES } from '../../records/jobs/job.js';
 import { EMPTY_JOURNAL, withoutWaitsFor } from '../../records/journals/journal.js';
 import type { Journal } from '../../records/journals/journal.js';
+import { DEFAULT_KEPT_FOR_MS, retentionMs } from '../../records/queues/retention.js';
 import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
 import { FinishedChildren } from './finished-children.js';
@@ -26,6 +27,7 @@ import type { JobRange } from '../../records/jobs/sweep.js';
 import type { JobRows } from '../../storage/job-rows.js';
 import type { JobStore } from '../../storage/job-store.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
+import type { BundleTable } from '../bundle-table.js';
 import type { QueueTable } from '../queues/queue-table.js';
 import type { ReadyIndex } from '../queues/ready-index.js';
 import type { ScheduleTable } from '../schedules/schedule-table.js';
@@ -98,6 +100,7 @@ export class JobTable {
     readonly ready: ReadyIndex,
     readonly queues: QueueTable,
     readonly schedules: ScheduleTable,
+    private readonly bundles: Pick<BundleTable, 'countDeadLetter' | 'keepForRetiredDeadLetter'>,
   ) {
     this.store = rows.store;
     this.jobs = new JobList(this.store.handles);
@@ -436,12 +439,26 @@ export class JobTable {
     this.finishedOf(job).add(job);
     this.retentionEnds.add(job);
     this.finishedChildren.add(job);
+    if (this.isOutermostDeadLetter(job)) this.bundles.countDeadLetter(job.specWithoutPackedPayload, 1);
   }
 
   private stopKeeping(job: JobEntry): void {
     this.finishedOf(job).remove(job);
     this.retentionEnds.remove(job);
     this.finishedChildren.remove(job);
+    if (this.isOutermostDeadLetter(job)) this.bundles.countDeadLetter(job.specWithoutPackedPayload, -1);
+  }
+
+  /** Only such a job keeps bundles. A child job is retried through its parent, whose spec names all bundles. */
+  private isOutermostDeadLetter(job: JobEntry): boolean {
+    return job.part === undefined && this.finishedOf(job) === this.deadLetters;
+  }
+
+  /** The state no longer knows of a dead letter in the history, so its bundles stay for as long as it should be kept. */
+  private keepBundlesOfEvicted(job: JobEntry): void {
+    const keptMs = job.keptForMs ?? retentionMs(this.queues.retentions.get(job.terms.queue), job.state);
+    const untilMs = (job.finishedAtMs ?? 0) + (keptMs ?? DEFAULT_KEPT_FOR_MS);
+    this.bundles.keepForRetiredDeadLetter(job.specWithoutPackedPayload, untilMs);
   }
 
   /** Removes a finished job from the list that holds it, whether the job stays or is about to leave. */
@@ -573,6 +590,7 @@ export class JobTable {
       if (within.isSpent) return;
       within.spendOn(job);
       this.stopKeeping(job);
+      if (this.isOutermostDeadLetter(job)) this.keepBundlesOfEvicted(job);
       this.drop(job);
       evicted.push(job);
     }

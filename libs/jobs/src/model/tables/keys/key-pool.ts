@@ -16,7 +16,7 @@ export type OnKeyForgotten = (key: StoredKey, cause: 'expired' | 'dropped') => v
 export class KeyPool {
   private readonly store = new KeyStore();
   private readonly expiry = new HandleHeap((left, right) => this.store.expiresBefore(left, right));
-  private readonly queues: KeyQueues;
+  readonly queues: KeyQueues;
   private readonly blocks: Blocks<KeyBlockRow>;
   private totalWeight = 0;
 
@@ -41,6 +41,12 @@ export class KeyPool {
   /** How many keys the stored keys count as. */
   get weight(): number {
     return this.totalWeight;
+  }
+
+  /** When the first stored key expires, or Infinity. */
+  get firstExpiryMs(): number {
+    const { first } = this.expiry;
+    return first === undefined ? Infinity : this.store.expiresAtMs(first);
   }
 
   /** Returns the key, unless it is unknown or has expired. Changes nothing. */

@@ -15,7 +15,7 @@ interface QueueKeys extends HandleList {
   weight: number;
 }
 
-/** Tracks how much of a pool each queue's keys take, to find the key that a full pool drops. */
+/** Tracks how much of a pool each queue's keys take, to find the queue that a full pool refuses or drops from. */
 export class KeyQueues {
   private readonly queues = new HandleTable<QueueKeys>();
   private readonly byName = new Map<string, QueueKeys>();
@@ -44,6 +44,11 @@ export class KeyQueues {
 
   weightOf(name: string): number {
     return this.byName.get(name)?.weight ?? 0;
+  }
+
+  /** Whether a queue of this weight must leave a pool's `spare` room to others: it has more, and no queue is larger. */
+  exceedsShare(weight: number, spare: number): boolean {
+    return weight > spare && weight >= (this.largest?.weight ?? 0);
   }
 
   has(key: number): boolean {

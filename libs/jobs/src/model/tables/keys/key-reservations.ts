@@ -56,7 +56,7 @@ export class KeyReservations {
   }
 
   /** How many reservations each queue has. Those from below feature level 17 count for no queue. */
-  get queues(): Pick<KeyQueues, 'largest' | 'nameFor' | 'weightOf'> {
+  get queues(): Pick<KeyQueues, 'exceedsShare' | 'largest' | 'nameFor' | 'weightOf'> {
     return this.keyQueues;
   }
 
