@@ -44,6 +44,14 @@ describe('job show', () => {
     expect(await showStep('forgotten', 'a')).not.toContain('warning');
   });
 
+  it("says that a failed job can't be retried if its files are gone", async () => {
+    expect(await shown('', {})).not.toContain('displaced');
+    cli.cluster.jobs.set('j1', { ...cli.cluster.jobs.get('j1'), state: 'JOB_STATE_FAILED', filesNotKept: true });
+    cli.freshIo();
+    await cli.run('job', 'show', 'j1');
+    expect(cli.io.stdout.text).toMatch(/^note: +it can't be retried, because its files .* displaced by newer uploads/m);
+  });
+
   it('asks for the progress of a running attempt', async () => {
     cli.cluster.lines = ['[progress 40%] 4 of 10', 'about [progress 50%]'];
     expect(await shown('', { state: 'ATTEMPT_STATE_RUNNING' })).toMatch(/^progress: +40% 4 of 10$/m);

@@ -1,6 +1,7 @@
 import type { ActionTypes } from './action-type.js';
 import { CRASH_LOOP_ACTIONS } from './crash-loops.js';
 import { DEFINITION_ACTIONS } from './definitions.js';
+import { IDEMPOTENCY_KEY_ACTIONS } from './idempotency-keys.js';
 import { JOB_ACTIONS } from './jobs.js';
 import { LEADER_ACTIONS } from './leader.js';
 import { MESSAGE_ACTIONS } from './messages.js';
@@ -39,5 +40,6 @@ export const ACTION_TYPES: ActionTypes = {
   ...POD_ACTIONS,
   ...VALUE_ACTIONS,
   ...WRITE_ACTIONS,
+  ...IDEMPOTENCY_KEY_ACTIONS,
   ...REPLICA_ACTIONS,
 };

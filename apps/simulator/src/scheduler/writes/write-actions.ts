@@ -12,6 +12,7 @@ const NAMES = ['a', 'b'];
 const CAPPED_QUEUE = 'capped';
 /** This queue has no jobs, and its limit keys get settings. */
 const KEYED_QUEUE = 'keyed';
+const GENERATED_KEY = 'synod-auto-0b9e4c1a-7d52-4f3e-9a68-c2d41e5f7b80';
 const NEVER = () => false;
 
 /** No worker has the handler, so the job waits until it expires. */
@@ -31,8 +32,11 @@ function someJobs({ random }: Writer, count = random.integer(1, 2)): JobSpec[] {
   return new Array<JobSpec>(count).fill(job(random.pick([CAPPED_QUEUE, 'a']), 300));
 }
 
+/** Half of the keys count as generated, so that a full pool drops them. It refuses the others. */
 function someKey({ random }: Writer): { readonly idempotencyKey?: string } {
-  return random.chance(0.3) ? { idempotencyKey: `key-${random.nextUint32()}` } : {};
+  if (!random.chance(0.3)) return {};
+  const number = random.nextUint32();
+  return { idempotencyKey: `${number % 2 === 0 ? GENERATED_KEY : 'key'}-${number}` };
 }
 
 function burst({ random }: Writer, send: () => Promise<unknown>): Promise<unknown> {

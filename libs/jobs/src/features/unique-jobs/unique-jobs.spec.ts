@@ -94,7 +94,7 @@ describe('a duplicate', () => {
     driver = new WorkflowDriver({ maxUserKeys: 10 });
     const burst = Array.from({ length: 25 }, () => KEEP);
     for (const key of ['a', 'b', 'c']) submit(burst, key);
-    expect(['a', 'b', 'c'].filter((key) => driver.machine.knowsKey(key))).toEqual(['c']);
+    expect(['a', 'b', 'c'].filter((key) => driver.machine.knowsKey(key))).toEqual(['a']);
   });
 
   it('is accepted by a full cluster', () => {
