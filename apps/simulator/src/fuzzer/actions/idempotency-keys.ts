@@ -18,7 +18,8 @@ interface Burst {
 
 export const IDEMPOTENCY_KEY_ACTIONS: ActionTypes = {
   fillRoomForKeys: action({
-    weight: 0.5,
+    // While there are no jobs, reserved keys and kept jobs seldom take any of the room.
+    weight: ({ jobs }) => (jobs.length === 0 ? 10 : 0.5),
     draw: ({ dice }): Burst => ({ queue: dice.pick(QUEUES), burstId: dice.nextUint32() }),
     run: fillRoomForKeys,
   }),
