@@ -48,7 +48,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
         counts: () => ({}),
         childCounts: () => ({}),
         values: { store: () => undefined },
-        idempotencyKeys: { drops: () => [], reservations: () => ({ keys: 0, maxKeys: 1 }) },
+        idempotencyKeys: { drops: () => [], pools: () => [], reservations: () => ({ keys: 0, maxKeys: 1 }) },
         workers: () => [],
       },
       clock: { wallMs: () => 0 },
