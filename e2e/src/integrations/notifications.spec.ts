@@ -163,20 +163,18 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     const submitBurst = (at: number) => client.submitMany(burst, { idempotencyKey: `burst-${at}` });
     // This budget has room for 2,441 keys, and a key with 1,000 duplicates counts as 201.
     await client.setBacklogBudget(2 * 2 ** 20);
-    for (let at = 0; at < 9; at += 1) await submitBurst(at);
+    const first = await submitBurst(0);
+    for (let at = 1; at < 9; at += 1) await submitBurst(at);
 
     const warning = 'idempotency keys are at 74% of their limit of 2441, and the queue busy has 1809 of them';
-    expect(await hook('The cluster is running out of room for jobs')).toMatchObject({
-      type: 'cluster',
-      details: expect.arrayContaining([expect.stringContaining(warning)]) as unknown,
-    });
+    expect(await hook(warning)).toMatchObject({ type: 'cluster' });
     expect((await cluster.cli(['cluster', 'status'])).stdout).toContain(warning);
     const metrics = await (await fetch(`${cluster.httpOf(await cluster.leader())}/metrics`)).text();
     expect(metrics).toContain('synod_idempotency_max_keys{kind="user"} 2441\n');
 
     await submitBurst(9);
     await expect(submitBurst(10)).rejects.toMatchObject({ facts: { reason: 'IDEMPOTENCY_KEYS_FULL' } });
-    expect(await submitBurst(0)).toMatchObject({ replayed: true });
+    expect(await submitBurst(0)).toEqual(first);
     await client.submit({ ...later, queue: 'quiet' }, { idempotencyKey: 'invoice-17' });
     await client.setBacklogBudget(2 ** 32);
   });
