@@ -8,7 +8,7 @@ import { reservationsOfJob, reservedFor } from '../../life-cycle/reserved-keys.j
 import type { JobId } from '../../model/records/jobs/job.js';
 import { isAlias } from '../../model/records/jobs/key-reservation.js';
 import type { KeyQueues } from '../../model/tables/keys/key-queues.js';
-import { keysOfBackfill } from '../schedules/backfill-keys.js';
+import { poolKindOfBackfill } from './pool-kinds.js';
 import { refusalOfKeys } from './room-for-keys.js';
 
 /** How much of the room for one kind of key is taken. */
@@ -60,8 +60,11 @@ export function keysView(current: () => JobsState): KeysView {
       const { size, queues } = state.keyReservations;
       return { keys: size, maxKeys: reservationCapacity(state), largest: largestOf(queues) };
     },
-    refusalOfBackfill: (key, queue, runCount) =>
-      refusalOfKeys(current(), keysOfBackfill(current(), key, queue, runCount)),
+    refusalOfBackfill({ idempotencyKey }, queue, runCount) {
+      // One more key remembers what the call has asked for.
+      const weight = runCount === 0 ? 0 : runCount + 1;
+      return refusalOfKeys(current(), { kind: poolKindOfBackfill(idempotencyKey), queue, weight });
+    },
     isReservedFor: (jobId, nowMs) => reservationsOfJob(current(), jobId, nowMs).length > 0,
     holderOfAlias(queue, alias) {
       const reserved = reservedFor(current(), { queue, uniqueKey: alias });

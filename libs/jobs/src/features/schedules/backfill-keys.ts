@@ -11,7 +11,6 @@ import type { SpecsHash } from '../../model/records/jobs/specs-hash.js';
 import { poolKindOfBackfill } from '../idempotency-keys/pool-kinds.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
 import { makeRoomForKeys } from '../idempotency-keys/room-for-keys.js';
-import type { WantedKeys } from '../idempotency-keys/room-for-keys.js';
 
 export interface BackfilledTime {
   readonly scheduleId: string;
@@ -32,12 +31,6 @@ export function backfilledRun(state: JobsState, key: BackfillKey, time: Backfill
   return known && mintJobId(state.options.groupId, known.slot, known.firstIndex);
 }
 
-/** Returns the keys that a backfill stores for `runCount` new runs. */
-export function keysOfBackfill(state: JobsState, key: BackfillKey, queue: string, runCount: number): WantedKeys {
-  const storesCall = runCount > 0 && !state.keys.has(keyOfCall(key), state.timeMs);
-  return { kind: poolKindOfBackfill(key.idempotencyKey), queue, weight: runCount + Number(storesCall) };
-}
-
 /** Makes room for the keys of the command's new runs, or returns a refusal. */
 export function makeRoomForBackfillKeys(
   state: JobsState,
@@ -51,7 +44,9 @@ export function makeRoomForBackfillKeys(
       !daysOff.has(time) &&
       backfilledRun(state, key, { scheduleId, date: dates?.[index], nominalMs: time }) === undefined,
   );
-  return makeRoomForKeys(state, keysOfBackfill(state, key, queue, newTimes.length));
+  if (newTimes.length === 0) return undefined;
+  const weight = newTimes.length + Number(!state.keys.has(keyOfCall(key), state.timeMs));
+  return makeRoomForKeys(state, { kind: poolKindOfBackfill(key.idempotencyKey), queue, weight });
 }
 
 /** Stores a run for which {@link backfilledRun} has found nothing. */
