@@ -52,7 +52,7 @@ const ENUMS = {
 const RESULTS = {
   AccessReport: { from: 'GetAccessReportResponse' },
   AccessToken: { optional: ['provider', 'subject'] },
-  Attempt: { optional: ['resultRef', 'outputs', 'progressValue', 'outputCleared'] },
+  Attempt: { optional: ['resultRef', 'outputs', 'progressValue', 'outputCleared', 'resultMasked'] },
   AuditRecord: {},
   AwaitedRun: {},
   Backlog: { optional: ['limitedBy'] },

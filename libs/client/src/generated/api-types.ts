@@ -208,6 +208,11 @@ export interface Attempt {
     | undefined;
   /** True if the attempt's output was cleared. `stdoutTail` and `stderrTail` then hold all that is left of it. */
   readonly outputCleared?: boolean | undefined;
+  /**
+   * True if a secret was masked in the result, which therefore differs from what the job produced. Show such a
+   * result to people, but don't use it as data. Set from feature level 19.
+   */
+  readonly resultMasked?: boolean | undefined;
 }
 
 /** An entry in the audit log: who did what, and from where. */
@@ -1990,9 +1995,9 @@ export interface StepStatus {
   /** Why the step didn't succeed, or which of its items failed with `allowFailure`. */
   readonly reason: string;
   /**
-   * Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP
-   * response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a comparison
-   * with `true`, and if the step has `allowedFailures`.
+   * Set if this step's result was altered, because a secret was masked in it or an HTTP response was truncated.
+   * Also set if a near miss decided the step's `when`, such as `True` in a comparison with `true`, and if the
+   * step has `allowedFailures`.
    */
   readonly warning: string;
   /** True if the step also runs after the workflow was cancelled or timed out. */

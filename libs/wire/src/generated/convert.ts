@@ -1333,6 +1333,7 @@ export interface ReadAttempt {
   readonly progressValue: string | undefined;
   readonly pod: ReadAttemptPod | undefined;
   readonly outputCleared: boolean | undefined;
+  readonly resultMasked: boolean | undefined;
 }
 
 export function readAttempt(wire: WireAttempt): ReadAttempt {
@@ -1359,6 +1360,7 @@ export function readAttempt(wire: WireAttempt): ReadAttempt {
     progressValue: wire.progressValue,
     pod: wire.pod ? readAttemptPod(wire.pod) : undefined,
     outputCleared: wire.outputCleared,
+    resultMasked: wire.resultMasked,
   };
 }
 
@@ -4424,6 +4426,7 @@ export interface GivenAttempt {
   readonly progressValue?: string | undefined;
   readonly pod?: GivenAttemptPod | null | undefined;
   readonly outputCleared?: boolean | undefined;
+  readonly resultMasked?: boolean | undefined;
 }
 
 export function writeAttempt(given: GivenAttempt): WireAttemptInput {
@@ -4450,6 +4453,7 @@ export function writeAttempt(given: GivenAttempt): WireAttemptInput {
     progressValue: given.progressValue,
     pod: given.pod && writeAttemptPod(given.pod),
     outputCleared: given.outputCleared,
+    resultMasked: given.resultMasked,
   };
 }
 
@@ -4919,6 +4923,7 @@ export interface GivenAttemptEnd {
   readonly outputs?: readonly (GivenOutput)[] | undefined;
   readonly waitsForValueStore?: boolean | undefined;
   readonly progressValue?: string | undefined;
+  readonly resultMasked?: boolean | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -4939,6 +4944,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     outputs: given.outputs?.map(writeOutput),
     waitsForValueStore: given.waitsForValueStore,
     progressValue: given.progressValue,
+    resultMasked: given.resultMasked,
   };
 }
 

@@ -2791,6 +2791,11 @@ const schema: unknown = {
                   "oneof": [
                     "outputCleared"
                   ]
+                },
+                "_resultMasked": {
+                  "oneof": [
+                    "resultMasked"
+                  ]
                 }
               },
               "fields": {
@@ -2897,6 +2902,13 @@ const schema: unknown = {
                 "outputCleared": {
                   "type": "bool",
                   "id": 450,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "resultMasked": {
+                  "type": "bool",
+                  "id": 451,
                   "options": {
                     "proto3_optional": true
                   }
@@ -6348,6 +6360,11 @@ const schema: unknown = {
                   "oneof": [
                     "progressValue"
                   ]
+                },
+                "_resultMasked": {
+                  "oneof": [
+                    "resultMasked"
+                  ]
                 }
               },
               "fields": {
@@ -6421,6 +6438,13 @@ const schema: unknown = {
                 "progressValue": {
                   "type": "string",
                   "id": 300,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "resultMasked": {
+                  "type": "bool",
+                  "id": 301,
                   "options": {
                     "proto3_optional": true
                   }
@@ -7227,6 +7251,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "maskedResults": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 183
                 }
               }
             },

@@ -1969,6 +1969,9 @@ class Attempt:
     output_cleared: bool | None = None
     """True if the attempt's output was cleared. `stdout_tail` and `stderr_tail` then hold all that is left
     of it."""
+    result_masked: bool | None = None
+    """True if a secret was masked in the result, which therefore differs from what the job produced. Show
+    such a result to people, but don't use it as data. Set from feature level 19."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2062,9 +2065,9 @@ class StepStatus:
     reason: str = ""
     """Why the step didn't succeed, or which of its items failed with allow_failure."""
     warning: str = ""
-    """Set if later steps receive an altered result from this step, because a secret was masked in it or an
-    HTTP response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a
-    comparison with `true`, and if the step has allowed_failures."""
+    """Set if this step's result was altered, because a secret was masked in it or an HTTP response was
+    truncated. Also set if a near miss decided the step's `when`, such as `True` in a comparison with
+    `true`, and if the step has allowed_failures."""
     always: bool | None = None
     """True if the step also runs after the workflow was cancelled or timed out."""
     allowed_failures: int | None = None

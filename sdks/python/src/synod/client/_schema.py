@@ -663,6 +663,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "progress_value": Field("progressValue", "string", has_presence=True),
         "pod": Field("pod", "AttemptPod", has_presence=True),
         "output_cleared": Field("outputCleared", "bool", has_presence=True),
+        "result_masked": Field("resultMasked", "bool", has_presence=True),
     },
     "Output": {
         "path": Field("path", "string"),

@@ -29,12 +29,14 @@ export interface Attempt {
   'progressValue'?: (string) | undefined;
   'pod'?: (_synod_v1_AttemptPod | null) | undefined;
   'outputCleared'?: (boolean) | undefined;
+  'resultMasked'?: (boolean) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
   '_progressValue'?: "progressValue" | undefined;
   '_outputCleared'?: "outputCleared" | undefined;
+  '_resultMasked'?: "resultMasked" | undefined;
 }
 
 export interface Attempt__Output {
@@ -60,10 +62,12 @@ export interface Attempt__Output {
   'progressValue'?: (string);
   'pod': (_synod_v1_AttemptPod__Output | null);
   'outputCleared'?: (boolean);
+  'resultMasked'?: (boolean);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
   '_progressValue'?: "progressValue";
   '_outputCleared'?: "outputCleared";
+  '_resultMasked'?: "resultMasked";
 }

@@ -24,9 +24,11 @@ export interface AttemptEnd {
   'outputs'?: readonly (_synod_v1_Output)[] | undefined;
   'waitsForValueStore'?: (boolean) | undefined;
   'progressValue'?: (string) | undefined;
+  'resultMasked'?: (boolean) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
   '_progressValue'?: "progressValue" | undefined;
+  '_resultMasked'?: "resultMasked" | undefined;
 }
 
 export interface AttemptEnd__Output {
@@ -46,7 +48,9 @@ export interface AttemptEnd__Output {
   'outputs': (_synod_v1_Output__Output)[];
   'waitsForValueStore': (boolean);
   'progressValue'?: (string);
+  'resultMasked'?: (boolean);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
   '_progressValue'?: "progressValue";
+  '_resultMasked'?: "resultMasked";
 }

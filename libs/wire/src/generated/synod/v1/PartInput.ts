@@ -13,6 +13,7 @@ export interface PartInput {
   'storedResults'?: readonly (_synod_v1_StoredResult)[] | undefined;
   'outputs'?: readonly (_synod_v1_StepOutputs)[] | undefined;
   'outermost'?: (string) | undefined;
+  'maskedResults'?: readonly (string)[] | undefined;
   '_item'?: "item" | undefined;
   '_outermost'?: "outermost" | undefined;
 }
@@ -27,6 +28,7 @@ export interface PartInput__Output {
   'storedResults': (_synod_v1_StoredResult__Output)[];
   'outputs': (_synod_v1_StepOutputs__Output)[];
   'outermost'?: (string);
+  'maskedResults': (string)[];
   '_item'?: "item";
   '_outermost'?: "outermost";
 }

@@ -67,7 +67,8 @@ class AttemptEnd(Message):
     outputs: Sequence[Output]
     waits_for_value_store: bool
     progress_value: str
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ..., progress_value: str | None = ...) -> None: ...
+    result_masked: bool
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ..., result_ref: ValueRef | None = ..., outputs: Sequence[Output] | None = ..., waits_for_value_store: bool | None = ..., progress_value: str | None = ..., result_masked: bool | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -454,7 +455,8 @@ class PartInput(Message):
     stored_results: Sequence[StoredResult]
     outputs: Sequence[StepOutputs]
     outermost: str
-    def __init__(self, *, parent: str | None = ..., step: str | None = ..., index: int | None = ..., size: int | None = ..., item: str | None = ..., results: Mapping[str, str] | None = ..., stored_results: Sequence[StoredResult] | None = ..., outputs: Sequence[StepOutputs] | None = ..., outermost: str | None = ...) -> None: ...
+    masked_results: Sequence[str]
+    def __init__(self, *, parent: str | None = ..., step: str | None = ..., index: int | None = ..., size: int | None = ..., item: str | None = ..., results: Mapping[str, str] | None = ..., stored_results: Sequence[StoredResult] | None = ..., outputs: Sequence[StepOutputs] | None = ..., outermost: str | None = ..., masked_results: Sequence[str] | None = ...) -> None: ...
 
 class PlacementOptions(Message):
     choices: int
