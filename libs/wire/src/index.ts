@@ -27,4 +27,5 @@ export type * from './generated/types.js';
 export * from './limits.js';
 export * from './generated/words.js';
 export * from './generated/convert.js';
+export { comparedPathProblem } from './mistakes/compared-paths.js';
 export { emptyConditionsOf, hasCondition } from './filter-conditions.js';

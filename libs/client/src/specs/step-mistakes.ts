@@ -1,6 +1,6 @@
 // Refuses what a job file would be refused for. Only the builder does so, because a plain spec is also the form in
 // which a stored job comes back, and that must be accepted again.
-import { ignoresFailedLines, StepOrder, WORKFLOW_ITEMS_MAX } from '@synod/wire';
+import { comparedPathProblem, ignoresFailedLines, StepOrder, WORKFLOW_ITEMS_MAX } from '@synod/wire';
 import { invalid } from '../convert/checks.js';
 import type { StepSpec } from '../generated/api-types.js';
 import type { JobSpec } from '../types.js';
@@ -22,12 +22,15 @@ interface Mistake {
 /** @throws SynodClientError `invalidArgument` for the first step that would certainly lose work, or do it wrongly */
 export function refuseMistakes(steps: readonly BuiltStep[], onFailure: JobSpec | undefined): void {
   const order = new StepOrder(steps);
+  const byName = new Map(steps.map((step) => [step.name, step]));
   for (const step of steps) {
     const overtaken = order.stepsOvertakenBy(step).map((name) => `'${name}'`);
     if (overtaken.length > 0) {
       const instead = `add needs: [${overtaken.join(', ')}] to run it last, or needs: [] to run it first`;
       throw invalid('needs', `of ${step.name} is missing, so the step runs first although it has always: ${instead}`);
     }
+    const problem = comparedPathProblem(step, byName);
+    if (problem !== undefined && !step.ignore?.includes('when')) throw invalid('when', `of ${step.name} ${problem}`);
     const mistake = [...jobMistakes(step.job), ...orderMistakes(step, order)].find(
       ({ key }) => !step.ignore?.includes(key),
     );

@@ -108,3 +108,11 @@ describe('a step that is a workflow', () => {
     expect(warnings).toHaveLength(1);
   });
 });
+
+it('the builder refuses a comparison with an unquoted path, and takes the same text in quotes', () => {
+  const flow = workflow().step('source', job).step('copy', job);
+  const mistaken = flow.step('discard', job, { when: 'source.rows != copy.rows' });
+  expect(() => mistaken.job()).toThrow(/with the text "copy.rows".*put it in quotes/);
+  expect(() => workflow().step('nested', mistaken)).toThrow('copy.rows');
+  expect(flow.step('discard', job, { when: 'source.rows != "copy.rows"' }).job().workflow?.steps).toHaveLength(3);
+});

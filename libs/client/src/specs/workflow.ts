@@ -43,7 +43,10 @@ type Comparison<Results> =
 /** A step's dependencies and conditions. Step names and result paths are type-checked against the earlier steps. */
 export interface StepOptions<Results> {
   readonly needs?: readonly Names<Results>[] | { readonly [Name in Names<Results>]?: NeededEnd };
-  /** Comparisons, combined with `and`, `or`, `not` and parentheses. Only a leading comparison is type-checked. */
+  /**
+   * Comparisons, combined with `and`, `or`, `not` and parentheses. Only a leading comparison is type-checked. The right
+   * side is a fixed value, and needs quotes if it looks like a path.
+   */
   readonly when?:
     | Comparison<Results>
     | `${Comparison<Results>} ${'and' | 'or'} ${string}`

@@ -54,7 +54,6 @@ it.each([
   [when('', 'a == x and a == y'), 'true for no value'],
   [when('', 'a != x or a != y'), 'true for every value'],
   [when('', 'a.n > 5 and a.n < 3'), 'true for no value'],
-  [when('', 'a.region == params.p'), 'not with a parameter'],
   [when('', 'a.day == $SYNOD_DATE'), '$SYNOD_DATE in when'],
   ['{exec: a, env: {PATH: "/opt:$PATH"}}', '$PATH in env.PATH'],
   ['{exec: a, env: {DAY: "$(date +%F)"}}', '$(date +%F) in env.DAY'],

@@ -2,6 +2,7 @@ import type { JobSpec, Parameter, StepSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
 import { conditionDoubts, type DeclaredParameter } from '@synod/contracts';
 import { POLL_TIMEOUT_DEFAULT_MS, StepOrder } from '@synod/wire';
+import { comparedPathFindings } from './compared-paths.js';
 import type { Finding } from './finding.js';
 import { orderErrors } from './job-errors.js';
 import { resultFindings } from './result-findings.js';
@@ -25,6 +26,7 @@ export class StepFindings {
   of(step: StepSpec): Finding[] {
     const { items = [] } = step;
     return [
+      ...comparedPathFindings(step, this.steps),
       ...this.ofCondition(step),
       ...items.flatMap((item, index) => unexpanded(['forEach', index], item, INSTEAD.value)),
       ...constantFindings(step),

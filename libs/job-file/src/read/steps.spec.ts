@@ -41,24 +41,3 @@ it('a step with always only needs the steps that it lists to finish, unless it n
   const { jobs } = read('jobs: {a: {exec: a}, b: {exec: b}, tidy: {exec: c, always: true, needs: [a, {b: ran}]}}');
   expect(jobs[0]?.workflow?.steps[2]).toMatchObject({ always: true, needs: { a: 'finished', b: 'ran' } });
 });
-
-describe('a path on the right side of a comparison', () => {
-  const noticesFor = (when: string) =>
-    read(`jobs:\n  a: {exec: a}\n  copy: {exec: b}\n  c:\n    exec: c\n    when: ${when}`).notices;
-
-  it.each(['a.rows == copy.rows', 'a.rows!=copy.rows', 'a.kind == "x" and not (a.rows = copy.rows)'])(
-    'gets a notice that it is text: %s',
-    (when) => {
-      expect(noticesFor(when)).toEqual([
-        expect.stringContaining('f.yaml:6: step c: when compares with the text "copy.rows"'),
-      ]);
-    },
-  );
-
-  it.each(['a.file == "copy.csv"', 'a.file == data.csv', 'a.mode == copy', 'a.line == "to=copy.csv"', 'a.n >= 1.5'])(
-    'is not suspected in %s',
-    (when) => {
-      expect(noticesFor(when)).toEqual([]);
-    },
-  );
-});

@@ -4,7 +4,6 @@ import { errorAt } from '../notices/finding.js';
 import { record } from '../notices/record-findings.js';
 import { parseAmount } from '../values/limits.js';
 import { parseArray } from './arrays.js';
-import { noticeComparedPaths } from './compared-paths.js';
 import { flag, isExtensionKey, isFields, malformed, parsed, scalar, textMap } from './fields.js';
 import type { Fields, Reader } from './fields.js';
 import type { FilePlace } from './file-place.js';
@@ -18,7 +17,7 @@ import {
   type NestingJobReader,
 } from './nested-steps.js';
 import type { Nesting } from './nesting.js';
-import { placeOfStep, rememberPlace } from './step-places.js';
+import { rememberPlace } from './step-places.js';
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
@@ -88,11 +87,7 @@ export function parseWorkflow(
   const nesting = outer.enter(jobs.length, place);
   const steps = jobs.map((job, index) => parseStep(job, index, parseJob, nesting));
   const names = new Set(steps.map(({ name }) => name));
-  for (const step of steps) {
-    refuseUnknownSources(step, names);
-    const whenPlace = placeOfStep(step)?.at('when');
-    if (step.when !== undefined && whenPlace !== undefined) noticeComparedPaths(step.when, names, whenPlace);
-  }
+  for (const step of steps) refuseUnknownSources(step, names);
   return { steps };
 }
 

@@ -1,5 +1,6 @@
 import type { JobSpec, ScheduleDefinition } from '@synod/client';
 import { StepOrder } from '@synod/wire/browser';
+import { comparedPathFindings } from '../notices/compared-paths.js';
 import { IGNORE_KEY, keyName, type Finding } from '../notices/finding.js';
 import { commandErrors, orderErrors } from '../notices/job-errors.js';
 import { jobKeyFindings } from '../notices/key-findings.js';
@@ -34,7 +35,8 @@ function stepErrors({ workflow }: JobSpec): Finding[] {
   // An export writes `needs: []` where a step needs it.
   const steps = workflow?.steps.map((step) => ({ needs: {}, ...step })) ?? [];
   const order = new StepOrder(steps);
-  return steps.flatMap((step) => orderErrors(step, order));
+  const byName = new Map(steps.map((step) => [step.name, step]));
+  return steps.flatMap((step) => [...orderErrors(step, order), ...comparedPathFindings(step, byName)]);
 }
 
 function ignoring(errors: readonly Pick<Finding, 'key'>[]): Fields {

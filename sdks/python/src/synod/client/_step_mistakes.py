@@ -7,6 +7,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Literal, TypeAlias
 
+from synod.client._compared_paths import compared_path_problem
 from synod.client._shell_lines import ignores_failed_lines
 from synod.errors import InvalidArgumentError
 from synod.models import Step
@@ -30,6 +31,8 @@ def refuse_mistakes(steps: _Steps, ignored: Mapping[str, Collection[IgnoredKey]]
             instead = f"add needs={overtaken!r} to run it last, or needs=[] to run it first"
             problem = f"of {name!r} is missing, so the step runs first although it has always: {instead}"
             raise InvalidArgumentError.for_field("needs", problem)
+        if "when" not in ignored.get(name, ()) and (compared := compared_path_problem(name, steps)):
+            raise InvalidArgumentError.for_field("when", f"of {name!r} {compared}")
         for key, text in (*_job_mistakes(step["job"]), *_order_mistakes(step, steps)):
             if key not in ignored.get(name, ()):
                 problem = f"of {name!r} {text}. If it is meant as it stands, give the step ignore=[{key!r}]"

@@ -66,6 +66,7 @@ class Workflow:
             job: What the step runs. If it is another `Workflow`, the step gets a copy of it, and holds no worker.
             needs: The steps that must succeed first, or a dict with the outcome that each must have.
             when: A condition on earlier results, such as `extract.rows > 0`. If it is false, the step is skipped.
+                The right side is a fixed value, and needs quotes if it looks like a path.
             for_each: Runs the job once for each item. Give the items, or the path of a list in an earlier result,
                 such as `extract.files`. Items that aren't strings reach the job as JSON.
             always: Runs the step even after the workflow was cancelled or timed out. The steps that `needs` lists
