@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { resultOf, SynodClient, workflow } from '@synod/client';
+import { resultOf, SynodClient, SynodWorker, workflow } from '@synod/client';
 import type { Job, JobFilter } from '@synod/client';
 import { LocalCluster } from '../harness/cluster.js';
 import { FOLLOWED } from '../harness/pages.js';
@@ -197,13 +197,46 @@ it('a broadcast runs on each agent, which names the GPUs that it holds', async (
   expect((await listed({ parent: jobId })).map(resultOf)).toEqual(cluster.agentIds().map((id) => `${id}:0,1`));
 });
 
+it("a masked result reaches no later step, but a result with the mask's text does", async () => {
+  const secret = { env: { PASSWORD: 'warehouse' }, secretEnv: ['PASSWORD'] };
+  const writing = (text: string) => ({ exec: { ...sh(`printf '${text}' > $SYNOD_RESULT`).exec, ...secret } });
+  const needs = ['masked', 'plain'] as const;
+  const flow = workflow()
+    .step('masked', writing('/exports/warehouse'))
+    .step('plain', writing('[synod:secret]'))
+    .step('list', sh('ls $SYNOD_RESULTS > $SYNOD_RESULT'), { needs })
+    .step('read', sh('cat $SYNOD_RESULTS/masked'), { needs })
+    .step('handle', { handler: { handler: 'read-results' } }, { needs, forEach: [1, 2] });
+  const worker = new SynodWorker({
+    addresses: cluster.addresses,
+    handlers: {
+      'read-results': ({ results, resultTexts }) => {
+        expect(() => results['masked']).toThrow('a secret was masked');
+        expect(() => resultTexts['masked']).toThrow('a secret was masked');
+        return { plain: results['plain'] };
+      },
+    },
+  });
+  await worker.start();
+  try {
+    const { jobId } = await client.submit(flow.job());
+    const { parts } = await client.wait(jobId);
+    expect(parts?.steps[3]).toMatchObject({ state: 'failed', jobId: '' });
+    expect(parts?.steps[3]?.reason).toContain('a secret was masked');
+    expect(await flow.result(client, jobId, 'list')).toBe('plain\n');
+    expect(await flow.result(client, jobId, 'handle')).toEqual(Array(2).fill({ plain: '[synod:secret]' }));
+  } finally {
+    await worker.stop();
+  }
+});
+
 it('secrets of a step are in no spec and no result that is read', async () => {
   const exec = { ...sh('printf $KEY > $SYNOD_RESULT').exec, env: { KEY: 'open-sesame' }, secretEnv: ['KEY'] };
   const flow = workflow()
     .step('a', { exec })
     .step('never', { exec }, { needs: { a: 'failed' } });
   const { jobId } = await client.submit(flow.job());
-  expect(await flow.result(client, jobId, 'a')).toBe('[synod:secret]');
+  await expect(flow.result(client, jobId, 'a')).rejects.toMatchObject({ facts: { reason: 'RESULT_MASKED' } });
   expect((await client.wait(jobId)).parts?.steps[0]?.warning).toContain('a secret was masked');
   expect(JSON.stringify([await client.wait(jobId), await listed({ parent: jobId })])).not.toContain('sesame');
 });

@@ -78,6 +78,7 @@ export {
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
   LASTING_KEYS_LEVEL,
+  MASKED_RESULTS_LEVEL,
   MAX_FEATURE_LEVEL,
   POD_QUOTAS_LEVEL,
   CARRIED_INPUTS_LEVEL,
@@ -423,6 +424,9 @@ export { isSameSignal, signalText } from './model/records/workflows/signal.js';
 export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records/workflows/signal.js';
 export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
 export { timeoutText } from './model/records/jobs/timeout-text.js';
+export { exitStatusAdvice, looksForExitStatus } from './features/workflows/exit-status-paths.js';
+export { OUTCOMES_SUFFIX } from './model/records/workflows/allowed-failures.js';
+export { resultFilesNamedBy } from './features/workflows/result-files.js';
 export { resultWarning } from './features/workflows/altered-results.js';
 export { comparisonsOf, parseResultPath } from './model/records/workflows/conditions.js';
 export { sendsInputsAsBody } from './features/workflows/inline-readers.js';

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DefinitionChange, JobSpec } from '@synod/client';
 import { allStepsOf, isFields, type Fields } from '@synod/job-file';
 import { writtenForm } from './written-form.js';
+import { SECRET_MASK } from '../text/secret-mask.js';
 
 /** One setting that a change adds, removes or replaces. A side that is absent or at its default is undefined. */
 export interface Difference {
@@ -14,9 +15,6 @@ export interface Difference {
 interface Leaf extends Omit<Difference, 'path'> {
   readonly keys: readonly string[];
 }
-
-/** What the cluster returns in place of a secret value. */
-const SECRET_MASK = '[synod:secret]';
 
 /** The settings that the steps of a workflow inherit. The cluster stores a copy in each step. */
 const INHERITED_KEYS = ['env', 'cwd', 'secrets', 'secretEnv', 'files'];

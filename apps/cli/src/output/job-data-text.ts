@@ -11,7 +11,7 @@ const MAX_LINES = 20;
 export function dataLines(job: Job, progress: ProgressMark | undefined): [string, string][] {
   const { jobId, spec, attempts, signal } = job;
   const { payload, payloadRef } = spec.handler ?? {};
-  const { result, resultRef, progressValue } = attempts.at(-1) ?? {};
+  const { result, resultRef, resultMasked, progressValue } = attempts.at(-1) ?? {};
   const download = `synod job download ${jobId}`;
   const lines: [string, string][] = [
     ['payload', payloadRef ? storedText(payloadRef, `${download} --payload`) : bytesText(payload)],
@@ -24,6 +24,7 @@ export function dataLines(job: Job, progress: ProgressMark | undefined): [string
         ? storedText(resultRef, `${download} --result`)
         : bytesText(signal === undefined ? result : Buffer.from(signal.data)),
     ],
+    ['masked', resultMasked ? "a secret was masked in the result, so programs can't use it" : ''],
     ['outputs', outputsText(job)],
   ];
   return lines.filter(([, value]) => value !== '');

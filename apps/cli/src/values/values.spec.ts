@@ -162,6 +162,15 @@ describe('job download', () => {
     expect(cli.io.stderr.text).toContain('its state is failed');
   });
 
+  it('prints a result in which a secret was masked only to a terminal', async () => {
+    addJob('j1', { result: Buffer.from('[synod:secret]'), resultMasked: true });
+    expect(await cli.run('job', 'download', 'j1', '--result')).toBe(1);
+    expect(cli.io.stdout.text).toBe('');
+    cli.io.stdout.isTTY = true;
+    expect(await cli.run('job', 'download', 'j1', '--result')).toBe(0);
+    expect(cli.io.stdout.text).toBe('[synod:secret]');
+  });
+
   it('prints a payload or a result, whether it is stored or inline', async () => {
     addJob('j1', { result: Buffer.from('small') }, { spec: { handler: { handler: 'h', payloadRef: stored(LARGE) } } });
     addJob('j2', { resultRef: stored(LARGE) }, { spec: { handler: { handler: 'h', payload: Buffer.from('small') } } });

@@ -10,12 +10,13 @@ export function DataCards({ job, attempt }: { job: Job; attempt: Attempt | undef
   const { jobId, spec, signal, awaitedRun } = job;
   const payloadRef = spec?.handler?.payloadRef;
   const waitResult = awaitedRun?.result ?? signal?.data;
+  const resultTitle = attempt?.resultMasked ? 'Result, with a secret masked' : 'Result';
   return (
     <div class="cards job-data">
       {spec && <InputCard spec={spec} />}
       {payloadRef && <StoredCard title="Payload" jobId={jobId} value={payloadRef} />}
       {waitResult && <TextCard title="Result" text={waitResult} />}
-      {attempt?.result && <BytesCard title="Result" base64={attempt.result} />}
+      {attempt?.result && <BytesCard title={resultTitle} base64={attempt.result} />}
       {attempt?.resultRef && <StoredCard title="Result" jobId={jobId} value={attempt.resultRef} />}
       {attempt?.outputs?.length ? <OutputsCard jobId={jobId} outputs={attempt.outputs} /> : null}
     </div>

@@ -32,6 +32,12 @@ describe('the result of a job', () => {
     expect(resultOf(job('succeeded', [{ result: Buffer.from(text) }]))).toEqual(value);
   });
 
+  it('reading a result throws if a secret was masked in it, but not if it only contains the text of the mask', () => {
+    const result = Buffer.from('[synod:secret]');
+    expect(() => resultOf(job('succeeded', [{ result, resultMasked: true }]))).toThrow('a secret was masked');
+    expect(resultOf(job('succeeded', [{ result, resultMasked: false }]))).toBe('[synod:secret]');
+  });
+
   it('an error of a handler keeps its name, message and stack', () => {
     const stack = 'AddressRefused: no such box\n    at send (mailer.mjs:7:9)';
     const last = { errorType: 'AddressRefused', message: 'no such box', stderrTail: Buffer.from(`${stack}\n`) };

@@ -60,6 +60,7 @@ function causeOf(last: Attempt): Cause {
  * @throws JobFailedError unless the job succeeded
  * @throws SynodClientError `notFound` for a step or an array task whose record was deleted or is no longer kept
  * @throws SynodClientError if the result is in the value store, and has expired or was not loaded, as in a listed job
+ * @throws SynodClientError with the reason `RESULT_MASKED` if a secret was masked in the result
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
@@ -70,10 +71,18 @@ export function resultOf<Result = unknown>(job: Job): Result {
     const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;
     throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
   }
+  if (job.attempts.at(-1)?.resultMasked) throw maskedResultError(`job ${job.jobId}`);
   const bytes = Buffer.from(resultBytesOf(job) ?? []);
   // A command's output may have been cut inside a character, so only a handler's result counts as binary.
   if (!isUtf8(bytes) && job.spec.handler) warnOfField(placeOfResult(job), [], NOT_TEXT);
   return resultValue(job, bytes.toString(), EXACT_RESULT) as Result;
+}
+
+/** The error for a read of a result that differs from what `owner`, a job or a step, has produced. */
+export function maskedResultError(owner: string): SynodClientError {
+  const advice = "keep secrets out of results, or use a secret that doesn't occur in the data";
+  const message = `${owner} has succeeded, but a secret was masked in its result: ${advice}`;
+  return clientError('failedPrecondition', message, { reason: 'RESULT_MASKED' });
 }
 
 function resultValue(job: Job, text: string, exactText: string): unknown {

@@ -34,7 +34,16 @@ export function nameOf({ job }: TestJob): string {
 export function partInputOf(child: TestJob): WirePartInput | null {
   if (child.place === undefined) return null;
   const { parent, index, step, item } = child.place;
-  const input = { parent: parent.job.jobId, step: '', index: 0, size: 0, results: {}, storedResults: [], outputs: [] };
+  const input = {
+    parent: parent.job.jobId,
+    step: '',
+    index: 0,
+    size: 0,
+    results: {},
+    storedResults: [],
+    outputs: [],
+    maskedResults: [],
+  };
   if (step !== undefined) return { ...input, step: step.name, results: resultsBefore(child) };
   const task = { ...input, ...partInputOf(parent), index, size: parent.children?.length ?? 0 };
   return item === undefined ? task : { ...task, item };

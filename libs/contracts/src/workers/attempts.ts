@@ -152,6 +152,7 @@ function readEnd(wire: WireAttemptEnd, problems: Violations): AttemptEnd {
   // An invalid value is left out, because failing the attempt for it would repeat finished work.
   const { progressValue } = wire;
   if (progressValue && isProgressValue(progressValue)) Object.assign(end, { progressValue });
+  if (wire.resultMasked !== undefined) Object.assign(end, { resultMasked: wire.resultMasked });
   if (problems.any) return invalidReportEnd(end, problems);
   if (outcome === 'succeeded' && (wire.resultRef || wire.outputs.length > 0)) return withStoredResults(end, wire);
   if (wire.waitsForValueStore && outcome === 'failed') return { waitsForValueStore: true, ...end };

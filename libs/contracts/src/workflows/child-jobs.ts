@@ -55,7 +55,8 @@ function stepsToWire(
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
-    const { jobId, reason, result = '', values, signal, awaited, allowedFailures } = notes.get(index) ?? {};
+    const note = notes.get(index);
+    const { jobId, reason, signal, awaited, allowedFailures } = note ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
     const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
@@ -63,7 +64,7 @@ function stepsToWire(
     const warnings = [
       allowedFailures === undefined ? undefined : allowedFailureWarning(step, isNeeded, reason),
       ofConditions.get(index),
-      resultWarning(step, result, values),
+      note && resultWarning(step, note),
     ].filter((text) => text !== undefined);
     return {
       name,
@@ -76,7 +77,7 @@ function stepsToWire(
       reason,
       warning: warnings.join('; ') || undefined,
       awaitedSignal: isAwaiting ? writeWaitTask(task) : undefined,
-      ...(isMarkedSucceeded(notes.get(index), states.get(index)) && { markedSucceeded: true }),
+      ...(isMarkedSucceeded(note, states.get(index)) && { markedSucceeded: true }),
       signal: signal && { ...signal, data: '' },
       ...(awaited && { awaitedRun: awaitedRunToWire(awaited, states.get(index) !== 'ready') }),
     };

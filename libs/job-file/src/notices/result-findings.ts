@@ -1,6 +1,6 @@
 // Finds the paths that expect more of a step than its result, such as its exit status, its state or what it has printed.
 import type { ExecTaskSpec, JobSpec, StepSpec } from '@synod/client';
-import { comparisonsIn } from '@synod/contracts';
+import { comparisonsIn, exitStatusAdvice, looksForExitStatus } from '@synod/contracts';
 import { commandWords } from './command-words.js';
 import type { Finding } from './finding.js';
 
@@ -14,7 +14,6 @@ interface ReadPath {
   readonly literal?: string;
 }
 
-const EXIT_STATUS_FIELD = /^(?:(?:exit|return)[_-]?(?:code|status)|rc)$/i;
 const STATE_FIELD = /^(?:status|state|phase|outcome|conclusion|result)$/;
 const STATE = /^(?:succeeded|success|failed|failure|errored|skipped|cancell?ed)$/i;
 /** Argo's conditions have `step.Succeeded`. */
@@ -60,10 +59,7 @@ function doubtAbout(read: ReadPath, { exec, http, workflow }: JobSpec): string |
 }
 
 function commandDoubt({ step, path }: ReadPath): string | undefined {
-  if (EXIT_STATUS_FIELD.test(path[0] ?? '')) {
-    const instead = `to run after a failure, write needs: {${step}: failed}, or let the command write its status to $SYNOD_RESULT`;
-    return `which is a field of ${step}'s result, not its exit status: ${instead}`;
-  }
+  if (looksForExitStatus({ step, path })) return `which is ${exitStatusAdvice({ step, path })}`;
   if (!PRINTED_PATH.test(path.join('.'))) return undefined;
   return `which is a field of ${step}'s result, not its output: let the command write to $SYNOD_RESULT, and read ${step}`;
 }

@@ -451,7 +451,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   partInput(part: ChildPlace): PartInput {
-    return partInput(this.state.parents, part);
+    return partInput(this.state.parents, part, this.state.featureLevel);
   }
 
   journalScope(job: ScopedJob): string {

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Literal, NoReturn, TypeVar, cas
 
 from synod._progress_values import MAX_VALUE_BYTES, VALUE_MARKER
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
+from synod._masked_results import split_masked, with_masked
 from synod._secret_mask import SecretMask
 from synod._try_signal import TrySignal, current_try
 from synod.durable.message import Message
@@ -181,8 +182,12 @@ class Context:
 
     @cached_property
     def results(self) -> Mapping[str, Any]:
-        """In a workflow, the results of the earlier successful steps by name. JSON is parsed, and other text is not."""
-        return {name: parse_result(text) for name, text in self.result_texts.items()}
+        """In a workflow, the results of the earlier successful steps by name. JSON is parsed, and other text is not.
+
+        Reading a result in which a secret was masked raises a `ConflictError` with the reason `RESULT_MASKED`.
+        """
+        texts, masked_steps = split_masked(self.result_texts)
+        return with_masked({name: parse_result(text) for name, text in texts.items()}, masked_steps)
 
     @overload
     def group_results(self) -> list[Any]: ...

@@ -52,6 +52,17 @@ def mean() -> dict[str, Any]:
     return {"mean": float("nan")}
 
 
+@synod.handler("client-read-step")
+def read_step(payload: str, context: synod.Context) -> list[Any]:
+    readings = []
+    for results in (context.results, context.result_texts):
+        try:
+            readings.append(results.get(payload))
+        except errors.ConflictError as error:
+            readings.append(error.reason)
+    return readings
+
+
 @pytest.fixture(scope="module", autouse=True)
 def _worker(synod_cluster: LocalCluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     module = Path(__file__)
@@ -100,6 +111,49 @@ def test_the_warning_for_a_changed_result_is_in_the_attempts_log(client: Client)
     job = client.wait(client.submit(mean.job()))
     assert job.state == "succeeded"
     assert b"SynodWarning: handler 'client-mean': result['mean'] is NaN" in job.attempts[0].stderr_tail
+
+
+def test_reading_a_result_in_which_a_secret_was_masked_raises(client: Client) -> None:
+    def writing(text: str) -> Any:
+        return {"exec": {"command": "sh", "args": ["-c", f"printf '{text}' > $SYNOD_RESULT"]}}
+
+    flow = (
+        Workflow(env={"PASSWORD": "warehouse"}, secret_env=["PASSWORD"])
+        .step("masked", writing("/exports/warehouse"))
+        .step("plain", writing("[synod:secret]"))
+        .step("of-masked", read_step.job("masked"), needs=["masked", "plain"], for_each=[1, 2])
+        .step("of-plain", read_step.job("plain"), needs=["masked", "plain"])
+    )
+    job_id = client.submit(flow)
+    assert client.result(job_id.step("of-masked")) == [["RESULT_MASKED"] * 2] * 2
+    assert client.result(job_id.step("of-plain")) == ["[synod:secret]"] * 2
+    for masked_id in (job_id.step("masked"), job_id):
+        with pytest.raises(errors.ConflictError) as caught:
+            client.result(masked_id)
+        assert caught.value.reason == "RESULT_MASKED"
+
+
+def flow_with(when: str) -> Workflow:
+    job = grow.job(Box(1))
+    flow = Workflow().step("a", job).step("copy", job).step("branch", job, when="a == branch")
+    return flow.step("last", job, when=when, for_each=[1])
+
+
+@pytest.mark.parametrize(
+    "when",
+    ["a.size != copy.size", "a.n == 1 or not (a.n=copy.n)", "a.day == params.day", "a.n == item.n", "a != copy"],
+)
+def test_a_comparison_with_an_unquoted_path_is_refused(client: Client, when: str) -> None:
+    for flow in (flow_with(when), Workflow().step("nested", flow_with(when))):
+        with pytest.raises(errors.InvalidArgumentError, match="put it in quotes"):
+            client.submit(flow)
+
+
+@pytest.mark.parametrize(
+    "when", ['a.file == "copy.csv"', "a.file == data.csv", "a.file == last.csv", "a.mode == copy", "a == branch"]
+)
+def test_a_comparison_with_a_text_is_accepted(when: str) -> None:
+    assert flow_with(when).spec["workflow"]["steps"][-1]["when"] == when
 
 
 def test_a_workflow_gives_the_result_of_each_step(client: Client) -> None:

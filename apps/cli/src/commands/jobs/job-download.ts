@@ -69,6 +69,12 @@ async function resultOf(session: CliSession, job: Job): Promise<Uint8Array> {
     throw nothingToDownload(`job ${jobId} has no result of its own: name a child, as in ${jobId}.STEP`);
   if (job.attemptsNotKept) throw nothingToDownload(`the result of job ${jobId} is no longer kept`);
   const last = attempts.at(-1);
+  if (last?.resultMasked && session.io.stdout.isTTY !== true) {
+    const advice = `look at it with: synod job show ${jobId}`;
+    throw nothingToDownload(
+      `a secret was masked in the result of job ${jobId}, so it is written only to a terminal; ${advice}`,
+    );
+  }
   if (last?.resultRef !== undefined) return readValue(client, { jobId }, last.resultRef);
   const result = last?.result ?? Buffer.from(job.awaitedRun?.result ?? job.signal?.data ?? '');
   if (result.length > 0 || state === 'succeeded') return result;

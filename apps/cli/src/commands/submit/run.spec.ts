@@ -206,6 +206,17 @@ describe('run', () => {
     });
   });
 
+  it.each([
+    ['[synod:secret]', 1, ''],
+    ['intact', 0, 'intact'],
+  ])('--http into a pipe, with a masked result whose body is %s, exits with %i', async (body, status, printed) => {
+    const answer = { status: 200, url: 'http://h/[synod:secret]', headers: {}, body, truncated: false };
+    const result = Buffer.from(JSON.stringify(answer));
+    fated({ attempt: { state: 'ATTEMPT_STATE_SUCCEEDED', result, resultMasked: true } });
+    await expect(run('run', '--http', 'http://h/')).resolves.toBe(status);
+    expect(cli.io.stdout.text).toBe(printed);
+  });
+
   it('--http with a truncated response does not exit with 0', async () => {
     const answer = { status: 200, url: 'http://h/', headers: {}, body: 'half', truncated: true };
     const result = Buffer.from(JSON.stringify(answer));

@@ -16,6 +16,7 @@ import { addSecretFlags } from '../../job-options/secret-options.js';
 import { addUniqueFlags } from '../../job-options/unique-options.js';
 import { duplicateText } from '../../output/duplicate-text.js';
 import type { CliSession } from '../../session/session.js';
+import { SECRET_MASK } from '../../text/secret-mask.js';
 import { statusOfResult } from '../../values/result-status.js';
 import { IdleTimeout } from '../../waiting/idle-timeout.js';
 import { reportOutcome } from '../../waiting/outcome.js';
@@ -140,6 +141,12 @@ class JobRun {
   private async printAnswer(job: Job): Promise<void> {
     const answer = job.spec.http === undefined ? undefined : readHttpResult(job.attempts.at(-1)?.result ?? NOTHING);
     if (answer === undefined || this.lossStatus !== undefined) return;
+    // The secret may have been masked only in the URL or in a header, which are not printed.
+    const isMasked = job.attempts.at(-1)?.resultMasked && Buffer.from(answer.body).includes(SECRET_MASK);
+    if (isMasked && this.session.io.stdout.isTTY !== true) {
+      const advice = `look at it with: synod job show ${job.jobId}`;
+      return this.reportMissing(`a secret was masked in the answer, so it is written only to a terminal; ${advice}`);
+    }
     await this.session.printLog('stdout', answer.body);
     if (answer.truncated) this.reportMissing(`only the first ${answer.body.length} bytes of the answer are kept`);
   }

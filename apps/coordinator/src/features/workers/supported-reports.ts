@@ -2,6 +2,7 @@ import {
   DURABLE_STEPS_LEVEL,
   HOST_LOSSES_LEVEL,
   JOURNALS_V2_LEVEL,
+  MASKED_RESULTS_LEVEL,
   PROGRESS_VALUES_LEVEL,
   RESULT_COPIES_LEVEL,
   RETRY_ADVICE_LEVEL,
@@ -16,6 +17,7 @@ import type { AttemptReport } from '@synod/jobs';
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
+  if (featureLevel < MASKED_RESULTS_LEVEL) supported = supported.map(withoutResultMasked);
   if (featureLevel < PROGRESS_VALUES_LEVEL) supported = supported.map(withoutProgressValue);
   if (featureLevel < VALUES_LEVEL) supported = supported.map(withoutValues);
   if (featureLevel < RESULT_COPIES_LEVEL) supported = supported.map(withoutResultCopy);
@@ -25,6 +27,12 @@ export function supportedReports(reports: AttemptReport[], featureLevel: number)
   if (featureLevel < HOST_LOSSES_LEVEL) supported = supported.map(withoutCause);
   if (featureLevel < SHARING_LEVEL) supported = supported.map(withoutSnooze);
   return supported;
+}
+
+function withoutResultMasked(report: AttemptReport): AttemptReport {
+  if (report.end?.resultMasked === undefined) return report;
+  const { resultMasked: _, ...end } = report.end;
+  return { ...report, end };
 }
 
 function withoutProgressValue(report: AttemptReport): AttemptReport {

@@ -28,6 +28,6 @@ export async function withEarlierAttempts(findJob: FindJob, job: JobRecord): Pro
 /** Returns the attempt without its result and its outputs. */
 export function withoutProducts(attempt: FoundAttempt): FoundAttempt {
   if (attempt.end === undefined) return attempt;
-  const { resultRef: _resultRef, outputs: _outputs, ...end } = attempt.end;
+  const { resultRef: _resultRef, outputs: _outputs, resultMasked: _resultMasked, ...end } = attempt.end;
   return { ...attempt, end: { ...end, result: '' } };
 }

@@ -7,8 +7,10 @@ import {
   isWorkflow,
   missingInputOf,
   missingInputText,
+  OUTCOMES_SUFFIX,
   problemOfMarks,
   resetChildren,
+  resultFilesNamedBy,
   resultIndexOf,
   RETRY_REPAIRS_LEVEL,
   stepsOf,
@@ -27,9 +29,6 @@ type Selection = Pick<RetryJob, 'part' | 'item' | 'extraSteps' | 'markedSteps'>;
 
 /** The audit record of a retry names all of its marked steps. */
 const MAX_MARKED_STEPS = 100;
-
-/** Matches each use of the folder of results. The group is the name of the file, if that is written out in full. */
-const RESULT_FILES = /\bSYNOD_RESULTS\b(?:\}?"?\/"?([\w-]+)(?![\w*?[{$-]))?/g;
 
 /**
  * Returns the command that also marks the named steps. Steps that are marked already are left out. If all are, the
@@ -124,13 +123,13 @@ function missingResultFile(parts: ChildrenEntry, index: number): string | undefi
   const step = parts.steps[index] as Step;
   const { task } = step.job;
   if (task.kind !== 'exec') return undefined;
-  const texts = [task.command, task.script ?? '', ...task.args, ...Object.values(task.env)];
-  const files = new Set(texts.flatMap((text) => [...text.matchAll(RESULT_FILES)].map(([, name]) => name)));
+  const files = resultFilesNamedBy(task);
   if (files.size === 0) return undefined;
   for (const earlier of earlierSteps(parts.steps, index)) {
     const marked = parts.steps[earlier] as Step;
     if (!parts.isMarkedWithoutResult(earlier) || toleratesFailureOf(step, marked)) continue;
-    if (files.has(marked.name)) return `reads $SYNOD_RESULTS/${marked.name}`;
+    if (files.has(marked.name) || files.has(marked.name + OUTCOMES_SUFFIX))
+      return `reads $SYNOD_RESULTS/${marked.name}`;
     if (files.has(undefined)) return `may read the result of ${marked.name} from $SYNOD_RESULTS`;
   }
   return undefined;

@@ -136,6 +136,7 @@ describe('a result', () => {
     const hidden = [Buffer.from('hunter2hunter2').toString('base64')];
     const step = await run('yes hunter2hunter2 | head -n 20000 > "$SYNOD_RESULT"', { hidden, user });
     expect(step.ending.result).toBeUndefined();
+    expect(step.ending.resultMasked).toBe(true);
     expect(step.storedResult).toBe('[synod:secret]\n'.repeat(20_000));
     expect(existsSync(attemptDirectory(directory, step.key).largeResultFile)).toBe(false);
   });

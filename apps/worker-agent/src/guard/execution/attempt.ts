@@ -64,7 +64,11 @@ function isInDoubt({ code, signal }: Exit): boolean {
  * caused the read error, the attempt is reported as lost instead.
  */
 export function withResult(ending: AttemptEnding, left: LeftResult): AttemptEnding {
-  if ('result' in left) return left.result === '' ? ending : { ...ending, result: left.result };
+  if ('result' in left) {
+    const { result, resultMasked } = left;
+    const complete = result === '' ? ending : { ...ending, result };
+    return resultMasked === undefined ? complete : { ...complete, resultMasked };
+  }
   return ending.outcome === 'succeeded'
     ? { ...ending, outcome: left.byHost ? 'lost' : 'failed', exitCode: null, message: left.problem }
     : ending;

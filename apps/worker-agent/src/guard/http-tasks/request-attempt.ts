@@ -21,6 +21,8 @@ export interface RequestOutcome {
   readonly message: string;
   /** The response as base64-encoded JSON. Empty if there was no response. */
   readonly result: string;
+  /** Whether a secret was masked in the result. Set if the job has secrets. */
+  readonly resultMasked?: boolean;
   /** Set if the request failed, and the job should run again after this time without using up a try. */
   readonly snoozeMs?: number;
 }
@@ -121,7 +123,9 @@ export class GuardedRequest implements GuardedWork {
     return this.modules.timers.after(timeoutMs, () => this.stop({ outcome: 'timedOut', message, immediate: true }));
   }
 
-  #ended(how: Pick<AttemptEnding, 'outcome' | 'message' | 'snoozeMs'> & { readonly result: string }): AttemptEnding {
+  #ended(
+    how: Pick<AttemptEnding, 'outcome' | 'message' | 'snoozeMs' | 'resultMasked'> & { readonly result: string },
+  ): AttemptEnding {
     return {
       outcome: how.outcome,
       message: how.message,
@@ -130,6 +134,7 @@ export class GuardedRequest implements GuardedWork {
       startedAtMs: this.#process?.startedAtMs ?? null,
       finishedAtMs: this.modules.clock.wallMs(),
       ...(how.result === '' ? {} : { result: how.result }),
+      ...(how.resultMasked === undefined ? {} : { resultMasked: how.resultMasked }),
       ...(how.snoozeMs === undefined ? {} : { snoozeMs: how.snoozeMs }),
     };
   }

@@ -88,7 +88,7 @@ async function follow(
     const mayFollow = redirects < request.maxRedirects;
     const target = mayFollow ? redirectTarget(answer.status, answer.headers['location'], url) : undefined;
     if (target === undefined) {
-      const ended = outcomeOf(request, maskedAnswer(answer, hidden), url, hidden);
+      const ended = outcomeOf(request, answer, url, hidden);
       const snoozeMs = request.maySnooze && ended.outcome === 'failed' ? snoozeMsOf(answer, clock.wallMs()) : undefined;
       return snoozeMs === undefined ? ended : { ...ended, snoozeMs };
     }
@@ -112,11 +112,25 @@ function outcomeOf(
   url: URL,
   hidden: readonly Buffer[],
 ): RequestOutcome {
-  const result = encodeResult(answer, maskedText(url.href, hidden)).toString('base64');
+  const result = resultOf(answer, url, hidden);
   const isExpected = expectedStatuses.some(({ from, to }) => answer.status >= from && answer.status <= to);
-  if (isExpected) return { outcome: 'succeeded', message: '', result };
+  if (isExpected) return { outcome: 'succeeded', message: '', ...result };
   const expected = expectedStatuses.map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`)).join(', ');
-  return { outcome: 'failed', message: `${statusText(answer.status, url, rules)}; expected: ${expected}`, result };
+  return { outcome: 'failed', message: `${statusText(answer.status, url, rules)}; expected: ${expected}`, ...result };
+}
+
+function resultOf(
+  answer: Answer,
+  url: URL,
+  hidden: readonly Buffer[],
+): Pick<RequestOutcome, 'result' | 'resultMasked'> {
+  const shown = maskedAnswer(answer, hidden);
+  const encoded = encodeResult(shown, maskedText(url.href, hidden));
+  const result = encoded.toString('base64');
+  if (hidden.length === 0) return { result };
+  // A secret counts only in what the result keeps, and a fragment that was cut off counts as truncation.
+  const body = answer.truncated ? answer.body.subarray(0, shown.body.length) : answer.body;
+  return { result, resultMasked: !encoded.equals(encodeResult({ ...answer, body }, url.href)) };
 }
 
 /**

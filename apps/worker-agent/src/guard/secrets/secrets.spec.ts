@@ -106,7 +106,7 @@ describe('secrets of an attempt', () => {
       requestTimeoutMs: HANG_LIMIT_MS,
       rules: { privateRedirects: true, forbidPrivate: false },
     };
-    const { result = '' } = await run('', {
+    const { result = '', resultMasked } = await run('', {
       request,
       secretFiles: { 'X-Door': secret('sesame') },
       hidden: [btoa('marked')],
@@ -117,6 +117,18 @@ describe('secrets of an attempt', () => {
     ]);
     expect(atob(result)).toContain(`you said ${SECRET_MASK}`);
     expect(atob(result)).not.toMatch(/sesame|marked/);
+    expect(resultMasked).toBe(true);
+
+    const intact = await serve((_, response) => response.writeHead(200, { 'x-echo': 'marked' }).end(SECRET_MASK));
+    const ending = await run('', { request: { ...request, url: intact }, hidden: [btoa('marked')] });
+    expect(ending).toMatchObject({ outcome: 'succeeded', resultMasked: false });
+  });
+
+  test.each([
+    ['/exports/sesame/orders.csv', true],
+    [SECRET_MASK, false],
+  ])('the ending of a command with the result %s has resultMasked: %s', async (text, resultMasked) => {
+    expect(await run(`echo '${text}' > "$SYNOD_RESULT"`, { hidden: [btoa('sesame')] })).toMatchObject({ resultMasked });
   });
 });
 

@@ -19,10 +19,10 @@ import { masked, Masker } from '../secrets/masker.js';
 /**
  * The result that a job's command wrote to its result file, in base64, or else the reason why the file can't be read.
  * `byHost` is true if the worker's machine caused the problem, not the job. With `isLarge`, the result is in the
- * attempt's `largeResultFile` instead.
+ * attempt's `largeResultFile` instead. `resultMasked` is set if the job has secrets, and says whether any was in the result.
  */
 export type LeftResult =
-  | { readonly result: string; readonly isLarge?: true }
+  | { readonly result: string; readonly isLarge?: true; readonly resultMasked?: boolean }
   | { readonly problem: string; readonly byHost?: true };
 
 /** The names of the directories `$SYNOD_RESULTS` and `$SYNOD_INPUTS`. */
@@ -107,12 +107,18 @@ export class ResultFiles {
       const found = fstatSync(fd);
       if (!found.isFile() || found.uid !== (this.owner?.uid ?? found.uid)) return { problem: NO_FILE };
       const bytes = Buffer.alloc(Math.min(found.size, RESULT_MAX_BYTES));
-      const result = masked(bytes.subarray(0, readSync(fd, bytes)), hidden);
+      const written = bytes.subarray(0, readSync(fd, bytes));
+      const result = masked(written, hidden);
       const size = Math.max(found.size, result.length);
       // If the job has secrets, delete its result file. The secrets are masked in the result that this method returns,
       // but the file may still contain them in plain text.
       if (hidden.length > 0) rmSync(this.own);
-      if (size <= RESULT_MAX_BYTES) return { result: result.toString('base64') };
+      if (size <= RESULT_MAX_BYTES) {
+        return {
+          result: result.toString('base64'),
+          ...(hidden.length > 0 && { resultMasked: !result.equals(written) }),
+        };
+      }
       if (this.largeResultFile === undefined) return { problem: `${tooLarge(size, RESULT_MAX_BYTES)}: ${NEEDS_STORE}` };
       if (size > VALUE_MAX_BYTES) return { problem: `${tooLarge(size, VALUE_MAX_BYTES)}: ${USE_OUTPUTS}` };
       rmSync(this.own, { force: true });
@@ -156,7 +162,7 @@ async function keepLargeResult(source: ReadStream, target: string, hidden: reado
     await writeFile(target, content(), { flag: 'wx', mode: 0o600 });
     const { size } = await stat(target);
     if (size > VALUE_MAX_BYTES) return { problem: `${tooLarge(size, VALUE_MAX_BYTES)}: ${USE_OUTPUTS}` };
-    return { result: '', isLarge: true };
+    return { result: '', isLarge: true, ...(hidden.length > 0 && { resultMasked: masker.hasMasked }) };
   } catch (error) {
     return problemOf(error);
   } finally {

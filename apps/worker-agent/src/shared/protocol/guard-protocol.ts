@@ -220,6 +220,8 @@ export interface AttemptEnding {
    * The attempt's result, in base64: the HTTP response, or what the command wrote to the file named by `$SYNOD_RESULT`.
    */
   readonly result?: string;
+  /** Whether a secret was masked in the result. Set if the job has secrets. */
+  readonly resultMasked?: boolean;
   /** Set if a request failed, and the job should run again after this time without using up a try. */
   readonly snoozeMs?: number;
   /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */

@@ -52,6 +52,7 @@ export function endReport(ref: AttemptRef, ending: ReportedEnding, tails: Tails)
     ...(errorType === undefined ? {} : { errorType }),
     ...(ending.snoozeMs === undefined ? {} : { snoozeMs: ending.snoozeMs }),
     ...(ending.resultRef === undefined ? {} : { resultRef: ending.resultRef }),
+    ...(ending.resultMasked === undefined ? {} : { resultMasked: ending.resultMasked }),
     ...(ending.outputs === undefined ? {} : { outputs: ending.outputs }),
     ...(ending.waitsForValueStore ? { waitsForValueStore: true } : {}),
     stdoutTail: ending.tails?.stdout ?? tails.stdoutTail,

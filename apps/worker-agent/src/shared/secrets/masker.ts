@@ -21,11 +21,17 @@ export class Masker {
   /** One flag for each byte of `#held`, the bytes not yet passed on: 1 if the byte is part of a secret. */
   #covered = NOTHING;
   #inMask = false;
+  #hasMasked = false;
 
   /** `values` are the secrets to mask. {@link secretForms} lists the forms in which they are recognised. */
   constructor(values: readonly Buffer[]) {
     this.#patterns = values.length === 0 ? NO_PATTERNS : (searches.get(values) ?? new PatternSet(secretForms(values)));
     searches.set(values, this.#patterns);
+  }
+
+  /** Whether a secret was replaced in the bytes that have been passed on so far. */
+  get hasMasked(): boolean {
+    return this.#hasMasked;
   }
 
   /** Adds a chunk and returns the masked bytes that are safe to pass on. */
@@ -71,6 +77,7 @@ export class Masker {
       if (!isSecret) parts.push(this.#held.subarray(at, end));
       else if (!this.#inMask) parts.push(MASK);
       this.#inMask = isSecret;
+      this.#hasMasked ||= isSecret;
       at = end;
     }
     this.#held = this.#held.subarray(length);

@@ -5,7 +5,7 @@ import { specFromWire } from '../../convert/spec.js';
 import type { WebhookDelivery } from '../../schedules/schedule-types.js';
 import type { JobSpec } from '../../types.js';
 import type { HandlerContext } from '../handlers/context.js';
-import { parseEarlierResults } from '../handlers/earlier-results.js';
+import { parseEarlierResults, withMaskedResults } from '../handlers/earlier-results.js';
 import { typedValue } from '../handlers/parameters.js';
 
 /** The exclusion key of a clean-up that may run beside its job's earlier handler. */
@@ -122,12 +122,14 @@ export class AttemptDetails {
   }
 
   get results(): HandlerContext['results'] {
-    this.earlier ??= parseEarlierResults(this.resultTexts);
+    const { part } = this.assignment;
+    this.earlier ??= part ? withMaskedResults(parseEarlierResults(part.results), part.maskedResults) : {};
     return this.earlier;
   }
 
   get resultTexts(): HandlerContext['resultTexts'] {
-    return this.assignment.part?.results ?? {};
+    const { part } = this.assignment;
+    return part ? withMaskedResults(part.results, part.maskedResults) : {};
   }
 
   get params(): HandlerContext['params'] {

@@ -50,6 +50,7 @@ export interface HandlerContext
   /**
    * If the job is a workflow step: the results of the earlier successful steps, by step name. JSON results are parsed,
    * and other results stay strings. Parsing rounds numbers of more than 15 digits; `resultTexts` has all digits.
+   * Reading a result in which a secret was masked throws an error with the reason `RESULT_MASKED`.
    */
   readonly results: Readonly<Record<string, unknown>>;
   /** The same results as `results`, unparsed: exactly the text that each earlier step produced. */

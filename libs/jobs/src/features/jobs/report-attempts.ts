@@ -3,7 +3,7 @@ import type { AttemptReport, ReportAttempts } from '../../model/commands/command
 import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitInQueue } from '../../model/entry-context.js';
-import { RECALLS_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
+import { MASKED_RESULTS_LEVEL, RECALLS_LEVEL, SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
 import { parseJobId } from '../../model/records/jobs/job-id.js';
 import type { AttemptEnd } from '../../model/records/jobs/job.js';
 import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
@@ -18,6 +18,7 @@ import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { awaitValueStore } from '../../life-cycle/await-value-store.js';
 import { withCheckedOutputs } from './check-outputs.js';
+import { withInferredMasking } from './infer-masking.js';
 import { checkSuspendedCall } from '../durable-steps/calls/record-outcomes.js';
 import { passMessagesOn } from '../durable-steps/messages/pass-messages-on.js';
 import { isConsumerWithUnread, resumeForMissedMessage } from '../durable-steps/messages/unread-at-return.js';
@@ -124,7 +125,8 @@ function applyToActive(
     const { spec } = job;
     const { task } = spec;
     const hasOutputs = end.outputs !== undefined || (task.kind === 'exec' && task.outputs !== undefined);
-    const checked = hasOutputs && end.outcome === 'succeeded' ? withCheckedOutputs(task, end) : end;
+    const reported = state.featureLevel >= MASKED_RESULTS_LEVEL ? withInferredMasking(spec, end) : end;
+    const checked = hasOutputs && end.outcome === 'succeeded' ? withCheckedOutputs(task, reported) : reported;
     const answer = notYetAnswer(spec, end);
     const leavesUnread = end.outcome === 'succeeded' && job.journal !== undefined && isConsumerWithUnread(job);
     if (leavesUnread && resumeForMissedMessage(state, entry, job, end, report)) return 'applied';

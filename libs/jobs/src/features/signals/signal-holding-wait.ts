@@ -8,6 +8,8 @@ import { MAX_RESULT_UNITS } from '../../model/records/workflows/workflow.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { failHeldSteps } from '../../services/used-days/held-steps.js';
 import { awaitedByStep, recordOutcome } from '../../services/used-days/take-uses.js';
+import { MASKED_RESULTS_LEVEL } from '../../model/records/feature-levels.js';
+import { isMasked } from '../../model/records/workflows/result-alterations.js';
 import { isStopping } from '../../model/records/jobs/phase.js';
 
 /** Whether the wait at `index` has ended, but one of its days holds later steps back. */
@@ -31,6 +33,7 @@ export function signalHoldingWait(
     const result = parts.states.get(index) !== 'succeeded' ? '' : resultOfWait(awaited, signal.data);
     if (parts.resultUnits - note.result.length + result.length > MAX_RESULT_UNITS) return 'noRoom';
     parts.note(index, { result, signal: { ...signal, data: '' } });
+    if (state.featureLevel >= MASKED_RESULTS_LEVEL && isMasked(result)) parts.note(index, { resultMasked: false });
     recordOutcome(state, parts, index, awaited);
   }
   state.parents.changed.add(workflow);

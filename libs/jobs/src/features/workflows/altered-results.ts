@@ -1,9 +1,9 @@
 import type { Step } from '../../model/records/jobs/job.js';
-import { SECRET_MASK } from '../../model/records/secrets/secrets.js';
 import { hasItems, producerOf, resultChainOf } from '../../model/records/workflows/nesting.js';
-import { alterationOf, hasTruncatedBody } from '../../model/records/workflows/result-alterations.js';
-import type { KeptValues } from '../../model/records/workflows/workflow.js';
+import { hasMaskedResult, hasTruncatedBody } from '../../model/records/workflows/result-alterations.js';
+import type { ChildNote } from '../../model/records/workflows/workflow.js';
 import { valueAt } from '../../model/records/workflows/result-values.js';
+import { MASKING_ADVICE } from './masked-results.js';
 
 const BODY_FIELDS: readonly string[] = ['body', 'bodyBase64'];
 
@@ -18,12 +18,11 @@ export function readsTruncatedBody(step: Step, resultJson: string, path: readonl
   return hasTruncatedBody(task, valueAt(resultJson, path.slice(0, responseDepth)) ?? '');
 }
 
-/** Says how the result that later steps receive differs from what `step` produced. Undefined if it is unaltered. */
-export function resultWarning(step: Step, result: string, values: readonly KeptValues[] = []): string | undefined {
-  const alteration =
-    alterationOf(producerOf(step).job.task, result) ?? values.find((kept) => kept.alteration)?.alteration;
-  if (alteration === 'masked')
-    return `a secret was masked in its result, so later steps receive ${SECRET_MASK} in its place`;
-  if (alteration === 'truncated') return 'its response was truncated, so later steps receive only part of the body';
-  return undefined;
+/** Says how the result in a step's note differs from what `step` produced. Undefined if it is unaltered. */
+export function resultWarning(step: Step, note: ChildNote): string | undefined {
+  if (hasMaskedResult(note)) return `a secret was masked in its result, so later steps can't use it: ${MASKING_ADVICE}`;
+  const isTruncated =
+    hasTruncatedBody(producerOf(step).job.task, note.result) ||
+    note.values?.some(({ alteration }) => alteration === 'truncated');
+  return isTruncated ? 'its response was truncated, so later steps receive only part of the body' : undefined;
 }

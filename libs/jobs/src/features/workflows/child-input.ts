@@ -9,6 +9,7 @@ import { resultWithoutGaps } from '../../model/records/workflows/skipped-items.j
 import { earlierSteps } from '../../model/records/workflows/step-graph.js';
 import { closesGaps, storedInputsOf, unsendableResultsOf } from '../../model/tables/jobs/stored-inputs.js';
 import type { StoredInputs } from '../../model/tables/jobs/stored-inputs.js';
+import { maskedResultsBefore } from './masked-results.js';
 
 /** The input that a child job of a workflow or job array receives, in addition to its job spec. */
 export interface PartInput extends Partial<StoredInputs> {
@@ -26,6 +27,8 @@ export interface PartInput extends Partial<StoredInputs> {
   readonly item?: string | undefined;
   /** The results of earlier steps by step name, and the outcomes of the items that were allowed to fail. */
   readonly results?: Readonly<Record<string, string>> | undefined;
+  /** The earlier steps that are left out of `results` and `storedResults`, because a secret was masked in their results. */
+  readonly maskedResults?: readonly string[];
   /** The inputs of the run, with the parameters of the nearest workflow. */
   readonly inputs?: RunInputs | undefined;
 }
@@ -34,17 +37,37 @@ export interface PartInput extends Partial<StoredInputs> {
  * Returns what an unfinished child job of a workflow or array receives as input, such as its index or the results of
  * earlier steps.
  */
-export function partInput(parents: Parents, place: ChildPlace): PartInput {
+export function partInput(parents: Parents, place: ChildPlace, featureLevel: number): PartInput {
   const job = parents.of(place);
   const { parts, part: outer } = job;
   const inputs = inputsOf(job, (jobId) => parents.running.get(jobId));
   const { parent, index, step } = place;
   if (step !== undefined) {
     const nested = outer && { outermost: outermostId(parents, outer) };
-    return { parent, step, results: resultsBefore(parts, index), inputs, ...storedBefore(parts, index), ...nested };
+    const input = {
+      parent,
+      step,
+      results: resultsBefore(parts, index),
+      inputs,
+      ...storedBefore(parts, index),
+      ...nested,
+    };
+    const masked = maskedResultsBefore(parts, index, featureLevel);
+    return masked.length === 0 ? input : withoutResults(input, masked);
   }
   const own = { parent, index, size: parts.states.size, item: parts.items[index], inputs };
-  return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
+  return outer === undefined ? own : { ...own, ...partInput(parents, outer, featureLevel) };
+}
+
+/** The results are left out here, so that a worker which doesn't know `maskedResults` can't hand them on either. */
+function withoutResults(input: PartInput, maskedResults: readonly string[]): PartInput {
+  const masked = new Set(maskedResults);
+  return {
+    ...input,
+    results: Object.fromEntries(Object.entries(input.results ?? {}).filter(([step]) => !masked.has(step))),
+    storedResults: input.storedResults?.filter(({ step }) => !masked.has(step)) ?? [],
+    maskedResults,
+  };
 }
 
 function outermostId(parents: Parents, place: ChildPlace): string {

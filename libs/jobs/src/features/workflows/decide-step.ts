@@ -11,6 +11,7 @@ import { evaluateCondition } from './evaluate-condition.js';
 import { sendsInputsAsBody } from './inline-readers.js';
 import { isMalformedList } from './malformed-lists.js';
 import { missingInputOf, missingInputText } from './mark-steps.js';
+import { problemOfMaskedResults } from './masked-results.js';
 import { parametersOfStep } from './nested-parameters.js';
 import { pathsReadBy } from './step-paths.js';
 import { readResult } from './read-result.js';
@@ -40,17 +41,18 @@ export function decideStep(
   inputs: RunInputs | undefined,
 ): StepDecision {
   const step = parts.steps[index] as Step;
-  const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
   const decision =
     byNeeds(parts, step, index) ??
     byMarkedSteps(parts, index) ??
-    byCondition(parts, step, isExact, inputs) ??
-    byItems(parts, step, isExact, inputs);
+    byCondition(parts, step, featureLevel, inputs) ??
+    byItems(parts, step, featureLevel, inputs);
   if (decision.state !== 'ready') return decision;
   if (isNested(step)) {
-    const given = parametersOfStep(parts, index, inputs);
+    const given = parametersOfStep(parts, index, inputs, featureLevel);
     return 'params' in given ? { ...decision, ...given } : given;
   }
+  const problem = problemOfMaskedResults(parts, index, featureLevel);
+  if (problem !== undefined) return { state: 'failed', reason: problem };
   return byStoredResults(parts, index) ?? byRequestBody(parts, index, featureLevel) ?? decision;
 }
 
@@ -129,24 +131,24 @@ function byMarkedSteps(parts: ChildrenEntry, index: number): NotRun | undefined 
 function byCondition(
   parts: ChildrenEntry,
   { when }: Step,
-  isExact: boolean,
+  featureLevel: number,
   inputs: RunInputs | undefined,
 ): NotRun | undefined {
-  return when === undefined ? undefined : evaluateCondition(parts, when, isExact, inputs);
+  return when === undefined ? undefined : evaluateCondition(parts, when, featureLevel, inputs);
 }
 
 function byItems(
   parts: ChildrenEntry,
   { forEach = '', items: listed }: Step,
-  isExact: boolean,
+  featureLevel: number,
   inputs: RunInputs | undefined,
 ): StepDecision {
   const path = parseResultPath(forEach);
   if (path === undefined) return { state: 'ready', items: listed };
-  const value = readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, isExact);
+  const value = readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, featureLevel);
   if (typeof value !== 'string') return value;
   const text = plainText(value).trim();
-  if (isExact && isMalformedList(text)) {
+  if (featureLevel >= WORKFLOW_CORRECTIONS_LEVEL && isMalformedList(text)) {
     return {
       state: 'failed',
       reason: `${forEach} looks like a list but is not valid JSON: ${excerpt(text)}; write complete JSON with double quotes and no trailing comma (json.dumps in Python), or one item on each line`,

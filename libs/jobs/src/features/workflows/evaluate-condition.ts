@@ -1,4 +1,5 @@
 import { isTextParameter, readParameter, readsParameter } from './read-parameter.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { isOrdering, signHolds } from '../../model/records/workflows/comparison.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
@@ -13,23 +14,21 @@ import { excerpt, plainText } from '../../model/records/workflows/result-values.
 /** A condition is true, false, unknown because a step has no result (`skipped`), or an error (`failed`). */
 export type Truth = boolean | NotRun;
 
-/**
- * Evaluates a step's `when`. Returns undefined if the step may run. Without `isExact`, values are compared as they were
- * before feature level 10.
- */
+/** Evaluates a step's `when`. Returns undefined if the step may run. */
 export function evaluateCondition(
   parts: ChildrenEntry,
   when: string,
-  isExact: boolean,
+  featureLevel: number,
   inputs: RunInputs | undefined,
 ): NotRun | undefined {
   const condition = parseCondition(when);
   if (condition.kind === 'invalid') return undefined;
 
+  const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
   const valuesRead = new Map<string, string>();
   const truth = truthOf(condition, (comparison) => {
     const isParameter = readsParameter(parts.steps, comparison);
-    const value = isParameter ? readParameter(inputs, comparison) : readResult(parts, comparison, isExact);
+    const value = isParameter ? readParameter(inputs, comparison) : readResult(parts, comparison, featureLevel);
     if (typeof value !== 'string') return value;
     valuesRead.set(pathText(comparison), excerpt(value));
     const isQuoted = comparison.isQuoted || (isParameter && isTextParameter(inputs, comparison));

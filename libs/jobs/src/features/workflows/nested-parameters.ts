@@ -22,12 +22,13 @@ export function parametersOfStep(
   parts: ChildrenEntry,
   index: number,
   inputs: RunInputs | undefined,
+  featureLevel: number,
 ): NestedParameters | NotRun {
   const step = parts.steps[index] as Step;
   const paths = parameterPathsOf(step).filter(([, path]) => !readsItem(step, path));
   const constants = step.job.task.kind === 'workflow' ? step.job.task.paramValues : undefined;
   return resolve(step, constants, paths, (path) =>
-    readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, true),
+    readsParameter(parts.steps, path) ? readParameter(inputs, path) : readResult(parts, path, featureLevel),
   );
 }
 

@@ -32,6 +32,8 @@ const ADVICE: readonly (readonly [token: RegExp, advice: string])[] = [
 ];
 
 const NO_PATTERNS = "there are no patterns, so match the text in a step, and compare that step's result";
+const NO_SECOND_PATH =
+  "the right side is never a path, so compare the two values in a step, and read that step's result";
 
 /** A parsed condition, or a sentence that says what is wrong with the text and how to fix it. */
 export type ParsedCondition = Condition | { readonly kind: 'invalid'; readonly problem: string };
@@ -108,7 +110,10 @@ class ConditionParser {
 
     const literal = ['(', ')'].includes(this.peek()) ? undefined : literalOf(this.peek());
     if (literal === undefined) throw this.expected('a value', 'write a number, a word or a text in quotes');
-    if (isOrdering(sign) && !isDecimal(literal)) throw this.expected('a number', 'compare text with == or !=');
+    if (isOrdering(sign) && !isDecimal(literal)) {
+      const isPath = (parseResultPath(this.peek())?.path.length ?? 0) > 0;
+      throw this.expected('a number', isPath ? NO_SECOND_PATH : 'compare text with == or !=');
+    }
     const right = this.take();
 
     return {

@@ -115,5 +115,13 @@ it('a step still has its warning when the copy of a truncated response is kept',
   const id = submitPair(request('GET'));
   succeedWithCopy(id, 0, `{"body":"${'x'.repeat(5_000)}","truncated":true}`);
   const values = driver.job(id).parts?.notes[0]?.values;
-  expect(resultWarning(aStep('a', {}, request('GET')), '', values)).toMatch(/truncated/);
+  expect(
+    resultWarning(aStep('a', {}, request('GET')), {
+      index: 0,
+      jobId: '',
+      reason: '',
+      result: '',
+      values: values ?? [],
+    }),
+  ).toMatch(/truncated/);
 });

@@ -8,6 +8,7 @@ const AFTER_A = { a: 'succeeded' };
 const HTTP_STEP = aStep('a', {}, { job: aSpec({ task: anHttpTask() }) });
 
 const failedWith = (cause: string) => ({ state: 'failed', reason: expect.stringContaining(cause) as unknown });
+const noteWith = (result: string) => ({ index: 0, jobId: '', reason: '', result });
 const response = (body: string, truncated: boolean) => JSON.stringify({ status: 200, body, truncated });
 
 /** Finishes the step `a` with `result`, and returns what was decided about a step that reads the result. */
@@ -192,11 +193,6 @@ describe('a result in which a secret was masked', () => {
       expect(decide(reader, RESULT).state).toBe('runs');
     },
   );
-
-  it('has a warning', () => {
-    expect(resultWarning(aStep('a'), RESULT)).toContain('a secret was masked');
-    expect(resultWarning(aStep('a'), '{"rows": 2}')).toBeUndefined();
-  });
 });
 
 describe('a truncated HTTP response', () => {
@@ -210,12 +206,12 @@ describe('a truncated HTTP response', () => {
 
   it('still has a usable status, and a warning', () => {
     expect(decide({ when: 'a.status == 200' }, TRUNCATED, 10, HTTP_STEP).state).toBe('runs');
-    expect(resultWarning(HTTP_STEP, TRUNCATED)).toContain('truncated');
+    expect(resultWarning(HTTP_STEP, noteWith(TRUNCATED))).toContain('truncated');
   });
 
   it('is not confused with a command that writes the same fields', () => {
     expect(decide({ forEach: 'a.body' }, TRUNCATED).state).toBe('runs');
-    expect(resultWarning(aStep('a'), TRUNCATED)).toBeUndefined();
+    expect(resultWarning(aStep('a'), noteWith(TRUNCATED))).toBeUndefined();
   });
 
   it.each<[Partial<Step>, string]>([

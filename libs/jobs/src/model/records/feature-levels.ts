@@ -231,6 +231,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'jobs that have lost many attempts are kept apart from other jobs',
       "users' idempotency keys are refused for lack of room, and never dropped",
       'dead letters keep their files while there is room',
+      'a result in which a secret was masked is not handed on',
+      'a step that looks for the exit status of a failed step in its result fails',
     ],
   },
 ];
@@ -519,6 +521,12 @@ export const LASTING_KEYS_LEVEL = 19;
 
 /** The feature level from which the bundles of dead letters outlast their retention. */
 export const DEAD_LETTER_FILES_LEVEL = 19;
+
+/** The feature level from which the cluster records that a secret was masked in a result, and withholds that result. */
+export const MASKED_RESULTS_LEVEL = 19;
+
+/** The feature level from which a step fails if it looks for an exit status in a result that has no such field. */
+export const EXIT_STATUS_PATHS_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

@@ -20,6 +20,7 @@ import { graphOf, stepsOf } from '../records/workflows/step-graph.js';
 import type { AwaitedRun } from '../records/schedules/awaited-run.js';
 import type { HeldBack } from '../records/schedules/day-uses.js';
 import { runWaitIndexes } from '../records/schedules/upstreams.js';
+import { hasMaskedResult } from '../records/workflows/result-alterations.js';
 import type { TurnState } from '../records/schedules/run-lanes.js';
 import { NO_VALUES, valuesOfNote } from '../records/values/named-values.js';
 import type { ValueRef } from '../records/values/value-ref.js';
@@ -99,6 +100,8 @@ export class ChildrenEntry {
   journalBytes = 0;
   /** How many notes have a `lastRun`. */
   rememberedRuns = 0;
+  /** How many notes have a result in which a secret was masked. */
+  maskedResults = 0;
   /** The spec that all tasks of an array share, cached when the first task is created. */
   arrayTaskSpec: SharedSpec | undefined = undefined;
   /** Receives each change of {@link keptUnits}. The backlog sets it while the parent is unfinished. */
@@ -392,6 +395,7 @@ export class ChildrenEntry {
     if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
     this.journalBytes += sign * journalBytesOfNote(note);
     if (note.lastRun !== undefined) this.rememberedRuns += sign;
+    if (hasMaskedResult(note)) this.maskedResults += sign;
   }
 
   private orderOfSteps(): StepOrder {

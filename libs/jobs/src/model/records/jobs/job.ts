@@ -1,7 +1,7 @@
 import { arraySpec, childPlace, childrenRecord } from '../workflows/workflow.js';
 import { parameter, runInputs } from '../workflows/parameter.js';
 import type { Parameter } from '../workflows/parameter.js';
-import { NESTED_WORKFLOWS_LEVEL } from '../feature-levels.js';
+import { MASKED_RESULTS_LEVEL, NESTED_WORKFLOWS_LEVEL } from '../feature-levels.js';
 import { signalRecord, waitTask } from '../workflows/signal.js';
 import { placementOptions, placementPolicy, workerChoice } from '../workers/placement.js';
 import {
@@ -493,6 +493,8 @@ export const attemptEnd = record({
   waitsForValueStore: added(since(14, only(true)), 'waitsForValueStore'),
   /** The last value that the handler has reported with its progress, as JSON text. */
   progressValue: added(since(16, text), 'progressValue'),
+  /** Whether the agent has masked a secret in the result. Absent if the job has no secrets, or the agent didn't say. */
+  resultMasked: added(since(MASKED_RESULTS_LEVEL, flag), 'resultMasked'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

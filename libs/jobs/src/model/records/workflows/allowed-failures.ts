@@ -58,6 +58,11 @@ export function failedItemIndexes({ allowedFailures, outcomes, skippedItems }: C
   return new Set(all.filter(({ state }) => state !== 'succeeded').map(({ index }) => index));
 }
 
+/** Whether the item at `index` of a step with `allowFailure` has failed, and was not skipped or cancelled. */
+export function hasItemFailed({ outcomes = '[]' }: ChildNote, index: number): boolean {
+  return (JSON.parse(outcomes) as readonly ItemOutcome[])[index]?.state === 'failed';
+}
+
 /** Returns the indexes of a step's items that have no result. A later `forEach` skips those items. */
 export function indexesWithoutResult(note: ChildNote): ReadonlySet<number> {
   const failed = failedItemIndexes(note);
@@ -72,8 +77,9 @@ export function withoutListedResults(tasks: TasksRecord, note: ChildNote): Tasks
   if (!listsTaskResults(note)) return tasks;
   const notes = tasks.notes
     .filter(
-      ({ lastRun, journal, journalScope, tasks, innerFailures, hasLostProgress, lacksResult }) =>
-        (lastRun ?? journal ?? journalScope ?? tasks ?? innerFailures ?? hasLostProgress ?? lacksResult) !== undefined,
+      ({ lastRun, journal, journalScope, tasks, innerFailures, hasLostProgress, lacksResult, resultMasked }) =>
+        (lastRun ?? journal ?? journalScope ?? tasks ?? innerFailures ?? hasLostProgress ?? lacksResult) !==
+          undefined || resultMasked !== undefined,
     )
     .map(({ values: _, ...task }) => ({ ...task, result: '' }));
   return { ...tasks, notes };

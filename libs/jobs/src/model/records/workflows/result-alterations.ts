@@ -1,6 +1,6 @@
 import type { Task } from '../jobs/job.js';
 import { SECRET_MASK } from '../secrets/secrets.js';
-import type { KeptValues } from './workflow.js';
+import type { ChildNote, KeptValues } from './workflow.js';
 
 // An agent alters a result in two ways: it masks secrets, and it truncates the body of a long HTTP response.
 
@@ -9,6 +9,11 @@ const TRUNCATED_RESPONSE = '"truncated":true}';
 
 export function isMasked(text: string): boolean {
   return text.includes(SECRET_MASK);
+}
+
+/** Whether a secret was masked in a child's result. For a note from before feature level 19, only the text can tell. */
+export function hasMaskedResult({ resultMasked, result, values }: ChildNote): boolean {
+  return resultMasked ?? (isMasked(result) || (values?.some(({ alteration }) => alteration === 'masked') ?? false));
 }
 
 export function hasTruncatedBody({ kind }: Task, result: string): boolean {

@@ -1,6 +1,7 @@
 import {
   added,
   count,
+  flag,
   integer,
   only,
   optional,
@@ -201,6 +202,11 @@ const childNote = record({
   emptyItems: added(hashedOnce(list(count)), 'emptyItems'),
   /** The revision of a step that was changed before its turn. Available since feature level 19. */
   revision: added(count, 'revision'),
+  /**
+   * Whether a secret was masked in the result, or in that of any item. It is false only for a result that has the text
+   * of the mask for another reason. Read it with `hasMaskedResult`. Available since feature level 19.
+   */
+  resultMasked: added(flag, 'resultMasked'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

@@ -5,7 +5,7 @@ import {
   NO_KEPT_VALUES,
   REFERENCE_UNITS,
 } from '../../records/values/kept-values.js';
-import { alterationOf } from '../../records/workflows/result-alterations.js';
+import { alterationOf, hasMaskedResult } from '../../records/workflows/result-alterations.js';
 import { resultText } from '../../records/workflows/result-values.js';
 import { resultIndexOf } from '../../records/workflows/nesting.js';
 import type { ChildNote, KeptValues } from '../../records/workflows/workflow.js';
@@ -38,6 +38,15 @@ export function valuesOfChild(job: JobEntry, parent: ChildrenEntry, steps: reado
 export function returnedNote({ parts, specWithoutPackedPayload }: JobEntry): ChildNote | undefined {
   const index = resultIndexOf(specWithoutPackedPayload);
   return index !== undefined && parts?.hasResult(index) ? parts.noteOf(index) : undefined;
+}
+
+/** Whether a secret was masked in the result of a job that has succeeded, or in a result that the job passes on. */
+export function isResultOfChildMasked(job: JobEntry): boolean {
+  const { parts, attempts } = job;
+  if (parts === undefined) return attempts.at(-1)?.end?.resultMasked === true;
+  if (parts.steps.length === 0) return parts.maskedResults > 0;
+  const returned = returnedNote(job);
+  return returned !== undefined && hasMaskedResult(returned);
 }
 
 export function onlyOutputs(values: readonly KeptValues[]): readonly KeptValues[] {

@@ -12,8 +12,9 @@ import { SKIPPED_ITEM_UNITS, skippedIndexes } from '../../records/workflows/skip
 import { resultIndexOf } from '../../records/workflows/nesting.js';
 import { graphOf } from '../../records/workflows/step-graph.js';
 import { resultOfWait } from '../../records/schedules/awaited-run.js';
-import { RESULT_COPIES_LEVEL } from '../../records/feature-levels.js';
-import { onlyOutputs, returnedNote, valuesOfChild } from './child-values.js';
+import { hasMaskedResult } from '../../records/workflows/result-alterations.js';
+import { MASKED_RESULTS_LEVEL, RESULT_COPIES_LEVEL } from '../../records/feature-levels.js';
+import { isResultOfChildMasked, onlyOutputs, returnedNote, valuesOfChild } from './child-values.js';
 import { storedInputsOf } from './stored-inputs.js';
 import { isStopping } from '../../records/jobs/phase.js';
 
@@ -185,8 +186,13 @@ export class Parents {
     }
     if (units > 0 && parts.resultUnits + units > MAX_RESULT_UNITS) return TOO_MANY_VALUES;
     const problem = isResultListed && !hasStoredResult ? keepResult(parts, part, job, units, featureLevel) : '';
-    if (problem === '' && units > 0) parts.note(part.index, { values });
-    return problem;
+    if (problem !== '') return problem;
+    if (units > 0) parts.note(part.index, { values });
+    if (isResultListed && featureLevel >= MASKED_RESULTS_LEVEL) {
+      const resultMasked = isResultOfChildMasked(job);
+      if (resultMasked || hasMaskedResult(parts.noteOf(part.index))) parts.note(part.index, { resultMasked });
+    }
+    return '';
   }
 
   /** Flags a parent job and its workflow, so that both warn that stored values of child jobs may expire early. */

@@ -10,6 +10,7 @@ from datetime import timedelta
 from typing import Any, Protocol
 
 from synod import _wait_observer
+from synod._masked_results import masked_result_error
 from synod._clock import monotonic_seconds
 from synod.client._sync.calls import Calls
 from synod.client._sync_io import sleep
@@ -140,6 +141,8 @@ def _collect(list_jobs: ListJobs, load_result: LoadResult, job: Job, decoder: Re
     if job.attempts_not_kept:
         message = f"job {job.job_id} has succeeded, but its result was deleted or is no longer kept"
         raise NotFoundError(message, reason="JOB_UNKNOWN")
+    if job.attempts and job.attempts[-1].result_masked:
+        raise masked_result_error(f"job {job.job_id}")
     if job.parts is None:
         return decoder.decode(job.attempts[-1].result) if job.attempts else None
 

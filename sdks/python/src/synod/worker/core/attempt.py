@@ -188,6 +188,8 @@ def fill_in_array_task(assignment: wire.Assignment, previous: wire.Assignment) -
     assignment.inputs.CopyFrom(previous.inputs)
     part = previous.part
     assignment.part.MergeFrom(wire.PartInput(parent=part.parent, step=part.step, size=part.size, results=part.results))
+    if part.masked_results:
+        assignment.part.MergeFrom(wire.PartInput(masked_results=part.masked_results))
     if part.outermost:
         assignment.part.outermost = part.outermost
     if not assignment.part.stored_results:
@@ -230,6 +232,8 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         part = assignment.part
         arguments["parent_id"] = part.parent
         arguments["result_texts"] = dict(part.results)
+        if part.masked_results:
+            arguments["masked_steps"] = tuple(part.masked_results)
         if part.outermost:
             arguments["outermost_id"] = part.outermost
         if part.size:

@@ -18,6 +18,7 @@ from synod._journal.journal import Journal
 from synod._journal.operations import OPERATIONS
 from synod._journal.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
 from synod._retries import JobTries, Retry, RetryRules
+from synod._masked_results import with_masked
 from synod._secret_mask import SecretMask
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
@@ -178,6 +179,8 @@ class Executor:
             os._exit(1)
         webhook = run.context.pop("webhook", None)
         nominal_ms = run.context.pop("nominal_ms", None)
+        if masked_steps := run.context.pop("masked_steps", ()):
+            run.context["result_texts"] = with_masked(run.context["result_texts"], masked_steps)
         handler = self._handlers.get(run.handler)
         rules = _retry_rules(handler, run.tries)
         context_class = AsyncContext if handler is not None and handler.has_async_layer else Context

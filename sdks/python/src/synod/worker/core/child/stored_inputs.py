@@ -6,6 +6,7 @@ from concurrent.futures import Future
 
 import msgspec
 
+from synod._masked_results import split_masked, with_masked
 from synod._journal.entries import ValueProblem, ValueRef
 from synod._journal.runtimes import Runtime
 from synod.context import Context
@@ -23,15 +24,16 @@ async def load_inputs(call: Call, values: ValueLink, runtime: Runtime) -> BaseEx
             call.run = run._replace(payload=payload)
             context.payload_text = payload.decode(errors="replace")
         if run.stored_results:
-            context.result_texts = await _with_stored_results(call, values, runtime)
+            texts, masked_steps = split_masked(context.result_texts)
+            context.result_texts = with_masked(await _with_stored_results(texts, call, values, runtime), masked_steps)
         await _read_journal_ahead(context, runtime)
     except BaseException as error:
         return error
     return None
 
 
-async def _with_stored_results(call: Call, values: ValueLink, runtime: Runtime) -> dict[str, str]:
-    texts = dict(call.context.result_texts)
+async def _with_stored_results(inline: Mapping[str, str], call: Call, values: ValueLink, runtime: Runtime) -> dict[str, str]:
+    texts = dict(inline)
     items: dict[str, dict[int, str]] = defaultdict(dict)
     wanted = [(step, index, ValueRef(*ref)) for step, index, ref in call.run.stored_results]
     downloads = [values.download(call.run.key, ref) for _, _, ref in wanted]
