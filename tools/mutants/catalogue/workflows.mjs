@@ -176,16 +176,6 @@ export const WORKFLOW_MUTANTS = [
     quiet,
   }),
   mutant({
-    id: 'p25-retry-forgets-masked-item',
-    title: 'a retry keeps the result of an item, but forgets that a secret was masked in it',
-    quietBecause: 'no result contains a secret',
-    edits: [
-      edit(jobs('model/records/workflows/allowed-failures.ts'), 'resultMasked !== undefined', 'resultMasked === false'),
-    ],
-    dies: [tests('libs/jobs', 'masked-results.spec')],
-    quiet,
-  }),
-  mutant({
     id: 'p26-proposals-hold-nothing',
     title: 'the planner does not reserve resources for proposed assignments, and apply trusts the planner',
     quietBecause: 'one job is planned at a time',
