@@ -26,8 +26,10 @@ export const SCHEDULES = [
       ['`--jitter`', duration(WIRE, 'JITTER_MAX_MS')],
       ['`--keep-runs`', count(WIRE, 'KEEP_RUNS_MAX')],
       ["Lines in a schedule's ledger. The oldest are dropped.", count(SCHEDULE, 'MAX_KEPT_DECISIONS')],
-      ['Waiting regular runs of a schedule. Further times are skipped.', count(SCHEDULE, 'MAX_WAITING_FIRINGS')],
-      ['Waiting backfilled runs of a schedule. Further times are skipped.', count(SCHEDULE, 'MAX_WAITING_FIRINGS')],
+      [
+        'Waiting regular runs of a schedule. Further triggers are refused, and times are skipped unless `catchUp` is `all` or `window`.',
+        count(SCHEDULE, 'MAX_WAITING_FIRINGS'),
+      ],
       [
         'Times in one backfill, including days off, but not those that `--missing` leaves out',
         count(`${COORDINATOR}/schedules/repair-plan.ts`, 'MAX_PLANNED_RUNS'),

@@ -170,7 +170,7 @@ const NEW_SYNTAX = [withSecondStep({ when: 'a == "x" and a != "y"' }), withSecon
       ['job', 'retry', `${workflow}.items`],
       ['schedule', 'create', 'daily', '--cron', '@daily', '--', 'true'],
       ['schedule', 'edit', 'daily', '--retries', '2'],
-      ['schedule', 'backfill', 'daily', '--from', '2020-01-01', '--to', '2020-01-02'],
+      ['schedule', 'backfill', 'daily', '--from', '2020-01-01', '--to', '2020-01-02T00:00'],
       ['schedule', 'logs', 'daily'],
     ];
     for (const args of commands) expect({ args, ...(await cluster.cli(args)) }).toMatchObject({ status: 0 });

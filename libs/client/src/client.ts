@@ -425,7 +425,6 @@ export class SynodClient {
     const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey) };
     return this.calls
       .write(({ jobs }, once) => callUnary(jobs, 'resubmitJob', request, once), options, request.idempotencyKey)
-      .then(warnOfSubmission)
       .then((response) => ({ ...submitResultOf(response), ...warningsField(response.warnings) }));
   }
 

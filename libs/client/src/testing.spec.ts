@@ -145,16 +145,17 @@ describe('a test client, like a cluster,', () => {
     },
   );
 
-  it('warns when a unique key merges the jobs of two handlers', async () => {
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    const jobs = ['mail', 'mail', 'bill'].map((name) => defineHandler(name).job(1, { uniqueKey: 'user-7' }));
-    await new TestClient().submitMany(jobs);
-    expect(emitWarning.mock.calls).toEqual([
-      [
-        expect.stringMatching(/bill will not run.*"user-7".*mail/),
-        { type: 'SynodWarning', code: 'SYNOD_HANDLERS_MERGED' },
-      ],
-    ]);
-    emitWarning.mockRestore();
+  it('refuses a whole submission in which a unique key would merge the jobs of two handlers', async () => {
+    const client = new TestClient();
+    const key = { uniqueKey: 'user-7', delayMs: 60_000 };
+    const mail = defineHandler('mail');
+    const bill = defineHandler('bill');
+    const conflict = { code: 'failedPrecondition', facts: { reason: 'HANDLER_CONFLICT' } };
+    await expect(client.submitMany([mail.job(1, key), bill.job(1, key)])).rejects.toMatchObject(conflict);
+    const { jobId } = await client.submit(bill.job(1, key));
+    await expect(client.submit(mail.job(1, key))).rejects.toMatchObject(conflict);
+    const replacing = mail.job(1, { ...key, onDuplicate: 'replace', uniqueForMs: 60_000 });
+    expect(await client.submit(replacing)).toMatchObject({ jobId, duplicate: true });
+    await expect(client.submit(bill.job(1, { ...key, onDuplicate: 'replace' }))).rejects.toMatchObject(conflict);
   });
 });

@@ -54,12 +54,15 @@ def recount(version: int) -> int:
     return version
 
 
-def test_merging_the_jobs_of_two_handlers_warns(any_client: synod.Client) -> None:
-    with pytest.warns(synod.SynodWarning, match="recount will not run, because unique_key 'shop'.*reindex") as caught:
-        first, _ = any_client.submit_many([reindex.job(1, unique_key="shop"), recount.job(1, unique_key="shop")])
-    assert caught[0].filename == __file__
-    with pytest.warns(synod.SynodWarning, match="reindex will not run"):
-        any_client.submit(recount.job(2, unique_key="shop", on_duplicate="replace"))
+def test_a_job_is_not_merged_into_a_job_of_another_handler(any_client: synod.Client) -> None:
+    with pytest.raises(synod.errors.ConflictError) as caught:
+        any_client.submit_many([reindex.job(1, unique_key="shop"), recount.job(1, unique_key="shop")])
+    assert caught.value.reason == "HANDLER_CONFLICT"
+    first = any_client.submit(recount.job(1, unique_key="shop"))
+    assert not first.duplicate
+    with pytest.raises(synod.errors.ConflictError, match="its own keys"):
+        any_client.submit(reindex.job(1, unique_key="shop", on_duplicate="drop"))
+    assert any_client.submit(reindex.job(2, unique_key="shop", on_duplicate="replace")) == first
     any_client.cancel(first)
 
 

@@ -25,7 +25,11 @@ export const PIPELINE_MUTANTS = [
     title: 'a run that only waits for another schedule makes the next run be skipped',
     quietBecause: 'no run gives up its turn',
     edits: [
-      edit(jobs('features/schedules/firing.ts'), '!isAlone && hasRival(state, schedule, lane, wanted)', '!isAlone'),
+      edit(
+        jobs('features/schedules/firing.ts'),
+        'hasRival(state, schedule, lane, date)',
+        'state.schedules.unfinishedCount(scheduleId, lane) > 0',
+      ),
     ],
     ...PLACES,
   }),

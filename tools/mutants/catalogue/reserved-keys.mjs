@@ -4,10 +4,25 @@ import { FUZZER, tests } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const RESERVED_KEYS = jobs('life-cycle/reserved-keys.ts');
+const OTHER_HANDLER = jobs('features/unique-jobs/refuse-other-handler.ts');
 
 const BY_FUZZER = { dies: [FUZZER], quiet: [tests('libs/jobs', 'unique-jobs.spec')] };
 
 export const RESERVED_KEY_MUTANTS = [
+  mutant({
+    id: 'p22-merged-into-other-handler',
+    title: 'a submission is dropped for a pending job of another handler',
+    quietBecause: 'each handler has its own keys',
+    edits: [edit(OTHER_HANDLER, '(holder.isReserved || !takesKey)', 'holder.isReserved')],
+    ...BY_FUZZER,
+  }),
+  mutant({
+    id: 'p22-ended-order-answers-other-handler',
+    title: 'a key whose job has ended answers a submission for another handler',
+    quietBecause: 'each handler has its own keys',
+    edits: [edit(OTHER_HANDLER, 'if (original === undefined) return', 'if (original?.job === undefined) return')],
+    ...BY_FUZZER,
+  }),
   mutant({
     id: 'p22-reservation-counts-from-submission',
     title: 'uniqueForMs counts from the submission instead of the end of the job',

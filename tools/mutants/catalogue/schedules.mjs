@@ -1,6 +1,6 @@
 // Deliberate bugs that lose or duplicate a scheduled run, or let a schedule's jobs overlap (pitfall P23).
 import { edit, mutant } from '../mutant.mjs';
-import { tests, testsNamed } from '../places.mjs';
+import { FUZZER, tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const FIRE = jobs('features/schedules/fire-schedules.ts');
@@ -15,6 +15,30 @@ const IN_MOVED_RUNS = {
 };
 
 export const SCHEDULE_MUTANTS = [
+  mutant({
+    id: 'p23-missed-times-skipped',
+    title: 'the overlap policy skips the times that are caught up after an outage',
+    quietBecause: 'no time is missed',
+    edits: [edit(FIRE, "isMissed ? 'bufferAll' : schedule.rules.overlap", 'schedule.rules.overlap')],
+    ...IN_JOBS,
+    dies: [FUZZER],
+  }),
+  mutant({
+    id: 'p23-backfill-skips-times',
+    title: 'a backfill is accepted although its overlap policy skips its times',
+    quietBecause: 'backfills have the default policy',
+    edits: [edit(jobs('features/schedules/admit-backfill.ts'), 'if (losesRuns(', 'if (false && losesRuns(')],
+    ...IN_JOBS,
+    dies: [FUZZER],
+  }),
+  mutant({
+    id: 'p23-backfill-stops-at-limit',
+    title: 'an accepted backfill skips its remaining times when its queue fills up',
+    quietBecause: 'no queue fills up between two commands of a backfill',
+    edits: [edit(jobs('features/schedules/firing.ts'), '!isAdmitted && !replacesOthers', '!replacesOthers')],
+    ...IN_JOBS,
+    dies: [tests('apps/coordinator', 'fire-backfill.spec')],
+  }),
   mutant({
     id: 'p23-moved-run-twice',
     title: 'a run that was moved from a day off fires again when the working days change',

@@ -89,7 +89,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'schedule pause': ['s'],
   'schedule resume': ['s'],
   'schedule trigger': ['s'],
-  'schedule backfill': ['s', '--from', '2026-11-01', '--to', '2026-11-02'],
+  'schedule backfill': ['s', '--from', '2026-11-01', '--through', '2026-11-02'],
   'schedule days': ['s'],
   'schedule dependents': ['s'],
   'schedule delete': ['s'],

@@ -49,9 +49,9 @@ export function BackfillDialog({ schedule: { scheduleId, spec }, period: given, 
   const isSettled = JSON.stringify(useDebounced(request)) === JSON.stringify(request);
   const dryRun = useDryRun<Backfilled>(at, isSettled ? request : undefined);
   const count = dryRun.data === undefined ? 0 : runsIn(dryRun.data);
-  // With the key, a second click after a lost answer fires only the rest of a repair.
+  // With the key, a second click after a lost answer fires only the rest of the backfill.
   const key = useMemo(randomKey, [JSON.stringify(request)]);
-  const headers = downstream ? { 'idempotency-key': key } : {};
+  const headers = { 'idempotency-key': key };
   const run = async () => describeResult(await change<Backfilled>('POST', at, request, headers));
   return (
     <Dialog
@@ -91,7 +91,11 @@ function describeResult({ fired, skipped, warnings }: Backfilled): string {
   return [`${number(fired)} fired, ${number(skipped)} skipped.`, ...warnings].join(' ');
 }
 
-/** `crypto.randomUUID` is missing on pages that are served without TLS. */
+/**
+ * Returns a key that the cluster recognizes as generated, so that it takes no room from users' keys. `crypto.randomUUID`
+ * is missing on pages that are served without TLS.
+ */
 function randomKey(): string {
-  return crypto.getRandomValues(new Uint32Array(4)).join('-');
+  const digit = () => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % 16;
+  return `synod-auto-${'00000000-0000-0000-0000-000000000000'.replaceAll('0', () => digit().toString(16))}`;
 }

@@ -163,7 +163,8 @@ export class ScheduleChecker {
     switch (event.type) {
       case 'jobSubmitted':
       case 'jobReady': {
-        if (event.type === 'jobSubmitted' && event.firing?.otherDay) this.makeUpRuns.add(event.jobId);
+        if (event.type === 'jobSubmitted' && (event.firing?.otherDay || event.firing?.missed))
+          this.makeUpRuns.add(event.jobId);
         const job = this.jobs.get(event.jobId);
         if (job === undefined || (event.type === 'jobSubmitted' && job.waits)) return;
         if (startedByHand.has(event.jobId) || this.makeUpRuns.has(event.jobId)) this.activeOf(job).add(event.jobId);

@@ -191,12 +191,11 @@ export class Schedules {
   }
 
   /**
-   * Fires a schedule once for each of its scheduled times in a past period, which includes both ends. The call is
-   * retried automatically only with `downstream`, `dryRun` or an idempotency key.
+   * Fires a schedule once for each of its scheduled times in a past period, which includes both ends. It fires
+   * all of them, or is refused whole. If a coordinator fails halfway, the call goes on at another.
    */
   async backfill(scheduleId: string, span: BackfillSpan, options: CallOptions = {}): Promise<BackfillResult> {
-    // Older clusters refuse a key, so only a request that they would refuse anyway gets a generated one.
-    const idempotencyKey = span.idempotencyKey || (span.downstream && !span.dryRun ? generateKey() : undefined);
+    const idempotencyKey = span.idempotencyKey || (span.dryRun ? undefined : generateKey());
     const request = writeBackfillScheduleRequest(
       checked('BackfillScheduleRequest', {
         scheduleId,
@@ -210,10 +209,9 @@ export class Schedules {
       callUnary(schedules, 'backfillSchedule', request, once);
     // A search for missing times can be slow, and a new try would start it from the beginning.
     const patiently = { ...options, enoughMs: Math.floor((options.deadlineMs ?? this.calls.deadlineMs) / 2) };
-    let response: WireBackfillScheduleResponse;
-    if (span.dryRun) response = await this.calls.withFailover(send, patiently);
-    else if (idempotencyKey) response = await this.calls.write(send, patiently, idempotencyKey);
-    else response = await this.calls.writeWithoutRetry(send, options).catch(adviseOnLedger(scheduleId));
+    const response = await (span.dryRun
+      ? this.calls.withFailover(send, patiently)
+      : this.calls.write(send, patiently, idempotencyKey));
     const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished, plan, warnings } = response;
     return {
       fired: Number(fired),

@@ -125,6 +125,7 @@ const MAX_UPLOADING_BYTES = 256 * 1024 * 1024;
 
 /** The refusals that a single job of a batch can cause, apart from an invalid argument and a queue's cap. */
 const REASONS_ABOUT_A_JOB: ReadonlySet<string> = new Set([
+  'HANDLER_CONFLICT',
   'FEATURE_LEVEL_TOO_LOW',
   'BACKLOG_BUDGET_TOO_SMALL',
   'RECALL_UNANSWERED',

@@ -17,7 +17,6 @@ import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk, RetryResult, SignalResult } from '../generated/api-types.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
 import type { SignalRequest } from '../jobs/signals.js';
-import { warnOfSubmission } from '../submit/submission-warnings.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../waiting/wait.js';
@@ -26,6 +25,7 @@ import { AttemptRunner } from '../worker/core/runner.js';
 import type { Handler } from '../worker/handlers/context.js';
 import type { Safeguard } from '../worker/core/safeguard.js';
 import { recordedOutcome, recordEnd } from './attempt-ends.js';
+import { refuseOtherHandlers } from './other-handlers.js';
 import { cancelsStarted, findSupersededJobs } from './cancel-policy.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { clusterRules, type CheckedFilter } from './cluster-rules.js';
@@ -156,6 +156,8 @@ export class TestJobs {
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
     const received = specs.map(receivedSpec);
     const superseded = findSupersededJobs(received, this.reservedKeys, (spec) => this.withKeyOf(spec));
+    for (const spec of received) this.expireLateJobs(spec);
+    refuseOtherHandlers(received, this.reservedKeys, (spec) => this.mergeTarget(spec));
     const results = received.map((spec) => {
       const result = this.addOrMerge(spec);
       this.reservedKeys.reserve(spec, this.find(result.jobId));
@@ -443,17 +445,16 @@ export class TestJobs {
     return unfinished.findLast(({ job }) => !job.cancelRequested);
   }
 
-  private addOrMerge(spec: WireJobSpec): SubmitResult {
+  private expireLateJobs(spec: WireJobSpec): void {
     for (const { job } of this.withKeyOf(spec).filter(missesItsStart)) this.finish(job.jobId, 'JOB_STATE_EXPIRED');
+  }
+
+  private addOrMerge(spec: WireJobSpec): SubmitResult {
+    this.expireLateJobs(spec);
     const pending = this.mergeTarget(spec);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
     const replaces = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE' || cancelsStarted(spec);
     const replaced = replaces && !hasStarted(pending) && !hasFinished(pending);
-    const handler = spec.handler?.handler ?? '';
-    const pendingHandler = pending.spec.handler?.handler ?? '';
-    if (handler !== pendingHandler) {
-      warnOfSubmission({ handlerConflict: { uniqueKey: spec.uniqueKey, handler, pendingHandler, replaced } });
-    }
     if (replaced) {
       pending.spec = this.reservedKeys.applyReplacement({ ...spec, queue: pending.spec.queue });
       pending.job.spec = pending.spec;

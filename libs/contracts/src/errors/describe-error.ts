@@ -250,6 +250,16 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Another job in queue ${refusal.queue} has the alias or unique key ${refusal.alias}, so nothing was submitted. Give the step another alias, or delete that job.`,
         { metadata: { queue: refusal.queue } },
       );
+    case 'keyOfOtherHandler':
+      return describeKeyOfOtherHandler(refusal);
+    case 'backfillOverlaps':
+      return describeOverlappingBackfill(refusal);
+    case 'tooManyWaitingRuns':
+      return tooMany(
+        'TOO_MANY_JOBS',
+        refusal.limit,
+        `${refusal.limit} runs of ${refusal.scheduleId} are waiting, so it was not triggered. Try again when some have finished.`,
+      );
     case 'uniqueKeysFull':
       return describeFullReservations(refusal);
     case 'idempotencyKeysFull':
@@ -646,4 +656,35 @@ function describeUncancellableKey({
       ? `The unique key is reserved for job ${jobId} in queue ${queue}, so onDuplicate cancel can't give it to a newer job. Use another key, or free this one after that job's end: synod job delete ${jobId}`
       : `Job ${jobId} in queue ${queue} consumes the messages for the unique key, which onDuplicate cancel could leave unread. Use another key, or first run: synod job cancel ${jobId}`;
   return status('UNIQUE_KEY_TAKEN', text, { metadata: { jobId, queue } });
+}
+
+function describeKeyOfOtherHandler({
+  uniqueKey,
+  queue,
+  handler,
+  jobId,
+}: Extract<CommandRefusal, { code: 'keyOfOtherHandler' }>): StatusDescription {
+  const holder = jobId === undefined ? 'An earlier job of this submission' : `Job ${jobId}`;
+  const difference = handler === '' ? 'runs a handler, unlike this job' : `doesn't run the handler ${handler}`;
+  const example = JSON.stringify(`${handler || 'command'}:${uniqueKey}`);
+  return status(
+    'HANDLER_CONFLICT',
+    `${holder} has the key ${JSON.stringify(uniqueKey)} in queue ${queue}, but ${difference}, so nothing was submitted. A unique key applies to its whole queue: give each handler its own keys, such as ${example}.`,
+    { metadata: { queue, ...(jobId !== undefined && { jobId }) } },
+  );
+}
+
+function describeOverlappingBackfill({
+  scheduleId,
+  overlap,
+  runs,
+}: Extract<CommandRefusal, { code: 'backfillOverlaps' }>): StatusDescription {
+  const problem =
+    runs === 1
+      ? `would skip this time, because another backfilled or retried run of ${scheduleId} is unfinished`
+      : `skips or cancels runs that are due together, as the ${runs} runs of this backfill are`;
+  return status(
+    'BACKFILL_OVERLAPS',
+    `The overlap policy ${overlap} ${problem}. Nothing was fired. Leave out the policy, so that the runs go one after another. To cancel earlier runs first: synod bulk cancel --schedule ${scheduleId}`,
+  );
 }

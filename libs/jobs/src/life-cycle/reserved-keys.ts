@@ -51,7 +51,8 @@ export function holderOfAlias(state: JobsState, spec: JobSpec): JobId | undefine
   return originalByKey(state, { ...spec, uniqueKey: spec.alias, onDuplicate: 'drop' })?.jobId;
 }
 
-function originalByKey(state: JobsState, spec: JobSpec): Original | undefined {
+/** Like {@link originalOf}, but ignores the spec's alias. */
+export function originalByKey(state: JobsState, spec: JobSpec): Original | undefined {
   const reserved = reservedFor(state, spec);
   if (reserved !== undefined) return reserved;
   const job = state.jobs.unique.mergeTarget(spec);

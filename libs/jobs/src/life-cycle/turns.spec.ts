@@ -162,7 +162,7 @@ describe('a regular run during a backfill', () => {
     expect(runs.turns()).toEqual(oneByOne(backfilled[0], regular, backfilled[1]));
   });
 
-  it.each(['timer', 'webhook'] as const)('by %s is not skipped because the backfill has filled the buffer', (by) => {
+  it.each(['timer', 'webhook'] as const)('by %s is not skipped, however many backfilled runs wait', (by) => {
     const runs = new Runs({ overlap: 'bufferAll' });
     runs.backfill(MAX_WAITING_FIRINGS + 1);
     expect(runs.job(runs.fire(by)).waitReason).toBe('overlap');
@@ -193,7 +193,7 @@ describe('a regular run during a backfill', () => {
       runs.backfill(3, { scheduleId, revision: runs.machine.schedule(scheduleId)?.revision ?? 0 });
       for (const by of ['timer', 'trigger', 'webhook'] as const) {
         const jobId = runs.fire(by);
-        expect([jobId, runs.fire(by)]).toEqual([expect.stringMatching(/^j/), 'tooManyJobs']);
+        expect([jobId, runs.fire('timer')]).toEqual([expect.stringMatching(/^j/), 'tooManyJobs']);
         runs.cancel(jobId);
       }
     });

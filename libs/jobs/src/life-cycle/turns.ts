@@ -36,7 +36,8 @@ export function isRetryAwaitingTurn({ waitReason, retriedAtMs }: JobEntry): bool
 /** Whether a run that has given up its turn may go on beside the others. With `allowAll`, only a backfill takes turns. */
 export function mayResumeAtOnce(state: JobsState, { firing, retriedAtMs }: JobEntry): boolean {
   if (firing === undefined) return true;
-  return allowsOverlap(state, firing.scheduleId) && (firing.origin !== 'backfill' || retriedAtMs > 0);
+  const takesTurns = (firing.origin === 'backfill' || firing.missed === true) && retriedAtMs === 0;
+  return allowsOverlap(state, firing.scheduleId) && !takesTurns;
 }
 
 /** Returns the waiting run that may start now, if there is one. */

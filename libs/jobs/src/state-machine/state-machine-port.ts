@@ -1,3 +1,4 @@
+import type { BackfillDemand } from '../features/schedules/admit-backfill.js';
 import type { BundlesView } from '../features/bundles/bundles-view.js';
 import type { AccessView } from '../features/access/access-view.js';
 import type { BackfilledTime } from '../features/schedules/backfill-keys.js';
@@ -116,6 +117,8 @@ export interface JobsView {
   backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage;
   /** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. */
   submissionRefusal(specs: readonly JobSpec[]): CommandRefusal | undefined;
+  /** Returns why a backfill can't fire all of its runs, or undefined if it can. */
+  backfillRefusal(demand: BackfillDemand): CommandRefusal | undefined;
   readonly memory: MemoryView;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */

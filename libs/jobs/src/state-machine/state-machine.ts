@@ -49,6 +49,8 @@ import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/queues/backlog.js';
 import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
 import { applyRefill, refillsView } from '../features/jobs/refill.js';
+import { refuseBackfill } from '../features/schedules/admit-backfill.js';
+import type { BackfillDemand } from '../features/schedules/admit-backfill.js';
 import { submissionRefusal } from '../features/jobs/submit-jobs.js';
 import type { EncryptedValue } from '../model/records/secrets/named-secret.js';
 import { secretsView } from '../services/secrets/secrets-view.js';
@@ -633,6 +635,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   submissionRefusal(specs: readonly JobSpec[]): CommandRefusal | undefined {
     return submissionRefusal(this.state, specs);
+  }
+
+  backfillRefusal(demand: BackfillDemand): CommandRefusal | undefined {
+    const reply = refuseBackfill(this.state, demand);
+    return reply?.type === 'refused' ? reply.refusal : undefined;
   }
 
   workdaySet(name: string): WorkdaySet | undefined {

@@ -75,6 +75,13 @@ export const JOB_ERRORS = {
     action:
       'Use another key. Or wait until the other job has finished and its reservation has expired, or cancel and delete that job.',
   },
+  HANDLER_CONFLICT: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning:
+      'A job would be merged into a job of another handler, because both have the same [unique key](../using/unique-jobs.md) or alias. Nothing was submitted.',
+    action: "Give each handler its own keys, for example by starting them with the handler's name.",
+  },
   KEY_NOT_RELEASABLE: {
     status: 'FAILED_PRECONDITION',
     retry: 'no',

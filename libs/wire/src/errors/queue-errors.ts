@@ -24,7 +24,7 @@ export const QUEUE_ERRORS = {
     status: 'RESOURCE_EXHAUSTED',
     retry: 'yes',
     meaning:
-      "The cluster has no room for more unfinished jobs, by their number, its budget or a coordinator's memory. A webhook also answers this if its schedule or queue has too many.",
+      "The cluster has no room for more unfinished jobs, by their number, its budget or a coordinator's memory. A webhook also answers this if its schedule or queue has too many, and a trigger if too many runs of its schedule wait.",
     action: 'Wait until jobs have finished, or cancel some. The message names the limit.',
   },
   BACKLOG_BUDGET_TOO_SMALL: {

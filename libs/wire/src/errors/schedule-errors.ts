@@ -45,6 +45,19 @@ export const SCHEDULE_ERRORS = {
     meaning: 'The backfill has too many times. Nothing was fired.',
     action: 'Check the dates, and split a long period.',
   },
+  BACKFILL_OVERLAPS: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning: "The backfill's overlap policy would skip or cancel some of its own runs. Nothing was fired.",
+    action: 'Leave out the overlap policy, so that the runs go one after another.',
+  },
+  BACKFILL_INCOMPLETE: {
+    status: 'FAILED_PRECONDITION',
+    retry: 'no',
+    meaning:
+      'A backfill has fired only some of its runs, for example because its schedule was edited at that moment. Those runs go on.',
+    action: 'Repeat the backfill with the idempotency key that the message names, or else with `missing`.',
+  },
   RUNS_NOT_KEPT: {
     status: 'FAILED_PRECONDITION',
     retry: 'no',

@@ -36,7 +36,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
       'Fires a schedule for each of its times in a past range, and prints the first and last time that fired. ' +
         'A regular run that falls due meanwhile takes the next turn. ' +
         "Dates and times without an offset are read in the schedule's time zone, which is UTC for an interval. " +
-        'With --downstream, exits with 1 if a run that it needs was skipped.',
+        "If a time can't fire, for example because its queue is full, none does.",
     )
     .argument('<id>', 'id of the schedule')
     .requiredOption(
@@ -46,7 +46,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
     )
     .option('--through <time>', 'end of the range, inclusive; a date covers that whole day', timeTextFlag('--through'))
     .addOption(
-      new Option('--to <time>', 'end of the range as an instant, inclusive; a date means 00:00 on that day')
+      new Option('--to <time>', 'end of the range as an instant, inclusive, such as 2026-11-05T06:00')
         .argParser(timeTextFlag('--to'))
         .conflicts('through'),
     )
@@ -89,6 +89,12 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const { schedules } = session.client;
   const { spec } = await schedules.get(id);
   const zone = zoneOf(spec.timing);
+  if (to !== undefined && (await isDayLeftOut(session, id, to, zone))) {
+    throw new UsageError(
+      { code: 'invalidValue', option: '--to' },
+      `--to ${to} would leave out that day's runs: write --through ${to} to cover the day, or --to ${to}T00:00 to end before them`,
+    );
+  }
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
@@ -108,31 +114,20 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const summary = dryRun ? dryRunText(result) : resultText(id, result, zone);
   await session.show({ scheduleId: id, ...result }, () => planText + summary);
   noteWarnings(session, result);
-  if (downstream && !dryRun && isIncomplete(result)) session.exitStatus = 1;
 
-  const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));
   const { fired, skipped, succeeded = 0, unfinished = 0 } = result;
   if (fired + skipped + succeeded + unfinished === 0) {
     const range = `${timeInZone(fromMs, zone)} ${through === undefined ? 'to' : 'through'} ${endText}`;
-    const advice = dayLeftOut
-      ? ''
-      : `; to see its times: synod schedule preview ${id} --after ${from.replace(' ', 'T')}`;
+    const advice = `; to see its times: synod schedule preview ${id} --after ${from.replace(' ', 'T')}`;
     session.note(`nothing fired: ${id} has no past time in the range from ${range}${advice}`);
   }
-  if (dayLeftOut) session.note(`--to ${to} ends at 00:00 on that day; to cover the whole day, write --through ${to}`);
-}
-
-/** Whether a planned run was skipped. The times on days off count as skipped too, but are not planned. */
-function isIncomplete({ plan = [], fired }: BackfillResult): boolean {
-  return fired < plan.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** True if `to` is a date on which the schedule is due after the day's first instant, where `--to` ends the range. */
 async function isDayLeftOut(session: CliSession, id: string, to: string, zone: string): Promise<boolean> {
   if (!isDate(to)) return false;
   const { firstMs, lastMs } = readPeriod(to, () => zone);
-  // The backfill has happened. A failure of this lookup must not suggest that it should be repeated.
-  const [nextMs] = await session.client.schedules.preview(id, { afterMs: firstMs, count: 1 }).catch(() => []);
+  const [nextMs] = await session.client.schedules.preview(id, { afterMs: firstMs, count: 1 });
   return nextMs !== undefined && nextMs <= lastMs;
 }
 

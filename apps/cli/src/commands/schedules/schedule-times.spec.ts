@@ -21,14 +21,14 @@ const ms = (time: string) => String(Date.parse(time));
 
 describe('schedule backfill', () => {
   it.each([
-    ['Europe/Berlin', '2026-12-20', '2026-12-19T23:00Z'],
+    ['Europe/Berlin', '2026-01-20', '2026-01-19T23:00Z'],
     ['Pacific/Auckland', '2026-12-20T06:00', '2026-12-19T17:00Z'],
-    ['+05:30', '2026-12-20', '2026-12-19T18:30Z'],
+    ['+05:30', '2026-01-20', '2026-01-19T18:30Z'],
     ['Europe/Berlin', '2026-12-20T06:00Z', '2026-12-20T06:00Z'],
   ])('of a schedule in %s reads %s as %s', async (zone, text, instant) => {
     await create(zone);
     await expect(schedule(`backfill s --from ${text} --to ${text}`)).resolves.toBe(0);
-    expect(cluster.asked[0]).toMatchObject(['backfill', { fromMs: ms(instant), toMs: ms(instant) }]);
+    expect(cluster.asked.at(-1)).toMatchObject(['backfill', { fromMs: ms(instant), toMs: ms(instant) }]);
   });
 
   it('prints the first and last time that fired on the clock of the schedule', async () => {
@@ -65,33 +65,27 @@ describe('schedule backfill', () => {
     expect(io.stderr.text).toContain('one run is left');
   });
 
-  it('with --downstream sends a key, and exits with 1 only if a planned run has not fired', async () => {
-    await create('UTC');
-    const plan = [{ scheduleId: 's', count: 1, runs: [time] }];
-    cluster.backfilled = { fired: 1, skipped: 2, plan };
-    await expect(schedule(`${oneDay} --downstream`)).resolves.toBe(0);
-    expect(cluster.asked).toMatchObject([
-      ['backfill', { idempotencyKey: expect.stringMatching(/^synod-auto-/) as string }],
-    ]);
-    cluster.backfilled = { fired: 0, skipped: 1, plan };
-    await expect(schedule(`${oneDay} --downstream`)).resolves.toBe(1);
-  });
-
-  it('with --downstream repeats the same request after a lost answer, which a plain backfill does not', async () => {
+  it('repeats the same request, with a generated key, after a lost answer', async () => {
     await create('UTC');
     cluster.losesBackfillAnswer = true;
-    await expect(schedule(`${oneDay} --downstream`)).resolves.toBe(0);
+    await expect(schedule(oneDay)).resolves.toBe(0);
     expect(cluster.asked).toEqual([cluster.asked[0], cluster.asked[0]]);
-    cluster.losesBackfillAnswer = true;
-    await expect(schedule(oneDay)).resolves.not.toBe(0);
-    expect(cluster.asked).toHaveLength(3);
+    expect(cluster.asked[0]).toMatchObject([
+      'backfill',
+      { idempotencyKey: expect.stringMatching(/^synod-auto-/) as string },
+    ]);
   });
 
-  it('says that a range is empty, and offers --through if --to left out a time of its day', async () => {
+  it('is refused if --to would leave out a time of its day, and offers --through', async () => {
+    await create('Europe/Berlin');
+    await expect(schedule('backfill s --from 2026-03-29 --to 2026-03-29')).resolves.toBe(2);
+    expect(io.stderr.text).toContain('write --through 2026-03-29');
+    expect(cluster.asked).not.toContainEqual(expect.arrayContaining(['backfill']));
+  });
+
+  it('says that a range is empty', async () => {
     await create('Europe/Berlin');
     cluster.backfilled = { fired: 0, skipped: 0 };
-    await expect(schedule('backfill s --from 2026-03-29 --to 2026-03-29')).resolves.toBe(0);
-    expect(io.stderr.text).toMatch(/nothing fired.*\n.*write --through 2026-03-29\n$/);
     await expect(schedule('backfill s --from 2026-03-28 --to 2026-03-28')).resolves.toBe(0);
     expect(io.stderr.text).toMatch(/nothing fired.*synod schedule preview s --after 2026-03-28\n$/);
   });

@@ -66,17 +66,16 @@ describe('jobs over HTTP', () => {
     expect((await bench.get('/v1/jobs?queue=several')).json?.['jobs']).toHaveLength(2);
   });
 
-  it('the response to a submission mentions duplicates and a conflict of handlers only if there are any', async () => {
+  it('the response to a submission mentions duplicates only if there are any, and another handler gets 409', async () => {
     const job = (handler: string) => ({ handler: { handler }, queue: 'merged', uniqueKey: 'k' });
     const submit = async (body: object) => (await bench.post('/v1/jobs', body)).json;
     const first = await submit({ jobs: [job('a')] });
     const [jobId] = first?.['jobIds'] as string[];
-    const handlerConflict = { uniqueKey: 'k', handler: 'b', pendingHandler: 'a', replaced: false };
 
     expect(first).toEqual({ jobIds: [jobId], replayed: false });
     expect(await submit(job('a'))).toEqual({ jobId, replayed: false, duplicate: true });
-    expect(await submit(job('b'))).toEqual({ jobId, replayed: false, duplicate: true, handlerConflict });
-    expect(await submit({ jobs: [job('b')] })).toEqual({ ...first, duplicates: [0], handlerConflict });
+    expect(await submit({ jobs: [job('a')] })).toEqual({ ...first, duplicates: [0] });
+    expect(await bench.post('/v1/jobs', job('b'))).toMatchObject({ status: 409, json: { code: 'HANDLER_CONFLICT' } });
   });
 
   it('an Idempotency-Key replays the first response, and is refused for different jobs', async () => {

@@ -31,9 +31,9 @@ export class BackfillReport {
   constructor(private readonly query: BackfillQuery) {}
 
   /** Counts a run. Call it in the order in which the runs are to be listed. */
-  add(scheduleId: string, { nominalMs, date, reason = '', jobId = '' }: PlannedRun, hasFired: boolean): void {
-    this.counts[hasFired ? 'fired' : 'skipped'] += 1;
-    if (hasFired && scheduleId === this.query.scheduleId) {
+  add(scheduleId: string, { nominalMs, date, reason = '', jobId = '' }: PlannedRun): void {
+    this.counts.fired += 1;
+    if (scheduleId === this.query.scheduleId) {
       this.firstFiredMs ??= nominalMs;
       this.lastFiredMs = nominalMs;
     }

@@ -282,7 +282,7 @@ describe('the size of a backfill', () => {
     { missing: true },
     { overlap: 'OVERLAP_POLICY_ALLOW_ALL' },
     { idempotencyKey: 'k' },
-    { idempotencyKey: 'k', dryRun: true },
+    { dryRun: true },
   ])('a backfill with one time too many and %j is refused before it proposes anything', async (options) => {
     await expect(fill(2, 19, { ...ONE_TOO_MANY, ...options })).rejects.toMatchObject({ reason: 'BACKFILL_TOO_LARGE' });
     expect(commands).toEqual([]);
@@ -303,14 +303,6 @@ describe('the size of a backfill', () => {
     await fill(2, 19, firstMinutes(1));
     const { fired, skipped, unfinished } = await fill(2, 19, { ...ONE_TOO_MANY, missing: true });
     expect([fired + skipped, unfinished]).toEqual([MAX_PLANNED_RUNS, 1]);
-  });
-
-  it('a plain dry run counts beyond the limit, and warns that the backfill would be refused', async () => {
-    expect(await fill(2, 19, { ...firstMinutes(MAX_PLANNED_RUNS), dryRun: true })).toMatchObject({ warnings: [] });
-    expect(await fill(2, 19, { ...ONE_TOO_MANY, dryRun: true })).toMatchObject({
-      fired: MAX_PLANNED_RUNS + 1,
-      warnings: [expect.stringContaining('would be refused')],
-    });
   });
 });
 

@@ -4,14 +4,13 @@ import type { BackfillQuery } from '@synod/contracts';
 import type { Period } from '@synod/cron';
 import { OUTDATED_RUNS_LEVEL } from '@synod/jobs';
 import type { BackfillKey, ScheduleRecord } from '@synod/jobs';
-import { expectReply } from '../../api/rpc-context.js';
-import { backfillCommands } from './backfill-commands.js';
 import type { BackfillTerms } from './backfill-commands.js';
 import { BackfillReport } from './backfill-report.js';
 import type { BackfillResult } from './backfill-report.js';
 import { formerTimes, periodOf, timesInPeriod } from './backfill-times.js';
 import { countOutdated } from './downstream.js';
 import type { EarlierRun } from './downstream.js';
+import { fireBackfill } from './fire-backfill.js';
 import { coveredTimes, usesDefaults } from './missing-times.js';
 import type { RunArchive } from './missing-times.js';
 import { MAX_PLANNED_RUNS, RepairPlan } from './repair-plan.js';
@@ -20,7 +19,6 @@ import { daysText, repairCommand } from './repair-warnings.js';
 import { repair, tooLarge } from './repair.js';
 import type { RepairModules } from './repair.js';
 import { invalidField } from './requested-dates.js';
-import { requireRoomForKeys } from './room-for-keys.js';
 import { requireTiming } from './schedule-timing.js';
 
 export interface BackfillModules extends RepairModules {
@@ -38,12 +36,10 @@ interface Backfill {
   readonly report: BackfillReport;
 }
 
-const TOO_LARGE_WARNING = `This backfill would be refused, because it has more than ${MAX_PLANNED_RUNS} times: split the period.`;
-
 /**
  * Starts a job for each time in the query's period at which the schedule was due, except on days off. With
- * `missing`, it leaves out the times that need no run. A long period is split into several log commands, each of which
- * is applied atomically. A backfill with too many times is refused before the first command.
+ * `missing`, it leaves out the times that need no run. A backfill that can't fire all other times is refused whole,
+ * and so is its dry run.
  */
 export async function backfill(
   modules: BackfillModules,
@@ -105,7 +101,7 @@ async function fireWithDownstream(modules: BackfillModules, call: Backfill): Pro
   const { schedules, warnings } = await repair(modules, { ...call, asked, missing: query.missing === true, dryRun });
   report.skipDaysOff(asked.filter(({ isDayOff }) => isDayOff).length);
   for (const { record, runs } of schedules) {
-    for (const run of runs) report.add(record.scheduleId, run, dryRun || run.jobId !== undefined);
+    for (const run of runs) report.add(record.scheduleId, run);
   }
   report.warnings.push(...warnings);
 }
@@ -117,29 +113,13 @@ async function fireAlone(modules: BackfillModules, call: Backfill): Promise<void
   // If the schedule waits for itself, the runs that this backfill replaces are not among those to repair.
   const replaced = new RepairPlan();
   const waitsForItself = dependentIds.includes(record.scheduleId);
-  const note = (run: PlannedRun, hasFired: boolean) => {
-    if (run.isDayOff) return report.skipDaysOff(1);
-    report.add(record.scheduleId, run, hasFired);
-    if (hasFired && dependentIds.length > 0) firedDates.add(run.date);
-    if (hasFired && waitsForItself && replaced.size < MAX_PLANNED_RUNS) replaced.add(record, run);
-  };
-  if (query.dryRun) {
-    let count = 0;
-    for await (const asked of terms.key ? [await allAskedTimes(modules, call)] : askedTimes(modules, call)) {
-      count += asked.length;
-      for (const run of asked) note(run, true);
-    }
-    if (count > MAX_PLANNED_RUNS) report.warnings.push(TOO_LARGE_WARNING);
-  } else {
-    const asked = await allAskedTimes(modules, call);
-    requireRoomForKeys(modules.view, terms.key, [{ record, runs: asked }]);
-    for (const { command, batch } of backfillCommands(modules, record, asked, terms)) {
-      const reply = expectReply(await modules.propose(command), 'scheduleBackfilled');
-      // No job finishes in the middle of a command. So once a time on a working day is skipped, the later times are too.
-      const firstFired = new Set(batch.filter(({ isDayOff }) => !isDayOff).slice(0, reply.fired));
-      for (const [index, run] of batch.entries())
-        note(run, reply.jobIds ? reply.jobIds[index] !== '' : firstFired.has(run));
-    }
+  const runs = await allAskedTimes(modules, call);
+  await fireBackfill(modules, [{ record, runs, terms }], terms, query.dryRun === true);
+  report.skipDaysOff(runs.filter(({ isDayOff }) => isDayOff).length);
+  for (const run of runs.filter(({ isDayOff }) => !isDayOff)) {
+    report.add(record.scheduleId, run);
+    if (dependentIds.length > 0) firedDates.add(run.date);
+    if (waitsForItself) replaced.add(record, run);
   }
   const dates = [...firedDates].sort();
   const outdated = await countOutdated(modules, record.scheduleId, dates, replaced);

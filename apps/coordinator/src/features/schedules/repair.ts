@@ -1,20 +1,18 @@
 // A repair is a backfill of a schedule together with all that it makes outdated (ADR 0092).
-import { CommandRefusedError } from '@synod/contracts';
 import type { Period } from '@synod/cron';
 import { CANCELLED_REPAIRS_LEVEL, datesFrom } from '@synod/jobs';
-import type { Command, CommandRefusal, CommandReply, JobSpec, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { apiError } from '@synod/rpc';
-import { expectReply } from '../../api/rpc-context.js';
-import { backfillCommands } from './backfill-commands.js';
 import type { BackfillTerms } from './backfill-commands.js';
 import { isInPeriod } from './backfill-times.js';
 import { DownstreamSearch } from './downstream.js';
 import type { ChangingDay, DownstreamModules, EarlierRun } from './downstream.js';
+import { fireBackfill } from './fire-backfill.js';
+import type { BackfillPart } from './fire-backfill.js';
 import { MAX_PLANNED_RUNS, RepairPlan } from './repair-plan.js';
 import type { PlannedRun, PlannedSchedule } from './repair-plan.js';
-import { daysText, repairCommand, repairWarnings } from './repair-warnings.js';
+import { repairCommand, repairWarnings } from './repair-warnings.js';
 import { datesOf } from './run-dates.js';
-import { requireRoomForKeys } from './room-for-keys.js';
 
 export interface RepairModules extends DownstreamModules {
   readonly nowMs: number;
@@ -33,7 +31,7 @@ export interface RepairRequest {
 }
 
 export interface Repair {
-  /** Each schedule comes after those that it waits for. A run without a job id was not fired. */
+  /** Each schedule comes after those that it waits for. */
   readonly schedules: readonly PlannedSchedule[];
   readonly warnings: readonly string[];
 }
@@ -46,13 +44,16 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
   if (plan.size > MAX_PLANNED_RUNS) throw tooLarge();
   const schedules = plan.inOrder(view);
   const warnings = await repairWarnings(modules, plan, schedules);
-  requireRoom(view, schedules);
-  requireRoomForKeys(view, request.terms.key, schedules);
+  const marks = {
+    isRepair: true as const,
+    ...(view.featureLevel >= CANCELLED_REPAIRS_LEVEL && { repairSlot: plannedAtSlot }),
+  };
+  const parts = schedules.map((planned): BackfillPart => ({
+    ...planned,
+    terms: { ...termsOf(planned, request), ...marks },
+  }));
+  await fireBackfill(modules, parts, request.terms, request.dryRun);
   if (request.dryRun) return { schedules, warnings };
-
-  const obstacle = await fireAll(modules, request, schedules, plannedAtSlot);
-  if (obstacle !== undefined)
-    return { schedules, warnings: [stoppedWarning(obstacle, request, schedules), ...warnings] };
   return { schedules, warnings: [...(await lateUsersWarning(modules, request, plan)), ...warnings] };
 }
 
@@ -101,79 +102,10 @@ async function addOutdatedRuns(
   return dates;
 }
 
-function requireRoom(view: JobsView, schedules: readonly PlannedSchedule[]): void {
-  const specs = schedules.flatMap(({ record: { spec }, runs }) => {
-    // The runs take turns, so the queues of their steps need room for only one of them.
-    const waiting = withStepsInOwnQueue(spec.job);
-    return runs.filter(isUnfired).map((_, index) => (index === 0 ? spec.job : waiting));
-  });
-  const refusal = specs.length === 0 ? undefined : view.submissionRefusal(specs);
-  if (refusal !== undefined) throw new CommandRefusedError(refusal);
-}
-
-function withStepsInOwnQueue<Spec extends Pick<JobSpec, 'task' | 'queue'>>(job: Spec): Spec {
-  const { task, queue } = job;
-  if (task.kind !== 'workflow') return job;
-  return {
-    ...job,
-    task: { ...task, steps: task.steps.map((step) => ({ ...step, job: withStepsInOwnQueue({ ...step.job, queue }) })) },
-  };
-}
-
-/**
- * Fires the runs in their order, and gives them their job ids. Stops at the first that doesn't fire, because those
- * behind it would use the old data, and returns why.
- */
-async function fireAll(
-  modules: RepairModules,
-  request: RepairRequest,
-  schedules: readonly PlannedSchedule[],
-  repairSlot: number,
-): Promise<string | undefined> {
-  const { key } = request.terms;
-  const marks = {
-    isRepair: true as const,
-    ...(modules.view.featureLevel >= CANCELLED_REPAIRS_LEVEL && { repairSlot }),
-  };
-  for (const { record, runs } of schedules) {
-    const { scheduleId } = record;
-    const terms: BackfillTerms =
-      scheduleId === request.record.scheduleId ? request.terms : { overlap: 'bufferAll', ...(key && { key }) };
-    const commands = backfillCommands(modules, record, runs.filter(isUnfired), { ...terms, ...marks });
-    for (const { command, batch } of commands) {
-      const reply = await modules.propose(command);
-      // An error would tell the caller that nothing has fired.
-      if (reply.type === 'refused' && !schedules.every((planned) => planned.runs.every(isUnfired))) {
-        return refusalText(scheduleId, reply.refusal);
-      }
-      const { skipped, jobIds = [] } = expectReply(reply, 'scheduleBackfilled');
-      for (const [index, run] of batch.entries()) run.jobId = jobIds[index] || undefined;
-      if (skipped > 0) return `a queue of ${scheduleId} or the cluster has too many unfinished jobs`;
-    }
-  }
-  return undefined;
-}
-
-function refusalText(scheduleId: string, { code }: CommandRefusal): string {
-  const isEdited = code === 'revisionMismatch' || code === 'scheduleUnknown';
-  return isEdited
-    ? `${scheduleId} was edited or deleted meanwhile`
-    : `the runs of ${scheduleId} were refused (${code})`;
-}
-
-function isUnfired({ jobId }: PlannedRun): boolean {
-  return jobId === undefined;
-}
-
-function stoppedWarning(obstacle: string, { terms }: RepairRequest, schedules: readonly PlannedSchedule[]): string {
-  const left = schedules.flatMap(({ record, runs }) => {
-    const dates = [...new Set(runs.filter(isUnfired).map(({ date }) => date))];
-    return dates.length === 0 ? [] : daysText(record.scheduleId, dates);
-  });
-  const advice = terms.key
-    ? `To fire only those, repeat this backfill with the idempotency key ${terms.key.idempotencyKey}`
-    : 'Repeat this backfill.';
-  return `The repair has stopped, because ${obstacle}. Runs are left for ${left.join('; ')}. ${advice}`;
+/** The caller's parameters and limits apply only to the schedule that the caller has named. */
+function termsOf({ record }: PlannedSchedule, { record: named, terms }: RepairRequest): BackfillTerms {
+  const { key } = terms;
+  return record.scheduleId === named.scheduleId ? terms : { overlap: 'bufferAll', ...(key && { key }) };
 }
 
 /** A waiting run can read a day after the plan was made, and before the day's new run was created. */

@@ -231,14 +231,6 @@ describe('the schedule service', () => {
     });
   });
 
-  it('reports only times that fired as the first and last of a backfill', async () => {
-    await set('s', cron('0 12 * * *', 'UTC'));
-    const span = { scheduleId: 's', from: '2025-12-19', through: '2025-12-25', overlap: 'OVERLAP_POLICY_BUFFER_ONE' };
-    const lastFiredMs = String(Date.UTC(2025, 11, 20, 12));
-    expect(await call('backfillSchedule', span)).toMatchObject({ fired: '2', skipped: '5', lastFiredMs });
-    expect(await call('backfillSchedule', span)).toEqual({ fired: '0', skipped: '7', plan: [], warnings: [] });
-  });
-
   it.each([
     ['through', { from: '2026-03-01', through: '2026-03-30' }],
     ['through', { from: '2026-03-01', through: '2026-03-29T23:00' }],

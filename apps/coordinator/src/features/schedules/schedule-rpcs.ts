@@ -243,7 +243,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         summary: 'Fire a schedule now',
         inPath: ['scheduleId'],
         inHeaders: { 'Idempotency-Key': 'idempotencyKey' },
-        problems: [404, 409],
+        problems: [404, 409, 429],
       },
       handler: unary(async (request, call) => {
         const command = triggerScheduleFromWire(request);
@@ -273,7 +273,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         inPath: ['scheduleId'],
         inHeaders: { 'Idempotency-Key': 'idempotencyKey' },
         bodyRequired: true,
-        problems: [404, 409],
+        problems: [404, 409, 429],
         example: { from: '2026-01-01', through: '2026-01-02' },
       },
       handler: unary(async (request, call) => {

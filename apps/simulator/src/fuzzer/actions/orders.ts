@@ -6,7 +6,7 @@ import { idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
 import { ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
-import { ALIASES } from '../world.js';
+import { ALIASES, HANDLERS } from '../world.js';
 
 /** Requests about a job with `uniqueForMs` that has ended. Other actions seldom meet its key while that is reserved. */
 export const ORDER_ACTIONS: ActionTypes = {
@@ -48,12 +48,23 @@ export const ORDER_ACTIONS: ActionTypes = {
     return { spec: dice.pick([job(), { workflow: { steps } }]) };
   }),
 
+  submitKeyWithAnyHandler: rpcAction('submitJob', ifAnyJob(hasKey, 2), (situation) => {
+    const { dice } = situation;
+    const { queue, uniqueKey } = someJob(situation, hasKey)?.spec ?? {};
+    const onDuplicate = dice.pick(['DUPLICATE_POLICY_KEEP', 'DUPLICATE_POLICY_DROP', 'DUPLICATE_POLICY_REPLACE']);
+    return { spec: { queue, uniqueKey, onDuplicate, handler: { handler: dice.pick(HANDLERS) } } };
+  }),
+
   sendToEndedOrder: rpcAction('sendMessage', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
 
   deleteOrder: rpcAction('deleteJob', ifAnyJob(isEndedOrder, 1), (situation) => ({
     jobId: idOf(someJob(situation, isEndedOrder)),
   })),
 };
+
+function hasKey(job: JobRecord): boolean {
+  return job.spec.uniqueKey !== undefined;
+}
 
 function isEndedOrder(job: JobRecord): boolean {
   return isFinished(job) && job.spec.uniqueForMs !== undefined;

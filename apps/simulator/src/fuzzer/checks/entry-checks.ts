@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@synod/base';
-import type { AppliedEntry, CheckedJobsStateMachine, JobId, JobsOptions, JobsView } from '@synod/jobs';
+import type { AppliedEntry, CheckedJobsStateMachine, JobId, JobRecord, JobsOptions, JobsView } from '@synod/jobs';
 import { jobsInState, KEYS } from '../world.js';
 import { checkBoundedWork } from './bounded-work.js';
 import { checkCleanUp } from './clean-ups.js';
 import { checkFinishedSteps } from './finished-steps.js';
 import { checkIsolation } from './isolation.js';
 import type { JobChange, LogEntry } from './job-changes.js';
+import { checkBackfills, checkMissedRuns } from './lost-runs.js';
+import { checkMergedHandlers } from './merged-handlers.js';
 import { checkMessages } from './messages.js';
 import { checkNewestWins } from './newest-wins.js';
 import { checkRaces } from './races.js';
@@ -24,6 +26,8 @@ export interface CheckedEntry extends LogEntry {
   readonly handlerJobs: readonly JobChange[];
   /** The jobs whose end has left their unique key without an unfinished job or a reservation. */
   readonly leftKeyFree: ReadonlySet<JobId>;
+  /** Also finds the jobs that have left the state. */
+  readonly findJob: (jobId: JobId) => JobRecord | undefined;
   readonly twin: CheckedJobsStateMachine;
   readonly appliedByTwin: AppliedEntry;
 }
@@ -36,6 +40,9 @@ const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [
   checkHandlerJobs,
   checkIsolation,
   checkNewestWins,
+  checkMergedHandlers,
+  checkBackfills,
+  checkMissedRuns,
   checkSuccessors,
 ];
 

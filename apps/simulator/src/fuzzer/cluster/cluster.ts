@@ -275,6 +275,7 @@ export class Cluster {
       usedJobIds,
       handlerJobs,
       leftKeyFree: this.reservedKeys.leftKeyFree,
+      findJob: (jobId) => this.findJob(jobId),
       twin,
       appliedByTwin,
     });

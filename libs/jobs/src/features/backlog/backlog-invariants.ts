@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { LARGE_BACKLOG_LEVEL, RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
+import { LARGE_BACKLOG_LEVEL, RUN_TURNS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { jobCharge, specsCharge } from '../../model/storage/charges.js';
@@ -12,6 +12,7 @@ import { maxUnfinishedJobs } from './limits.js';
 export function checkBacklog(state: JobsState): void {
   let bytes = 0;
   let children = 0;
+  let admitted = 0;
   const shared = new SharedCharges();
   const nested = new NestedCharges();
   const memory = new MemoryAccount();
@@ -22,6 +23,7 @@ export function checkBacklog(state: JobsState): void {
     nested.count(job, 1);
     memory.countJob(job, jobCharge(job), 1);
     if (job.part !== undefined || job.calledBy !== undefined) children += 1;
+    else if (job.firing?.origin === 'backfill' && state.featureLevel >= WHOLE_BACKFILLS_LEVEL) admitted += 1;
   }
   bytes += shared.bytes;
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
@@ -40,7 +42,7 @@ export function checkBacklog(state: JobsState): void {
     );
   }
 
-  const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children + runsOverLimit(state) : 0;
+  const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children + admitted + runsOverLimit(state) : 0;
   assert(state.unfinishedCount - exempt <= maxUnfinishedJobs(state), 'J8 unfinished jobs are bounded');
 }
 

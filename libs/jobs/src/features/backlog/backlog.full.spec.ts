@@ -141,10 +141,12 @@ describe('the backlog', () => {
     expect(redrive()).toMatchObject(OVER_BUDGET);
   });
 
-  it('skips a run of a schedule that does not fit', () => {
+  it('refuses a trigger whose run does not fit', () => {
     setBudget(1);
     driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });
-    expect(driver.command({ type: 'triggerSchedule', scheduleId: 's' })).toMatchObject({ reason: 'tooManyJobs' });
+    expect(driver.command({ type: 'triggerSchedule', scheduleId: 's' })).toMatchObject({
+      refusal: { code: 'backlogOverBudget' },
+    });
   });
 
   it('grows with the attempts that a job keeps, and no further', () => {

@@ -22,6 +22,7 @@ import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { refuseCancelPolicy } from '../unique-jobs/refuse-cancel-policy.js';
+import { refuseOtherHandler } from '../unique-jobs/refuse-other-handler.js';
 import { refuseLossOfMessages, refuseTakenAliases } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
 import { refuseSubmittedValues } from '../../services/values/check-specs.js';
@@ -58,6 +59,7 @@ export function submitJobs(
     refuseUngrantedSecrets(state, command.specs) ??
     refuseCancelPolicy(state, command.specs) ??
     refuseTakenAliases(state, command.specs) ??
+    refuseOtherHandler(state, command.specs) ??
     (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
@@ -120,6 +122,7 @@ export function submissionRefusal(state: JobsState, specs: SubmitJobs['specs']):
   const reply =
     refuseCancelPolicy(state, specs) ??
     refuseTakenAliases(state, specs) ??
+    refuseOtherHandler(state, specs) ??
     refuseOverJobLimit(state, newSpecs.length) ??
     refusalByBudget(state, specs, []) ??
     refusalByCaps(state, newSpecs, []);

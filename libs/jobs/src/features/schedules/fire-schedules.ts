@@ -1,4 +1,6 @@
 import { unreachable } from '@synod/base';
+import { beginNextRuns } from '../../life-cycle/next-runs.js';
+import { MISSED_RUNS_LEVEL } from '../../model/records/feature-levels.js';
 import type { DueSchedule, FireSchedules } from '../../model/commands/commands.js';
 import type { FireRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -6,7 +8,7 @@ import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { advanceProgress, excuseLeftOutTimes, withOriginalDate } from './moved-runs.js';
 import { firingTimeMs } from './schedule-times.js';
 import type { FiringReason } from '../../model/records/schedules/schedule.js';
-import { hasReachedMaxRuns, ON_TIME_MS } from '../../model/records/schedules/schedule.js';
+import { firesMissedTimes, hasReachedMaxRuns, ON_TIME_MS } from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
@@ -31,6 +33,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   // A time on a day off doesn't run, so it doesn't supersede an earlier time either.
   const newestMs = due.nominalMs.filter((time) => !daysOff.has(time)).at(-1);
   const inputs = scheduledInputs(schedule);
+  let hasMissedRuns = false;
   for (const [index, nominalMs] of due.nominalMs.entries()) {
     const isNewest = nominalMs === newestMs && !due.more;
     excuseLeftOutTimes(schedule, daysOff.has(nominalMs) ? nominalMs : nominalMs - 1);
@@ -44,9 +47,21 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
     advanceProgress(schedule, nominalMs, originalDate ?? date);
     const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
     if (decision === 'fired' || decision === 'caughtUp') {
-      const { overlap } = schedule.rules;
+      // Even a time that is only seconds late was missed if the next one is due as well.
+      const isMissed = (decision === 'caughtUp' || !isNewest) && makesUpForMissedTimes(state, schedule);
+      hasMissedRuns ||= isMissed;
+      const overlap = isMissed ? 'bufferAll' : schedule.rules.overlap;
       const { dayTimes } = due;
-      const wanted = { origin: 'timer', nominalMs, outcome: decision, overlap, date, dayTimes, inputs } as const;
+      const wanted = {
+        origin: 'timer',
+        nominalMs,
+        outcome: decision,
+        overlap,
+        date,
+        dayTimes,
+        inputs,
+        isMissed,
+      } as const;
       writer.add(withOriginalDate(fire(state, entry, schedule, wanted), date, originalDate));
       // The schedule's counts include a run only once its decision is written.
       if (schedule.rules.maxRuns !== undefined) writer.flush();
@@ -57,7 +72,15 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
     }
   }
   writer.flush();
+  // The missed runs start only now, so that a punctual run of the same command goes first.
+  if (hasMissedRuns) beginNextRuns(state, entry, schedule.scheduleId);
   return undefined;
+}
+
+/** Whether the schedule's missed times wait as a backfill does, because its overlap policy would skip them. */
+function makesUpForMissedTimes({ featureLevel }: JobsState, { rules: { catchUp, overlap } }: ScheduleEntry): boolean {
+  const maySkip = overlap === 'skip' || overlap === 'bufferOne' || overlap === 'skipIfPending';
+  return maySkip && firesMissedTimes(catchUp) && featureLevel >= MISSED_RUNS_LEVEL;
 }
 
 /**

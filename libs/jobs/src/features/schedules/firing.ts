@@ -2,12 +2,22 @@ import { unreachable } from '@synod/base';
 import { createJob, beginJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { DayTimes } from '../../model/records/schedules/day-times.js';
-import { RUN_TURNS_LEVEL, SUCCESSORS_WAIT_LEVEL } from '../../model/records/feature-levels.js';
+import {
+  MISSED_RUNS_LEVEL,
+  RUN_TURNS_LEVEL,
+  SUCCESSORS_WAIT_LEVEL,
+  WHOLE_BACKFILLS_LEVEL,
+} from '../../model/records/feature-levels.js';
 import { laneOfFiring } from '../../model/records/schedules/run-lanes.js';
 import type { RunLane } from '../../model/records/schedules/run-lanes.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedules/schedule.js';
 import type { FiringOrigin, JobSpec } from '../../model/records/jobs/job.js';
-import { MAX_BACKFILL_RUNNING, MAX_WAITING_FIRINGS } from '../../model/records/schedules/schedule.js';
+import {
+  firesMissedTimes,
+  letsRunsOverlap,
+  MAX_BACKFILL_RUNNING,
+  MAX_WAITING_FIRINGS,
+} from '../../model/records/schedules/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { isTurnFree } from '../../life-cycle/turns.js';
@@ -33,9 +43,13 @@ export interface WantedFiring {
   readonly overlap: OverlapPolicy;
   /** How many runs of a backfill may be active at once. Defaults to 1. */
   readonly maxRunning?: number | undefined;
-  /** True for a run of a repair, which may wait behind any number of runs. */
+  /** Below feature level 19, lets the run wait behind any number of runs. */
   readonly isRepair?: true | undefined;
-  /** The slot at which that repair was planned. Undefined below feature level 15. */
+  /** True for a run of a backfill that was accepted whole. No limit skips such a run. */
+  readonly isAdmitted?: boolean;
+  /** True for a missed time that waits as a backfilled run does. The caller must call `beginNextRuns` afterwards. */
+  readonly isMissed?: boolean;
+  /** The slot at which a repair was planned. Undefined below feature level 15. */
   readonly repairSlot?: number | undefined;
   /** The day that the run is for. Undefined below feature level 10. */
   readonly date: string | undefined;
@@ -78,6 +92,7 @@ export function fire(
     ...(maxRunning !== undefined && { maxRunning }),
     ...(repairSlot !== undefined && { repairSlot }),
     ...(cancelsOthers && { cancelsOthers: true as const }),
+    ...(wanted.isMissed && { missed: true as const }),
   };
   const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfFiring(firing) : undefined;
   const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);
@@ -109,7 +124,7 @@ const specsOfRuns = new WeakMap<RunInputs, JobSpec>();
  * Returns the spec of a run. The runs that one command starts for a schedule have the same `inputs` object. They get
  * the same spec object too, so a backfill hashes and stores a large spec only once.
  */
-function specOfRun({ job }: ScheduleEntry, inputs: RunInputs | undefined): JobSpec {
+export function specOfRun({ job }: ScheduleEntry, inputs: RunInputs | undefined): JobSpec {
   if (inputs === undefined) return job;
   const spec = specsOfRuns.get(inputs) ?? withInputs(job, inputs);
   specsOfRuns.set(inputs, spec);
@@ -148,41 +163,65 @@ function applyOverlapPolicy(
   lane: RunLane | undefined,
   wanted: WantedFiring,
 ): FiringReason {
-  const { overlap, inputs, maxRunning, isRepair } = wanted;
+  const { overlap, inputs, maxRunning, isAdmitted } = wanted;
   const { schedules } = state;
   const { scheduleId } = schedule;
   const run = { scheduleId, lane, spec: specOfRun(schedule, inputs) };
-  if (!hasRoomInCluster(state, run)) return 'tooManyJobs';
-  const isAlone = schedules.unfinishedCount(scheduleId, lane) === 0;
+  if (!isAdmitted && !hasRoomInCluster(state, run)) return 'tooManyJobs';
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
-  const replacesOthers = !isAlone && replaces(overlap);
-  if (!replacesOthers && !hasRoomInQueues(state, run)) return 'tooManyJobs';
+  const replacesOthers = replaces(overlap) && schedules.unfinishedCount(scheduleId, lane) > 0;
+  if (!isAdmitted && !replacesOthers && !hasRoomInQueues(state, run)) return 'tooManyJobs';
+  if (!replacesOthers && isBufferFull(state, schedule, lane, wanted)) return 'bufferFull';
+  const skipped = reasonToSkip(state, schedule, lane, wanted);
+  if (skipped !== undefined) return skipped;
+  if (letsRunsOverlap(overlap)) return 'due';
+  if (replacesOthers) {
+    endOthers(state, entry, scheduleId, lane, overlap === 'terminateOther');
+    if (schedules.unfinishedCount(scheduleId, lane) > 0) return 'endsOthers';
+  }
+  return !wanted.isMissed && isTurnFree(state, scheduleId, lane, maxRunning) ? 'due' : 'waitsForOthers';
+}
+
+/** Whether as many of the schedule's runs wait as may. */
+function isBufferFull(
+  { schedules, featureLevel }: JobsState,
+  { scheduleId, rules }: ScheduleEntry,
+  lane: RunLane | undefined,
+  { origin, overlap, isRepair }: WantedFiring,
+): boolean {
+  if (overlap === 'allowAll') return false;
+  // Where every time must run, only the limits of the queue and the cluster apply.
+  if (lane === 'makeUp' && featureLevel >= WHOLE_BACKFILLS_LEVEL) return false;
+  const firesEveryTime = origin === 'timer' && overlap === 'bufferAll' && firesMissedTimes(rules.catchUp);
+  if (firesEveryTime && featureLevel >= MISSED_RUNS_LEVEL) return false;
   // Runs without their turn get in no run's way, so only this limit keeps them from piling up.
-  const isCrowded = lane === 'regular' && schedules.withoutTurnCount(scheduleId, lane) >= MAX_WAITING_FIRINGS;
-  if (isCrowded && overlap !== 'allowAll' && !replacesOthers) return 'bufferFull';
+  if (lane === 'regular' && schedules.withoutTurnCount(scheduleId, lane) >= MAX_WAITING_FIRINGS) return true;
+  return overlap === 'bufferAll' && !isRepair && schedules.waitingCount(scheduleId, lane) >= MAX_WAITING_FIRINGS;
+}
+
+/** Returns why the overlap policy skips a new run, or undefined if it doesn't. */
+export function reasonToSkip(
+  state: JobsState,
+  schedule: ScheduleEntry,
+  lane: RunLane | undefined,
+  { overlap, date }: Pick<WantedFiring, 'overlap' | 'date'>,
+): FiringReason | undefined {
+  const { scheduleId } = schedule;
   switch (overlap) {
-    case 'allowAll':
-      return 'due';
     case 'skipIfPending':
-      return hasPendingRun(state, scheduleId, lane) ? 'overlap' : 'due';
+      return hasPendingRun(state, scheduleId, lane) ? 'overlap' : undefined;
     case 'skip':
-      if (!isAlone && hasRival(state, schedule, lane, wanted)) return 'overlap';
-      break;
+      return hasRival(state, schedule, lane, date) ? 'overlap' : undefined;
     case 'bufferOne':
-      if (bufferedCount(state, scheduleId, lane) > 0) return 'bufferFull';
-      break;
+      return bufferedCount(state, scheduleId, lane) > 0 ? 'bufferFull' : undefined;
+    case 'allowAll':
     case 'bufferAll':
-      if (!isRepair && schedules.waitingCount(scheduleId, lane) >= MAX_WAITING_FIRINGS) return 'bufferFull';
-      break;
     case 'cancelOther':
     case 'terminateOther':
-      if (replacesOthers) endOthers(state, entry, scheduleId, lane, overlap === 'terminateOther');
-      if (schedules.unfinishedCount(scheduleId, lane) > 0) return 'endsOthers';
-      break;
+      return undefined;
     default:
       return unreachable(overlap);
   }
-  return isTurnFree(state, scheduleId, lane, maxRunning) ? 'due' : 'waitsForOthers';
 }
 
 /**
@@ -193,9 +232,10 @@ function hasRival(
   state: JobsState,
   schedule: ScheduleEntry,
   lane: RunLane | undefined,
-  { date }: WantedFiring,
+  date: string | undefined,
 ): boolean {
   const { scheduleId } = schedule;
+  if (state.schedules.unfinishedCount(scheduleId, lane) === 0) return false;
   const isForWholeDay = date === undefined || !hasSeveralTimes(daysOf(schedule), date);
   if (state.schedules.waitingCount(scheduleId, lane) > 0) return true;
   for (const handle of state.schedules.active(scheduleId, lane)) {

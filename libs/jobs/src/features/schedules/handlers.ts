@@ -12,8 +12,10 @@ import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { refuseUngrantedSecrets } from '../../services/secrets/grants.js';
+import { refuseBackfillCommand } from './admit-backfill.js';
+import { refuseSkippedTrigger } from './room-for-runs.js';
 import { backfilledRun, isBackfillKeyReused, makeRoomForBackfillKeys, rememberBackfilledRun } from './backfill-keys.js';
-import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
+import { dayOff, DecisionWriter, fire, scheduledInputs, specOfRun } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { carryProgressOver, withOriginalDate } from './moved-runs.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
@@ -201,6 +203,14 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
     isForOtherDay,
     inputs,
   });
+  const refusal = refuseSkippedTrigger(
+    state,
+    scheduleId,
+    specOfRun(schedule, inputs),
+    overlap ?? usualOverlap,
+    decision,
+  );
+  if (refusal !== undefined) return refusal;
   const writer = new DecisionWriter(state, entry, schedule);
   writer.add(decision);
   writer.flush();
@@ -221,8 +231,9 @@ export function backfillSchedule(state: JobsState, entry: EntryContext, command:
   if (key !== undefined && isBackfillKeyReused(state, key)) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey: key.idempotencyKey } };
   }
-  const keyRefusal = makeRoomForBackfillKeys(state, command, schedule.job.queue);
-  if (keyRefusal !== undefined) return keyRefusal;
+  const refusal = refuseBackfillCommand(state, schedule, command) ?? makeRoomForBackfillKeys(state, command, schedule.job.queue);
+  if (refusal !== undefined) return refusal;
+  const isAdmitted = command.admits !== undefined || command.isAdmitted === true;
   const writer = new DecisionWriter(state, entry, schedule);
   const jobIds = nominalMs.map(() => '');
   const daysOff = new Set(dayOffMs);
@@ -246,6 +257,7 @@ export function backfillSchedule(state: JobsState, entry: EntryContext, command:
       overlap,
       maxRunning,
       isRepair,
+      isAdmitted,
       repairSlot,
       date,
       dayTimes: command.dayTimes,

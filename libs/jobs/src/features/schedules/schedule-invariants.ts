@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { MISSED_RUNS_LEVEL } from '../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/schedules/kept-runs.js';
 import { lacksTurn, laneOf, maxRunningOf } from '../../model/records/schedules/run-lanes.js';
@@ -97,5 +98,8 @@ function checkUnfinishedRuns(state: JobsState, scheduleId: string, runs: readonl
   check(schedules.lowestMaxRunning(scheduleId) === lowestMaxRunning, 'S1 the limits of active jobs are filed');
   if (waiting.some((job) => isReplaced(state, scheduleId, job))) return;
   check(active.length > 0 || inLine.length === 0, 'S2 what waits for others has some');
-  check(schedules.waitingCount(scheduleId, 'regular') <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded');
+  // A timer that must fire every time is bounded only by the backlog.
+  const isExempt = ({ firing }: JobEntry) => firing?.origin === 'timer' && state.featureLevel >= MISSED_RUNS_LEVEL;
+  const bounded = waiting.filter((job) => laneOf(job) === 'regular' && !isExempt(job));
+  check(bounded.length <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded');
 }

@@ -245,13 +245,13 @@ describe('a firing while a job of an earlier one runs', () => {
     expect(order).toEqual([first, ...waiting]);
   });
 
-  it('is skipped by bufferAll when the buffer is full', () => {
-    const { driver } = overlapping('bufferAll', 0);
-    const { revision } = schedule(driver);
-    const nominalMs = Array.from({ length: MAX_WAITING_FIRINGS + 5 }, (_, at) => at);
-    const backfill = { type: 'backfillSchedule', scheduleId: ID, revision, nominalMs, overlap: 'bufferAll' } as const;
-    expect(driver.command(backfill)).toEqual({ type: 'scheduleBackfilled', fired: MAX_WAITING_FIRINGS, skipped: 5 });
-    expect(ledger(driver).at(-1)).toBe('skipped bufferFull ×5');
+  it('is skipped by bufferAll when the buffer is full, and a trigger is refused', () => {
+    const driver = begun({ overlap: 'bufferAll' });
+    const trigger = () => driver.command({ type: 'triggerSchedule', scheduleId: ID });
+    for (let runs = 0; runs <= MAX_WAITING_FIRINGS; runs += 1) trigger();
+    expect(trigger()).toEqual(refused({ code: 'tooManyWaitingRuns', scheduleId: ID, limit: MAX_WAITING_FIRINGS }));
+    fire(driver, 10, [10]);
+    expect(ledger(driver).at(-1)).toBe('skipped bufferFull');
   });
 
   it.each([
@@ -426,6 +426,55 @@ describe('times that are decided late', () => {
     expect(ledger(driver)).toEqual(['missed superseded ×2']);
     fire(driver, LATE, [3, LATE - 1]);
     expect(ledger(driver)).toEqual(['missed superseded ×3', 'fired due job']);
+  });
+});
+
+describe('times that were missed', () => {
+  const seconds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+
+  /** Finishes the runs as they get their turns, and returns their times in seconds. */
+  function runAll(driver: Driver): number[] {
+    const order: number[] = [];
+    const next = () => driver.machine.scheduleJobs(ID).active[0];
+    for (let jobId = next(); jobId !== undefined; jobId = next()) {
+      order.push(((driver.job(jobId).firing?.nominalMs ?? 0) - START_MS) / SECOND);
+      driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('succeeded'));
+    }
+    return order;
+  }
+
+  describe.each(['skip', 'bufferOne', 'skipIfPending'] as const)('under the overlap policy %s', (overlap) => {
+    it.each<Partial<ScheduleSpec>>([{ catchUp: 'all' }, { catchUp: 'window', catchUpWindowMs: 60_000 }])(
+      'all run with %j, one at a time and after the punctual run',
+      (changes) => {
+        const driver = begun({ overlap, ...changes });
+        fire(driver, 14, seconds(14));
+        expect(driver.job(lastJob(driver)).state).toBe('ready');
+        expect(runAll(driver).filter((second) => second !== 14)).toEqual(seconds(13));
+        expect(schedule(driver).counts.skipped).toBe(0);
+      },
+    );
+  });
+
+  it('start without a punctual run, which then takes the next turn', () => {
+    const driver = begun({ overlap: 'skip', catchUp: 'all' });
+    fire(driver, 50, seconds(3));
+    fire(driver, 60, [60]);
+    expect(runAll(driver)).toEqual([1, 60, 2, 3]);
+  });
+
+  it.each(['skip', 'bufferAll'] as const)('fill no buffer under %s, however many they are', (overlap) => {
+    const driver = begun({ overlap, catchUp: 'all' });
+    const times = seconds(MAX_WAITING_FIRINGS + 20);
+    fire(driver, times.length, times.slice(0, MAX_WAITING_FIRINGS), { more: true });
+    fire(driver, times.length, times.slice(MAX_WAITING_FIRINGS));
+    expect(schedule(driver).counts.skipped).toBe(0);
+  });
+
+  it('keep their order, ahead of the punctual run, under bufferAll', () => {
+    const driver = begun({ overlap: 'bufferAll', catchUp: 'all' });
+    fire(driver, 14, seconds(14));
+    expect(runAll(driver)).toEqual(seconds(14));
   });
 });
 

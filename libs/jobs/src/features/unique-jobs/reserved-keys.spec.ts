@@ -93,13 +93,6 @@ it('a full pool refuses new keys until one expires, and still answers duplicates
   expect(submit({ ...ORDER, uniqueKey: 'd' })).toMatchObject({ type: 'jobsSubmitted' });
 });
 
-it('a duplicate for another handler is reported after the job has ended', () => {
-  run(driver.submitOne(ORDER));
-  expect(submit(ORDER)).not.toHaveProperty('handlerConflict');
-  const task = { kind: 'handler', handler: 'invoice', payload: '' } as const;
-  expect(submit({ ...ORDER, task })).toMatchObject({ handlerConflict: { handler: 'invoice', replaced: false } });
-});
-
 it('uniqueForMs is refused below feature level 16', () => {
   driver = new Driver();
   driver.raiseLevel(15);

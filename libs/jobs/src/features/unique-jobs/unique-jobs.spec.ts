@@ -267,7 +267,11 @@ describe('any sequence of commands', () => {
   });
 });
 
-describe('the reply to a duplicate', () => {
+describe('the reply to a duplicate at feature level 18', () => {
+  beforeEach(() => {
+    driver = new WorkflowDriver({}, 18);
+  });
+
   const call = (handler: string) => ({ ...KEEP, task: { kind: 'handler', handler, payload: '' } }) as const;
   const conflict = { uniqueKey: 'k', handler: 'bill', pendingHandler: 'mail', replaced: false };
 

@@ -552,6 +552,10 @@ const backfillKey = record({
 });
 export type BackfillKey = ValueOf<typeof backfillKey>;
 
+const backfillSize = record({ scheduleId: text, runs: count });
+/** How many runs a backfill creates for one schedule, in all of its commands. */
+export type BackfillSize = ValueOf<typeof backfillSize>;
+
 const backfillSchedule = record({
   type: only('backfillSchedule'),
   scheduleId: text,
@@ -574,10 +578,14 @@ const backfillSchedule = record({
   dayTimes: added(since(14, dayTimes), 'dayTimes'),
   /** If set, a time that has fired under this key doesn't fire again. */
   key: added(since(14, backfillKey), 'key'),
-  /** Marks the runs of a repair, of which any number may wait for their turn. The coordinator bounds a repair. */
+  /** Below feature level 19, only the runs of a command with this mark may wait for their turn in any number. */
   isRepair: added(since(14, only(true)), 'isRepair'),
   /** The last applied slot when the repair was planned. Its earlier runs may be cancelled before this command arrives. */
   repairSlot: added(since(15, count), 'repairSlot'),
+  /** Set in a backfill's first command, which is refused unless all of these runs can fire. */
+  admits: added(since(19, list(backfillSize)), 'admits'),
+  /** Set in a backfill's later commands. Their runs have been accepted, so only a lack of memory refuses them. */
+  isAdmitted: added(since(19, only(true)), 'isAdmitted'),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;

@@ -16,7 +16,7 @@ import {
 } from '../../record-declarations/cells.js';
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
-import { firingOutcome, firingReason } from '../records/schedules/schedule.js';
+import { firingOutcome, firingReason, overlapPolicy } from '../records/schedules/schedule.js';
 import { duplicateJobs, handlerConflict } from '../records/jobs/unique-job.js';
 import type { HandlerConflict } from '../records/jobs/unique-job.js';
 import { journalWriteResult } from './journal-commands.js';
@@ -146,6 +146,21 @@ const commandRefusal = choice('code', {
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** A job can't be retried or moved, because its unique key in `queue` is reserved for the job `jobId`. */
   uniqueKeyReserved: record({ code: only('uniqueKeyReserved'), jobId: text, queue: text }),
+  /**
+   * A job of `handler`, which is empty for other kinds of job, would be merged into the job `jobId` of another handler.
+   * `jobId` is undefined if that job is part of the same submission. Available since feature level 19.
+   */
+  keyOfOtherHandler: record({
+    code: only('keyOfOtherHandler'),
+    uniqueKey: text,
+    queue: text,
+    handler: text,
+    jobId: orUndefined(text),
+  }),
+  /** The overlap policy would skip or cancel some of a backfill's `runs`. Available since feature level 19. */
+  backfillOverlaps: record({ code: only('backfillOverlaps'), scheduleId: text, overlap: overlapPolicy, runs: count }),
+  /** A trigger's run can't wait, because `limit` runs of its schedule do. Available since feature level 19. */
+  tooManyWaitingRuns: record({ code: only('tooManyWaitingRuns'), scheduleId: text, limit: count }),
   /** A step's alias belongs to another job, or appears twice in the submission. */
   aliasTaken: record({ code: only('aliasTaken'), alias: text, queue: text }),
   /**

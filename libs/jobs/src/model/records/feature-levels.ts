@@ -233,6 +233,9 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'dead letters keep their files while there is room',
       'a result in which a secret was masked is not handed on',
       'a step that looks for the exit status of a failed step in its result fails',
+      'a backfill is accepted or refused whole, and a trigger without room is refused',
+      'missed runs wait as backfilled runs do',
+      'a submission is not merged into a job of another handler',
     ],
   },
 ];
@@ -527,6 +530,15 @@ export const MASKED_RESULTS_LEVEL = 19;
 
 /** The feature level from which a step fails if it looks for an exit status in a result that has no such field. */
 export const EXIT_STATUS_PATHS_LEVEL = 19;
+
+/** The feature level from which a backfill is accepted or refused whole, and a trigger without room is refused. */
+export const WHOLE_BACKFILLS_LEVEL = 19;
+
+/** The feature level from which the catch-up policies `all` and `window` lose no missed time to the overlap policy. */
+export const MISSED_RUNS_LEVEL = 19;
+
+/** The feature level from which a submission is refused if it would be merged into a job of another handler. */
+export const OTHER_HANDLERS_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;

@@ -29,8 +29,9 @@ export function extendsRunTimeout(state: JobsState, run: ParentEntry): boolean {
   return [...live.values()].some(({ part }) => part?.awaited && extendsStepTimeout(state, run, part.awaited));
 }
 
+/** Missed runs count too, because they also begin to wait all at once. */
 export function isBackfilled(run: JobEntry | undefined): boolean {
-  return run?.firing?.origin === 'backfill';
+  return run?.firing?.origin === 'backfill' || run?.firing?.missed === true;
 }
 
 /** Says why a step has timed out. `timeout` is its timeout as text. */

@@ -20,7 +20,6 @@ from synod.client._encode import encode
 from synod.client._job_id import JobId, ResultDecoder
 from synod.client._large_payloads import with_inline_payloads
 from synod.client._own_duplicate import warn_if_own_job
-from synod.client._submission_warnings import warn_of_handler_conflict
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, NotFoundError
 from synod.handlers import Handler, handler_retry_rules
@@ -39,6 +38,7 @@ from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
 from synod.testing.parameters import check_values
+from synod.testing.other_handlers import Holder, refuse_other_handlers
 from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
@@ -97,6 +97,7 @@ class InMemoryJobs:
             earlier = self._earlier_use_of(key, specs)
             if not earlier:
                 self._check_cancel_policy(specs)
+                refuse_other_handlers(specs, self._holder_of)
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)
@@ -305,6 +306,14 @@ class InMemoryJobs:
         self._expire_if_late(job_id)
         return JobId(job_id)
 
+    def _holder_of(self, spec: JobSpec) -> Holder | None:
+        for job in self._with_key_of(spec):
+            self._expire_if_late(job.job_id)
+        if (target := self._merge_target(spec)) is None:
+            return None
+        is_reserved = self._reserved_keys.holder_of(spec) is not None
+        return Holder(target.spec, is_reserved=is_reserved, is_replaceable=not self._has_started(target))
+
     def _merge_target(self, spec: JobSpec) -> Job | None:
         """Returns the job that the spec is a duplicate of."""
         if (holder := self._reserved_keys.holder_of(spec)) is not None:
@@ -321,7 +330,6 @@ class InMemoryJobs:
         if replaces:
             self._update(target.job_id, spec=self._reserved_keys.apply_replacement(spec))
         self._reserved_keys.reserve(spec, target.job_id)
-        warn_of_handler_conflict(_handler_conflict(spec, target.spec, replaced=replaces))
         warn_if_own_job(target.job_id)
 
     def _expire_if_late(self, job_id: str) -> bool:
@@ -381,69 +389,3 @@ def _fill_in_queues(spec: JobSpec, inherited: str | None) -> None:
     for job in jobs:
         _fill_in_queues(job, queue)
     spec["queue"] = queue or (jobs[0]["queue"] if jobs else "default")
-
-
-def _handler_conflict(duplicate: JobSpec, pending: JobSpec, *, replaced: bool) -> dict[str, Any] | None:
-    """Returns what a cluster would report about merging these two jobs."""
-    if _handler_of(duplicate) == _handler_of(pending):
-        return None
-    return {
-        "uniqueKey": duplicate["unique_key"],
-        "handler": _handler_of(duplicate),
-        "pendingHandler": _handler_of(pending),
-        "replaced": replaced,
-    }
-
-
-def _handler_of(spec: JobSpec) -> str:
-    return spec["handler"]["handler"] if "handler" in spec else ""
-
-
-def max_tries_of(spec: JobSpec) -> int:
-    if "retry" not in spec or spec.get("mode") == "atMostOnce":
-        return 1
-    return spec["retry"].get("max_attempts") or DEFAULT_MAX_ATTEMPTS
-
-
-def retry_rules_of(handler: Handler[Any, Any], spec: JobSpec, failures: int) -> RetryRules:
-    tries = JobTries(
-        failures=failures,
-        tries_left=max(1, max_tries_of(spec) - failures),
-        has_policy=spec.get("retry") is not None,
-        not_retried_errors=(spec.get("retry") or {}).get("not_retried_errors") or (),
-        is_at_most_once=spec.get("mode") == "atMostOnce",
-    )
-    return handler_retry_rules(handler, tries)
-
-
-def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
-    return failures < max_tries_of(spec) and error_type not in spec.get("retry", {}).get("not_retried_errors", ())
-
-
-def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str], object]) -> Context:
-    texts: dict[str, str] = {}
-    values: dict[str, str | int | float | bool] = {}
-    for parameter in job.spec.get("params", ()):
-        name = parameter["name"]
-        given = job.spec.get("param_values", {}).get(name, parameter.get("default"))
-        if given is not None:
-            texts[name] = str(given)
-            values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
-    number = len(job.attempts) + 1
-    rules = retry_rules_of(handler, job.spec, job.failed_attempts)
-    return (AsyncContext if handler.has_async_layer else Context)(
-        job_id=job.job_id,
-        attempt=number,
-        failures=job.failed_attempts,
-        is_last_try=rules.is_last_try,
-        retry_rules=rules,
-        fencing_token=number,
-        params=values,
-        param_texts=texts,
-        write_log=write_log,
-        load_spec=lambda: job.spec,
-    )
-
-
-def _now() -> datetime:
-    return datetime.now(timezone.utc)

@@ -539,6 +539,8 @@ const firing = record({
   repairSlot: added(count, 'repairSlot'),
   /** Set if the run was started under the overlap policy `cancelOther`. Available since feature level 17. */
   cancelsOthers: added(only(true), 'cancelsOthers'),
+  /** Set if the timer catches up on a missed time, whose run waits as a backfill does. Available since feature level 19. */
+  missed: added(only(true), 'missed'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;

@@ -5,7 +5,7 @@ import type { Firing } from '../jobs/job.js';
 export const runLane = word(
   /** The runs that the timer, a trigger or a webhook has started. */
   'regular',
-  /** The runs that make up for the past: backfilled runs, triggers for another day, copies, and retried runs. */
+  /** The runs that make up for the past: backfilled and missed runs, triggers for another day, copies, and retried runs. */
   'makeUp',
 );
 /** From feature level 13, an overlap policy skips or cancels runs only within their own lane (ADR 0055). */
@@ -32,8 +32,8 @@ interface Run {
   readonly retriedAtMs?: number | undefined;
 }
 
-export function laneOfFiring({ origin, otherDay }: Firing): RunLane {
-  return origin === 'backfill' || otherDay ? 'makeUp' : 'regular';
+export function laneOfFiring({ origin, otherDay, missed }: Firing): RunLane {
+  return origin === 'backfill' || otherDay || missed ? 'makeUp' : 'regular';
 }
 
 export function laneOf({ firing, retriedAtMs = 0 }: Run): RunLane {

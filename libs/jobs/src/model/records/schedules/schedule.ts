@@ -57,6 +57,11 @@ const catchUpPolicy = word(
 /** What happens to scheduled runs that are overdue because the cluster had no leader when they were due. */
 export type CatchUpPolicy = ValueOf<typeof catchUpPolicy>;
 
+/** Whether the policy fires several missed times, and not only the newest. */
+export function firesMissedTimes(policy: CatchUpPolicy): boolean {
+  return policy === 'all' || policy === 'window';
+}
+
 /**
  * The `timing` of a schedule that is never due, and runs only when it is triggered. Available since feature level 10.
  */
@@ -311,8 +316,8 @@ export const MAX_BACKFILL_RUNNING = 1_000;
 export const MAX_KEPT_DECISIONS = 50;
 
 /**
- * The most runs in one lane of a schedule that may wait for their turn. At the limit, further firings are skipped, but
- * retries and copies still join. All replicas must use the same limit, so changing it needs a new feature level.
+ * The most regular runs of a schedule that may wait for their turn, unless its timer must fire every time. Below feature
+ * level 19, backfills have this limit too. All replicas must use the same limit, so changing it needs a new feature level.
  */
 export const MAX_WAITING_FIRINGS = 1_000;
 
