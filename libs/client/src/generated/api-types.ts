@@ -619,7 +619,7 @@ export interface PlannedRun {
   readonly date: string;
   /** Why a downstream run is needed, such as `uses hourly of 2026-12-20`. Empty for the times that were asked for. */
   readonly reason: string;
-  /** The job that was submitted. Empty in a dry run, and if the run was skipped. */
+  /** The job that was submitted. Empty in a dry run. */
   readonly jobId: string;
 }
 

@@ -1586,7 +1586,9 @@ class BackfillOptions(TypedDict, total=False):
     """The end of the period, inclusive. It must not be in the future."""
     overlap: OverlapPolicy
     """What to do if a job for the past period is due while another backfilled or retried run of the
-    schedule is unfinished. Defaults to BUFFER_ALL, which runs the jobs one after another."""
+    schedule is unfinished. Defaults to BUFFER_ALL, which runs the jobs one after another. A policy that
+    can skip or cancel runs is only for a single time. If it would lose a run of this backfill, the call
+    fails with BACKFILL_OVERLAPS."""
     from_: str
     """The start of the period as a date or time, in place of `from_time`: 2026-12-19 or 2026-12-19T06:00.
     Without an offset, it is read in the schedule's time zone, which is UTC for an interval."""
@@ -1611,7 +1613,8 @@ class BackfillOptions(TypedDict, total=False):
     call that needs more than 10,000 runs, or that finds no room for all of them, fires nothing. Needs
     feature level 14."""
     dry_run: bool
-    """If true, the call only returns its plan, and fires nothing."""
+    """If true, the call only returns its plan, and fires nothing. It fails if the backfill would be
+    refused."""
     idempotency_key: str
     """Makes the call safe to repeat. For 24 hours, a call with the same key fires only what the first has
     not fired, and reports the runs of both. Needs feature level 14."""
@@ -3101,6 +3104,8 @@ class BackfillResult:
     """How many times fired, or would fire in a dry run. With `downstream`, this counts the runs of all
     schedules. If all counts are 0, the period holds no time of the schedule."""
     skipped: int = 0
+    """How many times lie on days off. No other time is skipped: a backfill that can't fire them all is
+    refused."""
     first_fired: dt.datetime | None = None
     """The earliest scheduled time that fired. Unset if none fired."""
     last_fired: dt.datetime | None = None
@@ -3141,7 +3146,7 @@ class PlannedRun:
     """Why a downstream run is needed, such as `uses hourly of 2026-12-20`. Empty for the times that were
     asked for."""
     job_id: str = ""
-    """The job that was submitted. Empty in a dry run, and if the run was skipped."""
+    """The job that was submitted. Empty in a dry run."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -3,7 +3,6 @@
 # fmt: off
 """The client's methods for schedules."""
 
-import math
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
@@ -94,25 +93,22 @@ class Schedules:
         `missing=True` leaves out the times that have a successful run, and `max_running` lets several run at once.
         `downstream=True` also runs again what this makes outdated, and `dry_run=True` only returns the plan.
 
-        With `downstream` or an `idempotency_key`, a backfill that a coordinator has left half done goes on at another.
+        It fires all times, or is refused whole. A backfill that a coordinator has left half done goes on at another.
         """
         key = options.get("idempotency_key")
         is_dry_run = options.get("dry_run", False)
-        # Older clusters refuse a key, so only a request that they would refuse anyway gets a generated one.
-        if options.get("downstream") and not is_dry_run:
+        if not is_dry_run:
             key = options["idempotency_key"] = key_or_random(key)
-        is_resumable = key or is_dry_run
         request = Request(
             "POST",
             path_of("schedules", schedule_id, ":backfill"),
             encode("BackfillOptions", options),
             idempotency_key=key,
             # A search for missing times can be slow, and a new try would start it from the beginning.
-            min_try_seconds=self._calls.deadline_seconds / 2 if is_resumable else math.inf,
+            min_try_seconds=self._calls.deadline_seconds / 2,
             is_dry_run=is_dry_run,
         )
-        send = self._calls.send if is_resumable else self._calls.send_once
-        return decode(models.BackfillResult, send(request))
+        return decode(models.BackfillResult, self._calls.send(request))
 
     def days(self, schedule_id: str, **days: Unpack[models.DaysOptions]) -> models.ScheduleDays:
         """Return how each of a schedule's times stands, day by day. A single day also lists its times and runs.
