@@ -6,9 +6,9 @@ from dataclasses import replace
 
 from synod.context import Context
 from synod.models import Job, MailboxMessage
-from synod.testing.jobs import _handler_of
 from synod.testing.journal_record import JournalRecord
 from synod.testing.journals import is_handler_job
+from synod.testing.other_handlers import handler_of
 from synod.testing.reserved_keys import exclusive_key
 from synod.testing.shared_keys import InMemorySharedKeys
 
@@ -81,4 +81,4 @@ def _can_take_over(successor: Job, job: Job) -> bool:
     if not is_handler_job(successor) or successor.spec.get("mode") == "atMostOnce":
         return False
     reveals_secrets = job.spec["handler"].get("secret_payload") and not successor.spec["handler"].get("secret_payload")
-    return _handler_of(successor.spec) == _handler_of(job.spec) and not reveals_secrets
+    return handler_of(successor.spec) == handler_of(job.spec) and not reveals_secrets

@@ -37,8 +37,8 @@ from synod.tasks import tasks_in
 from synod.testing import steps
 from synod.testing.events import notify_listeners
 from synod.testing.expiry import misses_its_start
-from synod.testing.parameters import check_values
 from synod.testing.other_handlers import Holder, refuse_other_handlers
+from synod.testing.parameters import check_values
 from synod.testing.reserved_keys import ReservedKeys, exclusive_key, key_in_queue
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
@@ -389,3 +389,53 @@ def _fill_in_queues(spec: JobSpec, inherited: str | None) -> None:
     for job in jobs:
         _fill_in_queues(job, queue)
     spec["queue"] = queue or (jobs[0]["queue"] if jobs else "default")
+
+
+def max_tries_of(spec: JobSpec) -> int:
+    if "retry" not in spec or spec.get("mode") == "atMostOnce":
+        return 1
+    return spec["retry"].get("max_attempts") or DEFAULT_MAX_ATTEMPTS
+
+
+def retry_rules_of(handler: Handler[Any, Any], spec: JobSpec, failures: int) -> RetryRules:
+    tries = JobTries(
+        failures=failures,
+        tries_left=max(1, max_tries_of(spec) - failures),
+        has_policy=spec.get("retry") is not None,
+        not_retried_errors=(spec.get("retry") or {}).get("not_retried_errors") or (),
+        is_at_most_once=spec.get("mode") == "atMostOnce",
+    )
+    return handler_retry_rules(handler, tries)
+
+
+def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
+    return failures < max_tries_of(spec) and error_type not in spec.get("retry", {}).get("not_retried_errors", ())
+
+
+def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str], object]) -> Context:
+    texts: dict[str, str] = {}
+    values: dict[str, str | int | float | bool] = {}
+    for parameter in job.spec.get("params", ()):
+        name = parameter["name"]
+        given = job.spec.get("param_values", {}).get(name, parameter.get("default"))
+        if given is not None:
+            texts[name] = str(given)
+            values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
+    number = len(job.attempts) + 1
+    rules = retry_rules_of(handler, job.spec, job.failed_attempts)
+    return (AsyncContext if handler.has_async_layer else Context)(
+        job_id=job.job_id,
+        attempt=number,
+        failures=job.failed_attempts,
+        is_last_try=rules.is_last_try,
+        retry_rules=rules,
+        fencing_token=number,
+        params=values,
+        param_texts=texts,
+        write_log=write_log,
+        load_spec=lambda: job.spec,
+    )
+
+
+def _now() -> datetime:
+    return datetime.now(timezone.utc)

@@ -19,9 +19,10 @@ from synod.models import (
     SendResult,
     Winner,
 )
-from synod.testing.jobs import _checked_spec, _handler_of, _Submission
+from synod.testing.jobs import _checked_spec, _Submission
 from synod.testing.journal_record import JournalRecord, Refused, new_scope, now, signal_name_of, winners_of
 from synod.testing.journals import InMemoryJournals, has_secret_payload, is_handler_job
+from synod.testing.other_handlers import handler_of
 
 
 class InMemoryMailboxes(InMemoryJournals):
@@ -61,7 +62,7 @@ class InMemoryMailboxes(InMemoryJournals):
         if not candidates:
             return self._add_or_merge(spec)
         job = next(filter(self._has_started, reversed(candidates)), candidates[0])
-        if _handler_of(job.spec) != _handler_of(spec):
+        if handler_of(job.spec) != handler_of(spec):
             raise _undeliverable(job, "has this unique key, but another handler")
         return JobId(job.job_id, duplicate=True)
 

@@ -28,7 +28,7 @@ def refuse_other_handlers(specs: list[JobSpec], holder_of: Callable[[JobSpec], H
             holders[key] = Holder(spec, is_reserved=reserves, is_replaceable=True)
             continue
         replaces = holder.is_replaceable and spec.get("on_duplicate") in ("replace", "cancel")
-        if (holder.is_reserved or not replaces) and _handler_of(spec) != _handler_of(holder.spec):
+        if (holder.is_reserved or not replaces) and handler_of(spec) != handler_of(holder.spec):
             raise ConflictError(
                 f"a job of another handler has the unique key {spec['unique_key']!r}, so nothing was submitted: "
                 "give each handler its own keys, for example by starting them with its name",
@@ -40,5 +40,5 @@ def refuse_other_handlers(specs: list[JobSpec], holder_of: Callable[[JobSpec], H
             )
 
 
-def _handler_of(spec: JobSpec) -> str | None:
+def handler_of(spec: JobSpec) -> str | None:
     return spec["handler"]["handler"] if "handler" in spec else None
