@@ -21,7 +21,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'no time is missed',
     edits: [edit(FIRE, "isMissed ? 'bufferAll' : schedule.rules.overlap", 'schedule.rules.overlap')],
     ...IN_JOBS,
-    dies: [FUZZER],
+    dies: [FUZZER, tests('libs/jobs', 'schedules.spec')],
   }),
   mutant({
     id: 'p23-backfill-skips-times',
@@ -29,7 +29,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'backfills have the default policy',
     edits: [edit(jobs('features/schedules/admit-backfill.ts'), 'if (losesRuns(', 'if (false && losesRuns(')],
     ...IN_JOBS,
-    dies: [FUZZER],
+    dies: [FUZZER, tests('apps/coordinator', 'fire-backfill.spec')],
   }),
   mutant({
     id: 'p23-backfill-stops-at-limit',
