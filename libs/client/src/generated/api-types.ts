@@ -303,7 +303,8 @@ export interface Backlog {
   readonly budgetBytes: number | undefined;
   /**
    * A human-readable line for each limit that is near, with advice. A coordinator's memory is such a limit too.
-   * Further lines name the queues that have lost idempotency keys early.
+   * Further lines say that the room for keys is running out, or name the queues that have lost generated keys
+   * early.
    */
   readonly warnings: readonly string[];
   /** What holds `budgetBytes` below the budget, such as `the memory of coordinator c2`. Unset if nothing does. */
@@ -1110,6 +1111,11 @@ export interface Job {
    * step.
    */
   readonly replacedBy?: string | undefined;
+  /**
+   * Set for a job that has ended without success, if its files have expired or were displaced by newer uploads.
+   * It can't be retried until the same files are uploaded again. Only GetJob sets it.
+   */
+  readonly filesNotKept: boolean | undefined;
   /**
    * The value that the handler has last given to `publish`, parsed from JSON. Unset if there is none, if the
    * job's payload is secret, and in a summary.

@@ -808,6 +808,7 @@ export interface ReadJob {
   readonly item: string | undefined;
   readonly displayName: string | undefined;
   readonly replacedBy: string | undefined;
+  readonly filesNotKept: boolean | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -856,6 +857,7 @@ export function readJob(wire: WireJob): ReadJob {
     item: wire.item,
     displayName: wire.displayName,
     replacedBy: wire.replacedBy,
+    filesNotKept: wire.filesNotKept,
   };
 }
 
@@ -4351,6 +4353,7 @@ export interface GivenJob {
   readonly item?: string | undefined;
   readonly displayName?: string | undefined;
   readonly replacedBy?: string | undefined;
+  readonly filesNotKept?: boolean | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -4399,6 +4402,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     item: given.item,
     displayName: given.displayName,
     replacedBy: given.replacedBy,
+    filesNotKept: given.filesNotKept,
   };
 }
 

@@ -3053,6 +3053,11 @@ const schema: unknown = {
                   "oneof": [
                     "replacedBy"
                   ]
+                },
+                "_filesNotKept": {
+                  "oneof": [
+                    "filesNotKept"
+                  ]
                 }
               },
               "fields": {
@@ -3291,7 +3296,14 @@ const schema: unknown = {
                 },
                 "replacedBy": {
                   "type": "string",
-                  "id": 438,
+                  "id": 432,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "filesNotKept": {
+                  "type": "bool",
+                  "id": 433,
                   "options": {
                     "proto3_optional": true
                   }

@@ -1902,6 +1902,9 @@ class Job:
     """Set by GetJob for a child job that a retry of its run has replaced, and that therefore can't be
     retried. It is the name of what took its place, such as `ID.load`. For an item that no longer exists,
     it names the item's step."""
+    files_not_kept: bool | None = None
+    """Set for a job that has ended without success, if its files have expired or were displaced by newer
+    uploads. It can't be retried until the same files are uploaded again. Only GetJob sets it."""
 
     @property
     def published(self) -> Any:
@@ -3588,7 +3591,8 @@ class Backlog:
     the budget."""
     warnings: Sequence[str] = dataclasses.field(default_factory=list)
     """A human-readable line for each limit that is near, with advice. A coordinator's memory is such a
-    limit too. Further lines name the queues that have lost idempotency keys early."""
+    limit too. Further lines say that the room for keys is running out, or name the queues that have lost
+    generated keys early."""
     limited_by: str | None = None
     """What holds budget_bytes below the budget, such as `the memory of coordinator c2`. Unset if nothing
     does."""

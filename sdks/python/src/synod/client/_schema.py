@@ -639,6 +639,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "item": Field("item", "string", has_presence=True),
         "display_name": Field("displayName", "string", has_presence=True),
         "replaced_by": Field("replacedBy", "string", has_presence=True),
+        "files_not_kept": Field("filesNotKept", "bool", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),

@@ -58,6 +58,7 @@ export interface Job {
   'item'?: (string) | undefined;
   'displayName'?: (string) | undefined;
   'replacedBy'?: (string) | undefined;
+  'filesNotKept'?: (boolean) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -79,6 +80,7 @@ export interface Job {
   '_item'?: "item" | undefined;
   '_displayName'?: "displayName" | undefined;
   '_replacedBy'?: "replacedBy" | undefined;
+  '_filesNotKept'?: "filesNotKept" | undefined;
 }
 
 export interface Job__Output {
@@ -126,6 +128,7 @@ export interface Job__Output {
   'item'?: (string);
   'displayName'?: (string);
   'replacedBy'?: (string);
+  'filesNotKept'?: (boolean);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -147,4 +150,5 @@ export interface Job__Output {
   '_item'?: "item";
   '_displayName'?: "displayName";
   '_replacedBy'?: "replacedBy";
+  '_filesNotKept'?: "filesNotKept";
 }
