@@ -115,8 +115,8 @@ it('the manual can be followed', async () => {
   expect(commandCounts).toEqual([2, 2, 4, 2, 1]);
 });
 
-it('a step that True skipped in a comparison with true is explained wherever its user looks', async () => {
-  const file = `jobs: {check: {exec: 'echo True > $SYNOD_RESULT'}, load: {when: check == true, exec: ls}}`;
+it('a step that True skipped in a comparison with "true" is explained wherever its user looks', async () => {
+  const file = `jobs: {check: {exec: 'echo True > $SYNOD_RESULT'}, load: {when: check == "true", exec: ls}}`;
   const hint = 'check is "True", which differs from true only in upper and lower case';
   const { stdout, stderr } = await cluster.cli(['submit', '--wait', '-f', '-'], { stdin: file });
   expect(stderr).toContain(hint);

@@ -231,7 +231,8 @@ export function backfillSchedule(state: JobsState, entry: EntryContext, command:
   if (key !== undefined && isBackfillKeyReused(state, key)) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey: key.idempotencyKey } };
   }
-  const refusal = refuseBackfillCommand(state, schedule, command) ?? makeRoomForBackfillKeys(state, command, schedule.job.queue);
+  const refusal =
+    refuseBackfillCommand(state, schedule, command) ?? makeRoomForBackfillKeys(state, command, schedule.job.queue);
   if (refusal !== undefined) return refusal;
   const isAdmitted = command.admits !== undefined || command.isAdmitted === true;
   const writer = new DecisionWriter(state, entry, schedule);

@@ -11,7 +11,7 @@ import { graphOf } from '../../model/records/workflows/step-graph.js';
 import type { ChildNote, ChildrenRecord } from '../../model/records/workflows/workflow.js';
 import { comparisonHolds, truthOf } from './evaluate-condition.js';
 import type { Truth } from './evaluate-condition.js';
-import { nearMiss } from './near-misses.js';
+import { adviceFor, nearMiss } from './near-misses.js';
 import { parseCondition } from './parse-condition.js';
 import { isTextParameter, parameterAt, readsParameter } from './read-parameter.js';
 
@@ -37,7 +37,7 @@ interface Reading {
 
 /**
  * Returns a warning for each step whose `when` was decided by a near miss, such as the result `True` in a comparison
- * with `true`. The keys are the steps' indexes.
+ * with `"true"`. The keys are the steps' indexes.
  */
 export function conditionWarnings(
   parts: ChildrenRecord,
@@ -148,16 +148,6 @@ function decisiveMiss(
     readings.get(comparison)?.miss === undefined ? asEvaluated(comparison) : !asEvaluated(comparison);
   if (truthOf(condition, asEvaluated) !== outcome || truthOf(condition, asMeant) !== !outcome) return undefined;
   return [...readings.values()].find(({ miss }) => miss !== undefined)?.miss;
-}
-
-function adviceFor(comparison: Comparison, json: string): string {
-  const path = excerpt(pathText(comparison));
-  if (json.startsWith('[')) return `compare ${path}.length or ${path}.0`;
-  if (json.startsWith('{')) return `compare a field, as in ${path}.NAME`;
-  const exact = `make the value exactly ${JSON.stringify(excerpt(comparison.literal))}`;
-  const value = plainText(json);
-  // A condition has no escapes, so it can't name every text.
-  return /^[^"\\\p{Cc}]{0,60}$/u.test(value) ? `${exact}, or compare with "${value}"` : exact;
 }
 
 function missingFieldHint(comparison: Comparison, json: string, fields: readonly string[]): string | undefined {

@@ -1,11 +1,12 @@
 import { isTextParameter, readParameter, readsParameter } from './read-parameter.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { NEAR_MISSES_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { isOrdering, signHolds } from '../../model/records/workflows/comparison.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { pathText } from '../../model/records/workflows/conditions.js';
 import type { Comparison, Condition } from '../../model/records/workflows/conditions.js';
 import { compareDecimals, isDecimal } from '../../model/records/workflows/decimals.js';
+import { nearMissProblem } from './near-misses.js';
 import { parseCondition } from './parse-condition.js';
 import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
@@ -14,7 +15,10 @@ import { excerpt, plainText } from '../../model/records/workflows/result-values.
 /** A condition is true, false, unknown because a step has no result (`skipped`), or an error (`failed`). */
 export type Truth = boolean | NotRun;
 
-/** Evaluates a step's `when`. Returns undefined if the step may run. */
+/**
+ * Evaluates a step's `when`. Returns undefined if the step may run. The step fails if the outcome would be the opposite
+ * had its near misses counted as equal.
+ */
 export function evaluateCondition(
   parts: ChildrenEntry,
   when: string,
@@ -25,17 +29,34 @@ export function evaluateCondition(
   if (condition.kind === 'invalid') return undefined;
 
   const isExact = featureLevel >= WORKFLOW_CORRECTIONS_LEVEL;
+  const refusesNearMisses = featureLevel >= NEAR_MISSES_LEVEL;
   const valuesRead = new Map<string, string>();
-  const truth = truthOf(condition, (comparison) => {
+  const nearMisses = new Map<Comparison, string>();
+  const compare = (comparison: Comparison): Truth => {
     const isParameter = readsParameter(parts.steps, comparison);
     const value = isParameter ? readParameter(inputs, comparison) : readResult(parts, comparison, featureLevel);
     if (typeof value !== 'string') return value;
     valuesRead.set(pathText(comparison), excerpt(value));
     const isQuoted = comparison.isQuoted || (isParameter && isTextParameter(inputs, comparison));
-    const holds = comparisonHolds({ ...comparison, isQuoted }, plainText(value), isExact);
-    return holds ?? { state: 'failed', reason: `${comparison.text} needs a number, not ${excerpt(value)}` };
-  });
+    const text = refusesNearMisses && asksIfEmpty(comparison, value) ? '' : plainText(value);
+    const holds = comparisonHolds({ ...comparison, isQuoted }, text, isExact);
+    if (holds === undefined) {
+      return { state: 'failed', reason: `${comparison.text} needs a number, not ${excerpt(value)}` };
+    }
+    const problem = refusesNearMisses ? nearMissProblem(comparison, value, holds) : undefined;
+    if (problem !== undefined) nearMisses.set(comparison, problem);
+    return holds;
+  };
+  const truth = truthOf(condition, compare);
 
+  const [problem] = nearMisses.values();
+  if (problem !== undefined && typeof truth === 'boolean') {
+    const asMeant = truthOf(condition, (comparison) => {
+      const holds = compare(comparison);
+      return nearMisses.has(comparison) ? !holds : holds;
+    });
+    if (asMeant === !truth) return { state: 'failed', reason: problem };
+  }
   if (truth === true) return undefined;
   if (truth !== false) return truth;
   if (condition.kind === 'comparison') {
@@ -43,6 +64,11 @@ export function evaluateCondition(
   }
   const values = [...valuesRead].map(([path, value]) => `${path} is ${value}`);
   return { state: 'skipped', reason: `${excerpt(when)} is not true: ${values.join(', ')}` };
+}
+
+/** An empty result is read as `null`, but a comparison of the whole result with `""` asks for just that. */
+function asksIfEmpty({ path, literal }: Comparison, json: string): boolean {
+  return path.length === 0 && literal === '' && json === 'null';
 }
 
 /**

@@ -1,5 +1,8 @@
+// A near miss can fail a step, so changing these rules needs a new feature level.
+import { isOrdering } from '../../model/records/workflows/comparison.js';
+import { pathText, type Comparison } from '../../model/records/workflows/conditions.js';
 import { compareDecimals, isDecimal } from '../../model/records/workflows/decimals.js';
-import { itemsOf, plainText } from '../../model/records/workflows/result-values.js';
+import { excerpt, itemsOf, plainText } from '../../model/records/workflows/result-values.js';
 
 const BOOLEANS: readonly string[] = ['true', 'false'];
 /** For each meaning, the words that programs print for it. */
@@ -33,6 +36,29 @@ export function nearMiss(json: string, literal: string): string | undefined {
   return /^[[{]/.test(json) ? containerMiss(json, literal) : undefined;
 }
 
+/**
+ * Describes the near miss of a comparison that has found its sides unequal, as `holds` tells. Quotes ask for an exact
+ * text, and `null` may well be told from `""` or `none` on purpose, so neither has such a problem.
+ */
+export function nearMissProblem(comparison: Comparison, json: string, holds: boolean): string | undefined {
+  const { sign, literal, isQuoted } = comparison;
+  if (isQuoted || literal === 'null' || isOrdering(sign) || holds !== (sign === '!=')) return undefined;
+  const difference = nearMiss(json, literal);
+  if (difference === undefined) return undefined;
+  const finding = `${excerpt(pathText(comparison))} is ${excerpt(json)}, which ${difference}`;
+  return `${finding}: ${adviceFor(comparison, json)}. To tell the two apart, write "${excerpt(literal)}" in quotes`;
+}
+
+export function adviceFor(comparison: Comparison, json: string): string {
+  const path = excerpt(pathText(comparison));
+  if (json.startsWith('[')) return `compare ${path}.length or ${path}.0`;
+  if (json.startsWith('{')) return `compare a field, as in ${path}.NAME`;
+  const exact = `make the value exactly ${JSON.stringify(excerpt(comparison.literal))}`;
+  const value = plainText(json);
+  // A condition has no escapes, so it can't name every text.
+  return /^[^"\\\p{Cc}]{0,60}$/u.test(value) ? `${exact}, or compare with "${value}"` : exact;
+}
+
 /** A list or mapping may be compared with `null` or a word on purpose, but never with a boolean or a number. */
 function containerMiss(json: string, literal: string): string | undefined {
   const items = itemsOf(json);
@@ -47,8 +73,9 @@ function areSynonyms(left: string, right: string): boolean {
   );
 }
 
+/** Folds only ASCII letters, because the case of others depends on each coordinator's version of Unicode. */
 function folded(text: string): string {
-  return text.trim().toLowerCase();
+  return text.trim().replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }
 
 function unquoted(text: string): string {

@@ -236,6 +236,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a backfill is accepted or refused whole, and a trigger without room is refused',
       'missed runs wait as backfilled runs do',
       'a submission is not merged into a job of another handler',
+      'a near miss of an unquoted value fails a condition, and an empty result equals ""',
     ],
   },
 ];
@@ -539,6 +540,9 @@ export const MISSED_RUNS_LEVEL = 19;
 
 /** The feature level from which a submission is refused if it would be merged into a job of another handler. */
 export const OTHER_HANDLERS_LEVEL = 19;
+
+/** The feature level from which a step fails if a near miss, such as `True` for `true`, would decide its condition. */
+export const NEAR_MISSES_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;
