@@ -14,9 +14,9 @@ from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, ClassVar, Literal, NoReturn, TypeVar, cast, overload
 
+from synod._masked_results import split_masked, with_masked
 from synod._progress_values import MAX_VALUE_BYTES, VALUE_MARKER
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
-from synod._masked_results import split_masked, with_masked
 from synod._secret_mask import SecretMask
 from synod._try_signal import TrySignal, current_try
 from synod.durable.message import Message

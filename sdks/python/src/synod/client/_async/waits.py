@@ -7,8 +7,8 @@ from datetime import timedelta
 from typing import Any, Protocol
 
 from synod import _wait_observer
-from synod._masked_results import masked_result_error
 from synod._clock import monotonic_seconds
+from synod._masked_results import masked_result_error
 from synod.client._async.calls import AsyncCalls
 from synod.client._async_io import sleep
 from synod.client._decode import decode

@@ -17,8 +17,8 @@ from synod._current_context import running_context
 from synod._journal.journal import Journal
 from synod._journal.operations import OPERATIONS
 from synod._journal.runtimes import BLOCKING, OnLoop, Runtime, run_blocking
-from synod._retries import JobTries, Retry, RetryRules
 from synod._masked_results import with_masked
+from synod._retries import JobTries, Retry, RetryRules
 from synod._secret_mask import SecretMask
 from synod._value_limits import MAX_INLINE_PAYLOAD_BYTES
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery

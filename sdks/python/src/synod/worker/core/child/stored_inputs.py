@@ -6,9 +6,9 @@ from concurrent.futures import Future
 
 import msgspec
 
-from synod._masked_results import split_masked, with_masked
 from synod._journal.entries import ValueProblem, ValueRef
 from synod._journal.runtimes import Runtime
+from synod._masked_results import split_masked, with_masked
 from synod.context import Context
 from synod.worker.core.child.process import Call
 from synod.worker.core.child.value_link import ValueLink
@@ -32,7 +32,9 @@ async def load_inputs(call: Call, values: ValueLink, runtime: Runtime) -> BaseEx
     return None
 
 
-async def _with_stored_results(inline: Mapping[str, str], call: Call, values: ValueLink, runtime: Runtime) -> dict[str, str]:
+async def _with_stored_results(
+    inline: Mapping[str, str], call: Call, values: ValueLink, runtime: Runtime
+) -> dict[str, str]:
     texts = dict(inline)
     items: dict[str, dict[int, str]] = defaultdict(dict)
     wanted = [(step, index, ValueRef(*ref)) for step, index, ref in call.run.stored_results]
