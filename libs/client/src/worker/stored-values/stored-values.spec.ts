@@ -138,7 +138,9 @@ describe('inputs', () => {
       { step: 'list', index: 3, value: bench.stored('plain text') },
     ];
     const seen = jest.fn();
-    await bench.run(({ resultTexts }) => void seen(resultTexts), { part: { results, storedResults } });
+    await bench.run(({ resultTexts }) => void seen(resultTexts), {
+      part: { results, storedResults, maskedResults: [] },
+    });
     const list = '[{"b":1},12345678901234567890,{"a":[1,"],\\""]},"plain text"]';
     expect(seen).toHaveBeenCalledWith({ whole: 'plain text', list });
   });
@@ -189,7 +191,16 @@ describe('uploads', () => {
     [200, 200],
     [RESULT_MAX_BYTES + 1, undefined],
   ])("a step's stored result of %i bytes leaves %s bytes in the report", async (bytes, reportedBytes) => {
-    const part = { parent: 'j1', step: 'a', index: 0, size: 0, results: {}, storedResults: [], outputs: [] };
+    const part = {
+      parent: 'j1',
+      step: 'a',
+      index: 0,
+      size: 0,
+      results: {},
+      storedResults: [],
+      maskedResults: [],
+      outputs: [],
+    };
     await bench.run(() => 'x'.repeat(bytes), { part, inlineResultMaxBytes: 199 });
     expect([bench.end?.resultRef?.sizeBytes, bench.end?.result?.length]).toEqual([bytes, reportedBytes]);
   });

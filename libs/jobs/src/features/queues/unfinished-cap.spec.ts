@@ -151,9 +151,9 @@ describe('a cap on unfinished jobs', () => {
   });
 
   it.each([
-    ['allowAll', { outcome: 'skipped', reason: 'tooManyJobs' }],
+    ['allowAll', AT_CAP],
     ['cancelOther', { outcome: 'fired' }],
-  ] as const)('skips a run of a schedule, unless the run replaces another: %s', (overlap, second) => {
+  ] as const)('refuses a trigger, unless its run replaces another: %s', (overlap, second) => {
     setQueue({ maxUnfinished: 1 });
     driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec({ overlap }), paused: false });
     const trigger = () => driver.command({ type: 'triggerSchedule', scheduleId: 's', overlap });

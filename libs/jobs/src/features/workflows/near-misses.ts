@@ -43,6 +43,8 @@ export function nearMiss(json: string, literal: string): string | undefined {
 export function nearMissProblem(comparison: Comparison, json: string, holds: boolean): string | undefined {
   const { sign, literal, isQuoted } = comparison;
   if (isQuoted || literal === 'null' || isOrdering(sign) || holds !== (sign === '!=')) return undefined;
+  // A parameter of the type string is declared as text, so the version 1.10 is meant to differ from 1.1.
+  if (isDecimal(plainText(json)) && isDecimal(literal)) return undefined;
   const difference = nearMiss(json, literal);
   if (difference === undefined) return undefined;
   const finding = `${excerpt(pathText(comparison))} is ${excerpt(json)}, which ${difference}`;
