@@ -22,6 +22,11 @@ def test_a_shell_text_is_judged_as_in_a_job_file(text: str) -> None:
     assert ignores_failed_lines("sh", ["-c", text]) == (text in SHELL_TEXTS["goesOn"])
 
 
+@pytest.mark.parametrize(("options", "goes_on"), [("-c --", True), ("-c -x", True), ("-c -e", False), ("a -c", False)])
+def test_the_options_of_a_shell_count_on_both_sides_of_its_c(options: str, goes_on: bool) -> None:
+    assert ignores_failed_lines("bash", [*options.split(), "a\nb"]) == goes_on
+
+
 @pytest.mark.parametrize(
     ("words", "goes_on"),
     [("/bin/bash -lc", True), ("bash -o pipefail -c", True), ("bash -ec", False), ("python3 -c", False)],

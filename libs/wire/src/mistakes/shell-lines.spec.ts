@@ -18,6 +18,9 @@ it.each(isSafe)('the shell text %j ignores no failure by accident', (text) => {
 it.each([
   ['/bin/bash -lc', true],
   ['bash -o pipefail -c', true],
+  ['bash -c --', true],
+  ['bash -c -x', true],
+  ['bash -c -e', false],
   ['bash -ec', false],
   ['bash -e -c', false],
   ['bash -o errexit -c', false],

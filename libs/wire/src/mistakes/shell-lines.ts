@@ -10,7 +10,7 @@ interface Command {
 const SHELL = /(?:^|\/)(?:ba|da|a|k|z)?sh$/;
 const CODE_OPTION = /^-[a-zA-Z]*c[a-zA-Z]*$/;
 /** The options of a shell that leave it going on after a failure. */
-const OTHER_OPTION = /^(?:-[a-df-zA-Z]+|--[a-z]+|pipefail|nounset|xtrace)$/;
+const OTHER_OPTION = /^(?:-[a-df-zA-Z]+|--[a-z]*|pipefail|nounset|xtrace)$/;
 
 /** The pieces that mean the same inside double quotes: an escape, backquotes, `${…}` and the start of `$(…)`. */
 const EXPANSION = /\\[^]|`(?:\\[^]|[^`\\])*`|\$\{[^{}]*\}|\$\(/.source;
@@ -29,7 +29,8 @@ const STARTS_BRANCH = /^(?:then|elif|else|do|\})(?:\s|$)/;
 const ENDS_COMPOUND = /^(?:fi|done|esac)(?![\w-])/;
 /** `set -e` and `set +e` in their usual spellings, such as `set -eux`, `set -u -e` and `set -o errexit`. */
 const SETS_ERREXIT = /^set\s(?:.*\s)?(?:[-+][a-zA-Z]*e[a-zA-Z]*|errexit)(?:\s|$)/;
-const TAKES_OVER_STATUS = /^(?:exit|return)(?:\s|$)|\$\?|PIPESTATUS/;
+/** `exit 0` doesn't count, because it reports a success whatever came before. */
+const TAKES_OVER_STATUS = /^(?:exit|return)(?!\s+0$)(?:\s|$)|\$\?|PIPESTATUS/;
 const ONLY_CONTROLS_SHELL = /^(?:set|export|unset|local|trap|umask|shopt|true|:|exit|return|break|continue)(?:\s|$)/;
 const ASSIGNMENT = /^\w+\+?=(?:"[^"]*"|'[^']*'|\([^()]*\)|[^\s"'(])*$/;
 const RUNS_COMMAND = /\$\((?!\()|`/;
@@ -37,15 +38,16 @@ const RUNS_COMMAND = /\$\((?!\()|`/;
 /**
  * Whether a task gives a shell two commands with only a line break between them, so that the second runs although the
  * first has failed. A command doesn't count if it only sets variables or options, or if the text deals with its failure
- * through `set -e`, `set +e`, `||`, `$?` or `exit`.
+ * through `set -e`, `set +e`, `||`, `$?` or an `exit` other than `exit 0`.
  */
 export function ignoresFailedLines(task: { readonly command?: string; readonly args?: readonly string[] }): boolean {
   const { command = '', args = [] } = task;
   if (!SHELL.test(command)) return false;
-  const codeIndex = args.findIndex((word) => CODE_OPTION.test(word)) + 1;
+  // An option such as `-e` ends the search too, and then stands in place of the text.
+  const codeIndex = args.findIndex((word) => !OTHER_OPTION.test(word));
   const code = args[codeIndex];
-  if (codeIndex === 0 || typeof code !== 'string' || code.startsWith('#!') || !code.includes('\n')) return false;
-  return args.slice(0, codeIndex).every((word) => OTHER_OPTION.test(word)) && goesOnAfterFailure(code);
+  if (typeof code !== 'string' || code.startsWith('#!') || !code.includes('\n')) return false;
+  return args.slice(0, codeIndex).some((word) => CODE_OPTION.test(word)) && goesOnAfterFailure(code);
 }
 
 function goesOnAfterFailure(code: string): boolean {

@@ -2,12 +2,11 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 
 _SHELL = re.compile(r"(?:.*/)?(?:ba|da|a|k|z)?sh")
 _CODE_OPTION = re.compile(r"-[a-zA-Z]*c[a-zA-Z]*")
 #: The options of a shell that leave it going on after a failure.
-_OTHER_OPTION = re.compile(r"-[a-df-zA-Z]+|--[a-z]+|pipefail|nounset|xtrace")
+_OTHER_OPTION = re.compile(r"-[a-df-zA-Z]+|--[a-z]*|pipefail|nounset|xtrace")
 
 #: The pieces that mean the same inside double quotes: an escape, backquotes, `${…}` and the start of `$(…)`.
 _EXPANSION = r"\\.|`(?:\\.|[^`\\])*`|\$\{[^{}]*\}|\$\("
@@ -27,7 +26,8 @@ _KEYWORDS = re.compile(
 _STARTS_BRANCH = re.compile(r"(?:then|elif|else|do|\})(?:\s|$)")
 _ENDS_COMPOUND = re.compile(r"(?:fi|done|esac)(?![\w-])")
 _SETS_ERREXIT = re.compile(r"set\s(?:.*\s)?(?:[-+][a-zA-Z]*e[a-zA-Z]*|errexit)(?:\s|$)")
-_TAKES_OVER_STATUS = re.compile(r"^(?:exit|return)(?:\s|$)|\$\?|PIPESTATUS")
+#: `exit 0` doesn't count, because it reports a success whatever came before.
+_TAKES_OVER_STATUS = re.compile(r"^(?:exit|return)(?!\s+0$)(?:\s|$)|\$\?|PIPESTATUS")
 _ONLY_CONTROLS_SHELL = re.compile(
     r"(?:set|export|unset|local|trap|umask|shopt|true|:|exit|return|break|continue)(?:\s|$)"
 )
@@ -39,15 +39,15 @@ def ignores_failed_lines(command: str, args: Sequence[str]) -> bool:
     """Whether a shell gets two commands with only a line break between them, and so goes on if the first fails.
 
     A command doesn't count if it only sets variables or options, or if the text deals with its failure through
-    `set -e`, `set +e`, `||`, `$?` or `exit`.
+    `set -e`, `set +e`, `||`, `$?` or an `exit` other than `exit 0`.
     """
     if not _SHELL.fullmatch(command):
         return False
-    for option, code in pairwise(args):
-        if not _OTHER_OPTION.fullmatch(option):
-            return False
-        if _CODE_OPTION.fullmatch(option):
-            return "\n" in code and not code.startswith("#!") and _goes_on_after_failure(code)
+    for index, word in enumerate(args):
+        # An option such as `-e` ends the search too, and then stands in place of the text.
+        if not _OTHER_OPTION.fullmatch(word):
+            is_code = any(_CODE_OPTION.fullmatch(option) for option in args[:index])
+            return is_code and "\n" in word and not word.startswith("#!") and _goes_on_after_failure(word)
     return False
 
 
