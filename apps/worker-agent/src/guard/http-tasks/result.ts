@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { StringDecoder } from 'node:string_decoder';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import type { Answer } from '../../shared/http/exchange.js';
 
@@ -25,10 +26,8 @@ export function encodeResult({ status, headers, body, truncated }: Answer, url: 
   const isText = isUtf8(body);
   for (let length = body.length; ; length = Math.floor(length * 0.9)) {
     const part = body.subarray(0, length);
-    // Drop a final character that the truncation cut in half.
-    const content = isText
-      ? { body: part.toString('utf8').replace(/\ufffd$/, '') }
-      : { bodyBase64: part.toString('base64') };
+    // The decoder holds back a final character that the truncation cut in half.
+    const content = isText ? { body: new StringDecoder('utf8').write(part) } : { bodyBase64: part.toString('base64') };
     const encoded = Buffer.from(JSON.stringify({ ...head, ...content, truncated: truncated || length < body.length }));
     if (encoded.length <= RESULT_MAX_BYTES) return encoded;
   }
