@@ -12,7 +12,14 @@ export {
 export type { AssignedAttempt, WorkerHeard, WorkerLoad } from './workers/attempts.js';
 export { compareEventPositions, cursorFromWire, cursorToWire } from './jobs/cursor.js';
 export type { EventPosition } from './jobs/cursor.js';
-export { exitStatusAdvice, looksForExitStatus, MAX_ITEMS, MAX_TIMES_A_DAY, upstreamsFirst } from '@synod/jobs';
+export {
+  exitStatusAdvice,
+  looksForExitStatus,
+  MAX_ITEMS,
+  MAX_TIMES_A_DAY,
+  STATE_FIELD,
+  upstreamsFirst,
+} from '@synod/jobs';
 export { comparisonsIn, conditionDoubts, stepsReadBy } from './workflows/condition-doubts.js';
 export type { DeclaredParameter } from './workflows/condition-doubts.js';
 export { conflictText } from './errors/definition-conflicts.js';

@@ -427,6 +427,7 @@ export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records
 export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
 export { timeoutText } from './model/records/jobs/timeout-text.js';
 export { exitStatusAdvice, looksForExitStatus } from './features/workflows/exit-status-paths.js';
+export { STATE_FIELD } from './features/workflows/failed-sources.js';
 export { OUTCOMES_SUFFIX } from './model/records/workflows/allowed-failures.js';
 export { resultFilesNamedBy } from './features/workflows/result-files.js';
 export { resultWarning } from './features/workflows/altered-results.js';

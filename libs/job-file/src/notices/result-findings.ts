@@ -1,6 +1,6 @@
 // Finds the paths that expect more of a step than its result, such as its exit status, its state or what it has printed.
 import type { ExecTaskSpec, JobSpec, StepSpec } from '@synod/client';
-import { comparisonsIn, exitStatusAdvice, looksForExitStatus } from '@synod/contracts';
+import { comparisonsIn, exitStatusAdvice, looksForExitStatus, STATE_FIELD } from '@synod/contracts';
 import { commandWords } from './command-words.js';
 import type { Finding } from './finding.js';
 
@@ -14,7 +14,6 @@ interface ReadPath {
   readonly literal?: string;
 }
 
-const STATE_FIELD = /^(?:status|state|phase|outcome|conclusion|result)$/;
 const STATE = /^(?:succeeded|success|failed|failure|errored|skipped|cancell?ed)$/i;
 /** Argo's conditions have `step.Succeeded`. */
 const STATE_AS_FIELD = /^(?:Succeeded|Failed|Errored|Skipped)$/;

@@ -199,7 +199,12 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
     values: (place) => {
       const step = earlierStep(place);
       if (place.index === 0) return place.dice.pick(['', 'params.p0 == 1']);
-      return place.dice.pick([`${step}.rows > 0`, `${step}.rows == 0 or not ${step}.rows < 3`]);
+      return place.dice.pick([
+        `${step}.rows > 0`,
+        `${step}.rows == 0 or not ${step}.rows < 3`,
+        `${step}.status != 200`,
+        `${step} == failed`,
+      ]);
     },
   },
   'Step.forEach': { values: (place) => (place.index === 0 ? '' : `${earlierStep(place)}.files`) },

@@ -7,11 +7,11 @@ import { isNested } from '../../model/records/workflows/nesting.js';
 import { parseResultPath } from '../../model/records/workflows/conditions.js';
 import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import { problemOfAlteredResults } from './altered-results.js';
 import { evaluateCondition } from './evaluate-condition.js';
 import { sendsInputsAsBody } from './inline-readers.js';
 import { isMalformedList } from './malformed-lists.js';
 import { missingInputOf, missingInputText } from './mark-steps.js';
-import { problemOfMaskedResults } from './masked-results.js';
 import { parametersOfStep } from './nested-parameters.js';
 import { pathsReadBy } from './step-paths.js';
 import { readResult } from './read-result.js';
@@ -51,7 +51,7 @@ export function decideStep(
     const given = parametersOfStep(parts, index, inputs, featureLevel);
     return 'params' in given ? { ...decision, ...given } : given;
   }
-  const problem = problemOfMaskedResults(parts, index, featureLevel);
+  const problem = problemOfAlteredResults(parts, index, featureLevel);
   if (problem !== undefined) return { state: 'failed', reason: problem };
   return byStoredResults(parts, index) ?? byRequestBody(parts, index, featureLevel) ?? decision;
 }

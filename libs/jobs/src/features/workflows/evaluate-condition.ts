@@ -1,11 +1,16 @@
 import { isTextParameter, readParameter, readsParameter } from './read-parameter.js';
-import { NEAR_MISSES_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import {
+  FAILED_SOURCES_LEVEL,
+  NEAR_MISSES_LEVEL,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from '../../model/records/feature-levels.js';
 import type { RunInputs } from '../../model/records/workflows/parameter.js';
 import { isOrdering, signHolds } from '../../model/records/workflows/comparison.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { pathText } from '../../model/records/workflows/conditions.js';
 import type { Comparison, Condition } from '../../model/records/workflows/conditions.js';
 import { compareDecimals, isDecimal } from '../../model/records/workflows/decimals.js';
+import { compareWithFailure } from './failed-sources.js';
 import { nearMissProblem } from './near-misses.js';
 import { parseCondition } from './parse-condition.js';
 import { readResult } from './read-result.js';
@@ -35,7 +40,12 @@ export function evaluateCondition(
   const compare = (comparison: Comparison): Truth => {
     const isParameter = readsParameter(parts.steps, comparison);
     const value = isParameter ? readParameter(inputs, comparison) : readResult(parts, comparison, featureLevel);
-    if (typeof value !== 'string') return value;
+    if (typeof value !== 'string') {
+      if (value.state !== 'skipped' || isParameter || featureLevel < FAILED_SOURCES_LEVEL) return value;
+      const answer = compareWithFailure(parts, comparison);
+      if (typeof answer === 'boolean') valuesRead.set(pathText(comparison), 'a failure');
+      return answer ?? value;
+    }
     valuesRead.set(pathText(comparison), excerpt(value));
     const isQuoted = comparison.isQuoted || (isParameter && isTextParameter(inputs, comparison));
     const text = refusesNearMisses && asksIfEmpty(comparison, value) ? '' : plainText(value);

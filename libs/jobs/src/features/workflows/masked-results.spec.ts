@@ -3,7 +3,7 @@ import type { ChildNote } from '../../model/records/workflows/workflow.js';
 import { anEnd, anHttpTask, aSpec } from '../../testing/machine.spec-support.js';
 import { resultWarning } from './altered-results.js';
 import { aNestedStep, NestingDriver } from './nested.spec-support.js';
-import { aStep, aWorkflow } from './workflows.spec-support.js';
+import { aStep, aWorkflow, aWorkflowWorker } from './workflows.spec-support.js';
 
 const anExecTask = (changes: Partial<ExecTask>): ExecTask => ({ ...(aSpec().task as ExecTask), ...changes });
 
@@ -27,6 +27,19 @@ class Run extends NestingDriver {
     const end = anEnd('succeeded', { result: Buffer.from(result).toString('base64'), ...fact });
     this.finish('w1', this.assign(this.readyJob(name).jobId, 'w1'), end);
     return this;
+  }
+
+  /** Finishes many jobs in each log entry, because the driver checks the whole state after every entry. */
+  succeedReadyJobs(result: string): void {
+    const end = anEnd('succeeded', { result: Buffer.from(result).toString('base64') });
+    const times = { startedAtMs: this.nowMs, finishedAtMs: this.nowMs };
+    this.open({ ...aWorkflowWorker('large'), capacity: 1_000 });
+    for (let ready = this.runnable(); ready.size > 0; ready = this.runnable()) {
+      const jobIds = Array.from(ready.values(), ({ jobId }) => jobId);
+      this.command({ type: 'assignJobs', assignments: jobIds.map((jobId) => this.proposal(jobId, 'large')) });
+      const reports = jobIds.map((jobId) => ({ ...this.attemptOf(jobId), ...times, end }));
+      this.command({ type: 'reportAttempts', workerId: 'large', incarnation: 1, reports });
+    }
   }
 
   mask(name: string, result = RESULT): this {
@@ -126,6 +139,16 @@ it.each([false, true])('a retry that keeps an item remembers that it was masked,
   run.succeed('a.1', 'intact').expectReaderToFail();
 });
 
+it('a retry of more than 1,000 items with allowFailure remembers the one that was masked', () => {
+  const items = Array.from({ length: 1_200 }, (_, index) => String(index));
+  const run = new Run([aStep('a', {}, { items, allowFailure: true }), READER]);
+  run.mask('a.0', '{"bodyBase64": "/1tzeW5vZDpzZWNyZXRd"}').runStep('a.1', 'failed');
+  run.succeedReadyJobs('intact');
+  run.retryRun(run.id);
+  expect(run.readyNames()).toEqual(['a.1']);
+  run.succeed('a.1', 'intact').expectReaderToFail();
+});
+
 it('a step that runs again without a masked result hands its new result on', () => {
   const run = new Run([aStep('a'), READER]).mask('a');
   run.retryRun(run.id, { part: 0 });
@@ -142,4 +165,16 @@ it('level 18 hands a masked result on, and level 19 withholds one that was kept 
 it('a step with a masked result has a warning', () => {
   const run = new Run([aStep('a'), aStep('b', AFTER_A)]).mask('a');
   expect(resultWarning(aStep('a'), run.noteOf(0))).toContain('a secret was masked');
+});
+
+it.each([
+  ['a POST without a body', request('POST'), 19, 'failed'],
+  ['a command that names its file', READER.job, 19, 'failed'],
+  ['a POST with a body', request('POST', 'e30='), 19, 'ready'],
+  ['any other command', command('cd "$SYNOD_RESULTS" && jq .status a'), 19, 'ready'],
+  ['a POST without a body', request('POST'), 18, 'ready'],
+])('a truncated response decides about %s as a masked result does (case %#)', (_, job, level, state) => {
+  const run = new Run([aStep('a', {}, { job: request('GET') }), aStep('b', AFTER_A, { job })], level);
+  run.succeed('a', '{"status":200,"body":"half","truncated":true}');
+  expect(run.states(run.id).split(' ')[2]).toBe(state);
 });

@@ -8,7 +8,7 @@ import {
 import { exitStatusProblem, isMissingAfterFailure, looksForExitStatus } from './exit-status-paths.js';
 import { MASKING_ADVICE } from './masked-results.js';
 import { hasMaskedResult, isMasked } from '../../model/records/workflows/result-alterations.js';
-import { readsTruncatedBody } from './altered-results.js';
+import { readsTruncatedBody, TRUNCATION_ADVICE } from './altered-results.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { pathText } from '../../model/records/workflows/conditions.js';
 import type { ResultPath } from '../../model/records/workflows/conditions.js';
@@ -51,7 +51,7 @@ export function readResult(parts: ChildrenEntry, source: ResultPath, featureLeve
   if (isExact && readsTruncatedBody(parts.steps[index] as Step, result, path)) {
     return {
       state: 'failed',
-      reason: `${pathText(source)} can't be used, because the response was truncated: request less, or fetch it in a command`,
+      reason: `${pathText(source)} can't be used, because the response was truncated: ${TRUNCATION_ADVICE}`,
     };
   }
   const value = valueAt(result, path);

@@ -233,6 +233,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'dead letters keep their files while there is room',
       'a result in which a secret was masked is not handed on',
       'a step that looks for the exit status of a failed step in its result fails',
+      'a condition on the status or state of a failed step is decided, or fails its step',
+      'a step that would send a truncated response, or names its file, fails',
       'a backfill is accepted or refused whole, and a trigger without room is refused',
       'missed runs wait as backfilled runs do',
       'a submission is not merged into a job of another handler',
@@ -543,6 +545,12 @@ export const OTHER_HANDLERS_LEVEL = 19;
 
 /** The feature level from which a step fails if a near miss, such as `True` for `true`, would decide its condition. */
 export const NEAR_MISSES_LEVEL = 19;
+
+/** The feature level from which a condition on the status or state of a failed step is decided, or fails its step. */
+export const FAILED_SOURCES_LEVEL = 19;
+
+/** The feature level from which a step fails if it would send a truncated response, or names its file. */
+export const TRUNCATED_RESULTS_LEVEL = 19;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 19;
