@@ -21,10 +21,10 @@ export const WORKFLOWS = [
         ', or fewer to stay within the limit above',
       ],
       [
-        'What the nested workflows of one run take from the backlog',
+        'What an array, a step with items, or the nested workflows of one run take from the backlog',
         'they start further items while ',
-        count('libs/jobs/src/features/backlog/limits.ts', 'FREE_ROOM_PER_NESTED_BYTE'),
-        ' times as much is free, and as much as those of all runs take',
+        count('libs/jobs/src/features/backlog/limits.ts', 'FREE_ROOM_PER_FAN_OUT_BYTE'),
+        ' times as much is free, and as much as all such fan-outs take',
       ],
       [
         'What one job file includes with `workflow`',

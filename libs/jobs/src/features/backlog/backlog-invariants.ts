@@ -3,9 +3,9 @@ import { LARGE_BACKLOG_LEVEL, RUN_TURNS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '../
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
 import { jobCharge, specsCharge } from '../../model/storage/charges.js';
+import { FanOutCharges } from '../../model/tables/backlog/fan-out-charges.js';
 import { MemoryAccount } from '../../model/tables/backlog/memory-account.js';
 import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
-import { NestedCharges } from '../../model/tables/backlog/nested-charges.js';
 import { SharedCharges } from '../../model/tables/backlog/shared-charges.js';
 import { maxUnfinishedJobs } from './limits.js';
 
@@ -14,13 +14,13 @@ export function checkBacklog(state: JobsState): void {
   let children = 0;
   let admitted = 0;
   const shared = new SharedCharges();
-  const nested = new NestedCharges();
+  const fanOuts = new FanOutCharges();
   const memory = new MemoryAccount();
   for (const job of state.jobs.values()) {
     if (FINAL_JOB_STATES.has(job.state)) continue;
     bytes += jobCharge(job);
     shared.count(job, 1);
-    nested.count(job, 1);
+    fanOuts.count(job, 1);
     memory.countJob(job, jobCharge(job), 1);
     if (job.part !== undefined || job.calledBy !== undefined) children += 1;
     else if (job.firing?.origin === 'backfill' && state.featureLevel >= WHOLE_BACKFILLS_LEVEL) admitted += 1;
@@ -29,7 +29,7 @@ export function checkBacklog(state: JobsState): void {
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
   const { usedBytes } = state.backlog;
   assert(usedBytes === bytes, 'J15 the backlog is the sum of its charges', () => `${usedBytes}, not ${bytes}`);
-  assert(state.backlog.nested.bytes === nested.bytes, 'J15 the nested workflows take the sum of their charges');
+  assert(state.backlog.fanOuts.bytes === fanOuts.bytes, 'J15 the fan-outs take the sum of their charges');
 
   for (const { specs } of state.staged.all()) memory.objectBytes += specsCharge(specs);
   for (const { job, rules } of state.schedules.entries()) memory.scheduleBytes += scheduleCharge(job, rules);

@@ -3,13 +3,14 @@
 // never refused. Otherwise a full cluster could not finish the jobs that fill it. The jobs that a handler calls have
 // limits of their own, in `calls/room-for-calls.ts`.
 import type { SetSchedule } from '../../model/commands/commands.js';
-import { LARGE_BACKLOG_LEVEL, NESTED_SHARE_LEVEL } from '../../model/records/feature-levels.js';
+import { FAN_OUT_SHARE_LEVEL, LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { chargedBytes } from '../../model/records/values/bundle.js';
 import type { StageBundle } from '../../model/records/values/bundle.js';
 import type { JobRecord, JobSpec } from '../../model/records/jobs/job.js';
 import { journalBytesOfNote } from '../../model/records/journals/kept-journals.js';
+import { outerIdsBelow } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { exclusiveKey, replacesPending, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
@@ -22,10 +23,10 @@ import { originalOf, replacesOriginal } from '../../life-cycle/reserved-keys.js'
 const EARLIER_MAX_JOBS = 2_000_000;
 
 /**
- * The nested workflows of one run fan out only while the backlog has this many times their size free. Changing this
+ * A fan-out starts further items only while the backlog has this many times its size free. Changing this
  * figure needs a new feature level.
  */
-const FREE_ROOM_PER_NESTED_BYTE = 4;
+const FREE_ROOM_PER_FAN_OUT_BYTE = 4;
 
 export function maxUnfinishedJobs({ featureLevel, options }: JobsState): number {
   const limit = options.maxUnfinishedJobs;
@@ -102,14 +103,13 @@ export function throttlesArrays(state: JobsState, array: ParentEntry): boolean {
 }
 
 /**
- * Returns how many bytes of the backlog an array must leave free. Nesting multiplies a small definition, so the nested
- * workflows of one run stop at a fifth of the room that other work leaves, and those of all runs at half of it.
+ * Returns how many bytes of the backlog an array must leave free. A fan-out multiplies a small definition, so it stops at
+ * a fifth of the room that other work leaves, and all fan-outs together stop at half of it.
  */
-function roomLeftToOthers({ featureLevel, backlog: { nested } }: JobsState, { part, spec }: ParentEntry): number {
-  if (featureLevel < NESTED_SHARE_LEVEL || part === undefined) return 0;
-  if (part.outerIds === undefined && spec.task.kind !== 'workflow') return 0;
-  const runId = part.outerIds?.at(-1) ?? part.parent;
-  return Math.max(FREE_ROOM_PER_NESTED_BYTE * nested.bytesOf(runId), nested.bytes);
+function roomLeftToOthers({ featureLevel, backlog: { fanOuts } }: JobsState, array: ParentEntry): number {
+  if (featureLevel < FAN_OUT_SHARE_LEVEL) return 0;
+  const ownerId = outerIdsBelow(array)?.at(-1) ?? array.jobId;
+  return Math.max(FREE_ROOM_PER_FAN_OUT_BYTE * fanOuts.bytesOf(ownerId), fanOuts.bytes);
 }
 
 /**

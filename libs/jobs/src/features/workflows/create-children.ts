@@ -23,6 +23,7 @@ import { parametersOfItem, withParameters } from './nested-parameters.js';
 import { beginItems, resumeTasks } from './begin-items.js';
 import { parameterPathsOf } from './step-paths.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
+import { outerIdsBelow } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
@@ -30,7 +31,7 @@ import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/workflo
 import { hasItems } from '../../model/records/workflows/nesting.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflows/workflow.js';
-import { MAX_ITEMS, namedAncestorsOf } from '../../model/records/workflows/workflow.js';
+import { MAX_ITEMS } from '../../model/records/workflows/workflow.js';
 import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
 import { upstreamsOf } from '../../model/records/schedules/upstreams.js';
 import { StepGate } from '../../services/used-days/step-gate.js';
@@ -290,10 +291,4 @@ function createChild(
   parts.states.set(part.index, 'ready');
   parts.live.set(part.index, job);
   return job;
-}
-
-/** Returns the `outerIds` for the children of a job that is a nested workflow, runs one for each item, or is inside one. */
-function outerIdsBelow({ part, spec }: ParentEntry): readonly string[] | undefined {
-  if (part === undefined || (spec.task.kind !== 'workflow' && part.outerIds === undefined)) return undefined;
-  return namedAncestorsOf(part);
 }

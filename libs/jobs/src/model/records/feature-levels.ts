@@ -225,7 +225,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'a running handler worker keeps its id when the access mode changes',
       'approvals inside nested workflows that are asked again one by one',
       'a run remembers the keys of the signals for its items and inner steps',
-      'nested workflows take only a share of the backlog',
+      'a fan-out takes only a share of the backlog',
       'revisions that tell apart the jobs of one step, and a step that has no job yet',
       'a redrive counts lost progress and expired values',
       'jobs that have lost many attempts are kept apart from other jobs',
@@ -507,11 +507,11 @@ export const WORKER_TOKEN_CHANGE_LEVEL = 19;
 /** The feature level from which a retry can ask an approval inside a nested workflow again, and keep the steps before it. */
 export const INNER_APPROVALS_LEVEL = 19;
 
-/** The feature level from which the outermost job remembers the keys of the signals for its items and inner steps. */
+/** The feature level from which the outermost job remembers the keys of the signals for its waits, items and inner steps. */
 export const RUN_SIGNAL_KEYS_LEVEL = 19;
 
-/** The feature level from which the jobs inside nested workflows take only a share of the backlog. */
-export const NESTED_SHARE_LEVEL = 19;
+/** The feature level from which arrays, steps with items and nested workflows take only a share of the backlog. */
+export const FAN_OUT_SHARE_LEVEL = 19;
 
 /** The feature level from which a child job's revisions are above those of its waiting step and of its earlier jobs. */
 export const CHILD_REVISIONS_LEVEL = 19;

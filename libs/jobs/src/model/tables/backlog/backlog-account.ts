@@ -3,8 +3,8 @@ import type { RowTable } from '../../rows/rows.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { attemptsCharge, jobCharge, resultsCharge } from '../../storage/charges.js';
 import { CalledCharges } from './called-charges.js';
+import { FanOutCharges } from './fan-out-charges.js';
 import { MemoryAccount } from './memory-account.js';
-import { NestedCharges } from './nested-charges.js';
 import { SharedCharges } from './shared-charges.js';
 import { backlogSettings } from '../../records/queues/backlog.js';
 import type { BacklogSettings, MemoryLimit } from '../../records/queues/backlog.js';
@@ -23,7 +23,7 @@ export class BacklogAccount {
   private chargedBytes = 0;
   readonly shared = new SharedCharges();
   readonly called = new CalledCharges();
-  readonly nested = new NestedCharges();
+  readonly fanOuts = new FanOutCharges();
   readonly memory = new MemoryAccount();
   private settings: KeyedRow<BacklogSettings> | undefined = undefined;
   private readonly resultsResized = (units: number): void => {
@@ -55,7 +55,7 @@ export class BacklogAccount {
     this.memory.countJob(job, charge, 1, hasPlainTexts);
     this.shared.count(job, 1);
     this.called.count(job, 1);
-    if (job.part !== undefined) this.nested.count(job, 1);
+    if (job.part !== undefined) this.fanOuts.count(job, 1);
     if (job.parts !== undefined) job.parts.onResize = this.resultsResized;
   }
 
@@ -66,7 +66,7 @@ export class BacklogAccount {
     this.memory.countJob(job, charge, -1);
     this.shared.count(job, -1);
     this.called.count(job, -1);
-    if (job.part !== undefined) this.nested.count(job, -1);
+    if (job.part !== undefined) this.fanOuts.count(job, -1);
     if (job.parts !== undefined) job.parts.onResize = undefined;
   }
 

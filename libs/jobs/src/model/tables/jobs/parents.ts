@@ -4,7 +4,7 @@ import type { JobId, JobState, Step } from '../../records/jobs/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { PartState } from '../../records/workflows/child-states.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
-import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflows/workflow.js';
+import { MAX_ITEMS, MAX_RESULT_UNITS, namedAncestorsOf } from '../../records/workflows/workflow.js';
 import { MAX_UNNEEDED_VALUE_UNITS, unitsOfKeptValues } from '../../records/values/kept-values.js';
 import type { ChildPlace } from '../../records/workflows/workflow.js';
 import { asJson, resultText } from '../../records/workflows/result-values.js';
@@ -300,4 +300,10 @@ function reasonOf({ cancelReason, parts, attempts }: JobEntry, final: JobState):
   if (final === 'expired') return 'no worker started it in time';
   const end = attempts.at(-1)?.end;
   return (cancelReason || parts?.failure || end?.message || end?.outcome || '').slice(0, MAX_REASON_CHARACTERS);
+}
+
+/** Returns the `outerIds` for the children of a job that is a nested workflow, runs one for each item, or is inside one. */
+export function outerIdsBelow({ part, spec }: ParentEntry): readonly string[] | undefined {
+  if (part === undefined || (spec.task.kind !== 'workflow' && part.outerIds === undefined)) return undefined;
+  return namedAncestorsOf(part);
 }

@@ -7,6 +7,7 @@ const BUDGET_BYTES = 4 * 2 ** 20;
 const LARGE = aSpec({
   task: { kind: 'exec', command: 'true', args: ['x'.repeat(20_000)], env: {}, cwd: '', stdin: '', user: '' },
 }) as InnerSpec;
+const LARGER_TASK = { ...LARGE.task, args: ['x'.repeat(100_000)] };
 const WORK = aStep('work', {}, { job: LARGE });
 
 let driver: NestingDriver;
@@ -32,6 +33,7 @@ function usedShare(): number {
 it.each<[string, Step, number]>([
   ['items that are workflows', fanOut(32, WORK), 32],
   ['two levels of such items', fanOut(4, fanOut(6, WORK)), 24],
+  ['the items of a plain step', { ...WORK, items: itemsOf(32), job: { ...LARGE, task: LARGER_TASK } }, 32],
   ['the items of inner steps', fanOut(3, { ...WORK, items: itemsOf(32) }), 96],
 ])('%s leave most of the backlog to other work, and all of them run', (_what, step, commands) => {
   const jobId = driver.submitOne(aWorkflow(step));
