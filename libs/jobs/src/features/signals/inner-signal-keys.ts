@@ -1,5 +1,5 @@
-// A retry may drop all that a run knows about an item or a nested workflow, including the keys of their signals. So the
-// outermost job remembers those keys too, each with the place of the step or item that got the signal.
+// A retry may drop all that a run knows about a wait, an item or a nested workflow, including the keys of their signals. So
+// the outermost job remembers those keys too, each with the place of the step or item that got the signal.
 import type { JobsState } from '../../model/jobs-state.js';
 import { RUN_SIGNAL_KEYS_LEVEL } from '../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../model/records/jobs/job.js';
@@ -15,7 +15,7 @@ export interface InnerKey {
   readonly digest: string;
 }
 
-/** Returns undefined for a step of the outermost workflow, whose own note keeps its keys through every retry. */
+/** Returns undefined if the run remembers nothing of this signal. */
 export function innerKeyOf(
   state: JobsState,
   parent: ParentEntry,
@@ -23,8 +23,7 @@ export function innerKeyOf(
   key: string | undefined,
 ): InnerKey | undefined {
   if (key === undefined || state.featureLevel < RUN_SIGNAL_KEYS_LEVEL) return undefined;
-  if (FINAL_JOB_STATES.has(parent.state) || (parent.part === undefined && parent.parts.steps.length > 0))
-    return undefined;
+  if (FINAL_JOB_STATES.has(parent.state)) return undefined;
   const path = [index];
   let run = parent;
   while (run.part !== undefined) {

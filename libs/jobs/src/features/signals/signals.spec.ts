@@ -198,6 +198,17 @@ describe('a retry', () => {
     expect(driver.signal(jobId, 1, { key: 'second' })).toBe('delivered');
   });
 
+  it('ignores a resent request for a wait that was a command before a correction', () => {
+    const jobId = driver.submitOne(aWorkflow(aStep('approve'), aStep('apply', { approve: 'succeeded' })));
+    driver.run(jobId, 0, 'failed');
+    const corrected = aSpec(aWorkflow(aWait('approve'), aStep('apply', { approve: 'succeeded' })));
+    driver.command({ type: 'retryJob', jobId, ifRevision: undefined, ended: driver.job(jobId), corrected });
+    expect(driver.signal(jobId, 0, { key: 'first' })).toBe('delivered');
+    driver.run(jobId, 1, 'failed');
+    driver.rerun(jobId, 0);
+    expect(driver.signal(jobId, 0, { key: 'first' })).toBe('repeated');
+  });
+
   it('drops a signal that was kept and never used', () => {
     const jobId = driver.submitOne(deployment());
     driver.signal(jobId, 1);

@@ -39,8 +39,10 @@ export function signalHandler(
   if (recipient === undefined) return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
   if (key !== undefined && keysOf(recipient).includes(key)) return replyOf(recipient, name, 'repeated');
   const { job, place } = recipient;
-  // A handler may get any number of signals, so generated keys would crowd the users' keys out.
-  const innerKey = place && hasUserKey && innerKeyOf(state, place.parent, place.index, key);
+  // A handler may get any number of signals, so generated keys would crowd the users' keys out. The note of an outer
+  // step keeps its handler's keys through every retry.
+  const isOuterStep = place !== undefined && place.parent.part === undefined && place.parent.parts.steps.length > 0;
+  const innerKey = place && hasUserKey && !isOuterStep ? innerKeyOf(state, place.parent, place.index, key) : undefined;
   if (isKnownInnerKey(innerKey)) return replyOf(recipient, name, 'repeated');
   const lastingKey = lastingKeyOf(state, recipient, command);
   if (lastingKey && state.keys.has(lastingKey.key, state.timeMs)) return replyOf(recipient, name, 'repeated');
