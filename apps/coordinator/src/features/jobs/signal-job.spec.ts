@@ -3,10 +3,12 @@ import { CHILD_JOBS_LABEL, featureLabels } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JournalWrite, Step } from '@synod/jobs';
 import type { WireSignalJobRequest } from '@synod/wire';
 import { aSpec, aWorker } from '../../testing/basics.spec-support.js';
-import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
+import { anArray, aNestedStep, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { messageOf } from '../notifications/message.js';
 import { readyForMs } from '../stats/job-times.js';
 import { listStuckJobs, MAX_CAPACITY_WAIT_MS } from '../workflows/stuck-jobs.js';
+import { correctedRetry } from '../workflows/corrected-retry.js';
+import { planRetry } from '../workflows/retry-plan.js';
 import { signalJob } from './signal-job.js';
 
 const DAY_MS = 86_400_000;
@@ -45,6 +47,20 @@ class SignalledJob extends TestParent {
 
   async retry(): Promise<void> {
     this.apply({ type: 'retryJob', jobId: this.jobId, ifRevision: undefined, ended: await this.job() });
+  }
+
+  /** Retries with the definition `corrected`, and returns the plan. */
+  async correct(corrected: Partial<JobSpec>, keepResults = false) {
+    const job = await this.job();
+    const wanted = correctedRetry(
+      job,
+      { type: 'retryJob', jobId: this.jobId, ifRevision: undefined },
+      aSpec(corrected),
+    );
+    const options = { alsoFrom: [], keepResults, dryRun: false, featureLevel: this.machine.featureLevel };
+    const { command, plan } = await planRetry(job, wanted, options);
+    this.apply({ ...command, ended: job });
+    return plan;
   }
 
   /** `suffix` follows the job's id, as in `.approve`. */
@@ -233,4 +249,47 @@ describe('a job that waits in a select', () => {
     job.apply({ type: 'sendMessage', jobId: job.jobId, topic: 'add', data: '', idempotencyKey: '' });
     expect(readyForMs(await job.job(), job.nowMs + 5)).toBe(5);
   });
+});
+
+describe.each<[string, Step, string]>([
+  ['an outer step', handlerStep('gate'), 'gate'],
+  ['an inner step', aNestedStep('gate', [handlerStep('ask')]), 'gate.ask'],
+  ['an item of an inner step', aNestedStep('gate', [handlerStep('ask', [], { items: ['eu'] })]), 'gate.ask.0'],
+])('with a handler as %s', (_where, gate, handler) => {
+  const deployment = (target: string): Partial<JobSpec> => ({
+    ...aWorkflow(gate, aStep('deploy', ['gate'])),
+    inputs: { params: [{ name: 'target', type: 'string', value: target }] },
+  });
+
+  async function approvedForStaging(outcome: 'succeeded' | 'failed'): Promise<SignalledJob> {
+    const run = new SignalledJob(deployment('staging'));
+    await run.suspend(APPROVAL, handler);
+    await run.signal(`.${handler}.approve`);
+    await run.resume(outcome, handler);
+    return run;
+  }
+
+  it('a success after a signal is kept for another parameter only on request', async () => {
+    const run = await approvedForStaging('succeeded');
+    await run.run('deploy', { outcome: 'failed' });
+    await expect(run.correct(deployment('prod'))).rejects.toThrow(/Add --from gate .* or --keep-results/);
+    expect(await run.correct(deployment('prod'), true)).toMatchObject({ steps: ['deploy'] });
+  });
+
+  it('a handler that failed after its signal starts afresh for another parameter', async () => {
+    const run = await approvedForStaging('failed');
+    await run.correct(deployment('prod'));
+    expect((await run.job(handler)).journal?.entries ?? []).toEqual([]);
+  });
+});
+
+it('an inner handler without durable steps is kept for a parameter that it does not get', async () => {
+  const deployment = (target: string): Partial<JobSpec> => ({
+    ...aWorkflow(aNestedStep('build', [handlerStep('compile')]), aStep('deploy', ['build'])),
+    inputs: { params: [{ name: 'target', type: 'string', value: target }] },
+  });
+  const run = new SignalledJob(deployment('staging'));
+  await run.resume('succeeded', 'build.compile');
+  await run.run('deploy', { outcome: 'failed' });
+  expect(await run.correct(deployment('prod'))).toMatchObject({ steps: ['deploy'] });
 });

@@ -4,6 +4,7 @@ import {
   ChildStates,
   decideStep,
   hasAnsweredApproval,
+  hasHandlers,
   isNested,
   keepsItems,
   PARAMETERS_ROOT,
@@ -11,7 +12,7 @@ import {
   stepSpec,
   visibleLabels,
 } from '@synod/jobs';
-import type { ChildrenRecord, JobSpec, Step } from '@synod/jobs';
+import type { ChildrenRecord, JobSpec, PartState, Step } from '@synod/jobs';
 import type { SlicedWork } from '../../kernel/slices.js';
 import { gatesOfSkippedApprovals } from './skipped-approvals.js';
 import { changedParameters, runsUnseenCode, usedParameter } from './changed-parameters.js';
@@ -71,6 +72,7 @@ export class OutdatedSteps {
         this.byApproval(index) ??
         this.byGate(index, gates) ??
         (keepResults ? undefined : this.byValues(index)) ??
+        (kept && this.byInnerHandler(index, kept, keepResults)) ??
         (kept && this.byInnerApproval(index, kept));
       if (outdated !== undefined) found.set(index, outdated);
       yield 1 + readUnitsOf(this.after, index, this.corrected.inputs) / CHARACTERS_PER_UNIT;
@@ -163,6 +165,23 @@ export class OutdatedSteps {
     return { kind: 'innerApproval', reason: 'has an approval that was answered for other parameters' };
   }
 
+  /**
+   * An inner handler may have asked for an approval itself, with `waitForSignal` or `receive`. Like an outer handler, it
+   * never resumes with that answer, and its success is kept only on request. A success doesn't show which durable steps
+   * led to it, so all of them count.
+   */
+  private byInnerHandler(index: number, kept: ChildrenEntry, keepResults: boolean): Outdated | undefined {
+    const [replaced] = this.replacedParams;
+    const step = stepAt(kept, index);
+    if (replaced === undefined || !isNested(step) || !hasHandlers(step.job)) return undefined;
+    const note = kept.noteOf(index);
+    const state = kept.states.get(index);
+    const reason = `has a handler that may have had an answer for the earlier value of ${replaced}`;
+    if (hasKeptAnswer(note)) return { kind: 'items', reason };
+    const isUnknown = note.tasks === undefined && state === 'succeeded';
+    return !keepResults && (isUnknown || hasDurableSuccess(state, note)) ? { kind: 'values', reason } : undefined;
+  }
+
   /** A success that made the workflow skip an approval is never kept for other parameters. */
   private byGate(index: number, gates: ReadonlyMap<string, string>): Outdated | undefined {
     const approval = gates.get(stepAt(this.before, index).name);
@@ -203,6 +222,21 @@ function hasSuccessInside(
   }
   const note = tasks.notes.find((it) => it.index === index);
   return states.get(index) === 'succeeded' || (note !== undefined && hasSuccessInside(note, rest));
+}
+
+/** Whether a handler in this child job has succeeded with a journal, which is dropped then. */
+function hasDurableSuccess(state: PartState, { missingJournal, tasks }: ChildrenRecord['notes'][number]): boolean {
+  if (state === 'succeeded' && missingJournal !== undefined) return true;
+  if (tasks === undefined) return false;
+  const states = new ChildStates(tasks.size, tasks.states);
+  if (tasks.missingJournal !== undefined && states.counts.succeeded > 0) return true;
+  return tasks.notes.some((note) => hasDurableSuccess(states.get(note.index), note));
+}
+
+/** Whether a handler in this child job has a kept journal with a signal or a message that it has received. */
+function hasKeptAnswer({ journal, tasks }: ChildrenRecord['notes'][number]): boolean {
+  const isAnswered = journal?.entries.some(({ signal, messages }) => (signal ?? messages) !== undefined);
+  return isAnswered === true || (tasks?.notes.some(hasKeptAnswer) ?? false);
 }
 
 /** Yields the first new output of the step, or of each of its inner steps. `path` is as for {@link hasSuccess}. */
