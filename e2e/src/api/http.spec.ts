@@ -151,6 +151,30 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
     },
   );
 
+  it.each(['echo whole', 'true'])(
+    'plain text that follows a command fails if another attempt (%s) comes after output, unless lossless is false',
+    async (second) => {
+      const gate = join(cluster.directory, `followed-${second.length}`);
+      const first = `echo half; until [ -e '${gate}' ]; do sleep 0.1; done; exit 1`;
+      const script = `[ $SYNOD_ATTEMPT = 2 ] || { ${first}; }; ${second}`;
+      const jobId = (await cluster.cli(['submit', '--retries', '1', '--', 'sh', '-c', script])).stdout.trim();
+      const url = `${cluster.httpOf(await cluster.leader())}/v1/jobs/${jobId}/logs?follow=true`;
+      const follow = async (query: string) => {
+        const reader = ((await fetch(url + query)).body as ReadableStream<Uint8Array>).getReader();
+        expect(Buffer.from((await reader.read()).value ?? []).toString()).toBe('half\n');
+        return reader;
+      };
+      const readers = await Promise.all(['', '&lossless=false', '&attempt=1'].map(follow));
+      writeFileSync(gate, '');
+      const ends = await Promise.allSettled(
+        readers.map(async (reader) => {
+          while (!(await reader.read()).done);
+        }),
+      );
+      expect(ends.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
+    },
+  );
+
   it('curl, as in the README: submits, follows, lists', async () => {
     const host = cluster.httpOf(await cluster.leader()).replace('http://', '');
     const curl = async (...args: string[]) => (await runToEnd('curl', ['-sS', ...args], {})).stdout;

@@ -136,7 +136,8 @@ describe('cluster (1 coordinator, 3 workers) under load', () => {
     expect((await cluster.client.lines(jobId, { limit: 1 })).lines).toMatchObject([{ text: 'first' }]);
     const textOf = async (query: string) =>
       (await fetch(`${cluster.httpOf('c1')}/v1/jobs/${jobId}/logs${query}`)).text();
-    expect(await textOf('')).toBe(run.stdout);
+    expect(await textOf('?lossless=false')).toBe(run.stdout);
+    await expect(textOf('')).rejects.toThrow();
     await expect(textOf('?lossless=true')).rejects.toThrow();
   });
 

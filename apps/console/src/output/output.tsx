@@ -38,7 +38,8 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt?: num
   };
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
   const searchedTo = shown && edgeOf(shown.window, view.at === 'end' ? 'earlier' : 'later');
-  const download = current.value + withBase(withQuery(path`/v1/jobs/${jobId}/logs`, { attempt, stream: view.stream }));
+  const downloadQuery = { attempt, stream: view.stream, lossless: 'false' };
+  const download = current.value + withBase(withQuery(path`/v1/jobs/${jobId}/logs`, downloadQuery));
   const progress = (isSearching ? `Searching at ${size(bytes(searchedTo ?? NOWHERE))} of ` : '') + size(bytes(sizes));
   const actions = (
     <>

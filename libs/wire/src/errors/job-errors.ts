@@ -197,10 +197,12 @@ export const JOB_ERRORS = {
   },
   LOG_INCOMPLETE: {
     status: 'UNAVAILABLE',
-    otherStatuses: { FAILED_PRECONDITION: 'a `lossless` read finds that a part of the output is gone for good' },
+    otherStatuses: {
+      FAILED_PRECONDITION: 'a `lossless` or plain-text read finds that a part of the output is gone for good',
+    },
     retry: 'yes',
     meaning: "The end of the job's output is unavailable, because its worker doesn't answer.",
-    action: 'Try again. If a part is gone, read without `lossless` to get the rest.',
+    action: 'Try again. If a part is gone, read with `lossless=false` to get the rest.',
   },
   TOO_MANY_LOG_READERS: {
     status: 'RESOURCE_EXHAUSTED',

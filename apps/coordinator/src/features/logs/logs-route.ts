@@ -21,7 +21,7 @@ import { linesAsText } from './job-lines.js';
 import type { JobLogs } from './job-logs.js';
 import { LogFollower, cursorFromId, cursorToId } from './log-follower.js';
 import type { LogCursor, LogStreamName, ChunkWithCursor } from './log-follower.js';
-import { logHasGap } from './recorded-output.js';
+import { logHasGap, logJoinsAttempts } from './recorded-output.js';
 
 export interface LogsRouteModules extends Pick<RpcContext, 'reads' | 'findJob'> {
   readonly jobLogs: JobLogs;
@@ -48,7 +48,8 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
     tag: 'jobs',
     summary: 'Get the output of a job',
     description:
-      'Returns plain bytes. With Accept: text/event-stream, returns `output` events whose data is a GetJobLogsResponse in JSON, and a final event ' +
+      "Returns plain bytes. That fails if a command's stdout has a gap, or if follow meets a further attempt after it, unless lossless is false. " +
+      'With Accept: text/event-stream, returns `output` events whose data is a GetJobLogsResponse in JSON, and a final event ' +
       '`end`. The id of an event is the position after it, as attempt-stdout-stderr. Send it as Last-Event-ID to resume on any coordinator without gaps or duplicates. ' +
       'A workflow or an array returns the output of its child jobs. In plain bytes, each line then begins with the name of its child, and the id of an event is its cursor.',
     pathParameters: { jobId: { schema: { type: 'string' } } },
@@ -71,7 +72,7 @@ export function logsRoute(modules: LogsRouteModules, { schemas, problem }: Route
     responses: {
       200: { description: 'The output.', content: { 'text/plain': { type: 'string' }, [SSE_TYPE]: SSE_SCHEMA } },
     },
-    problems: [404, 429],
+    problems: [404, 409, 429],
     handle: (input) =>
       LINE_PARAMETERS.some((name) => name in input.query)
         ? readLines(modules, input)
@@ -103,9 +104,10 @@ async function readLogs(
       contentType: SSE_TYPE,
     };
   }
+  const lossless = 'lossless' in query ? asked.lossless : undefined;
   return {
     status: 200,
-    chunks: await awaitFirstChunk(bytesOf(chunks, asked), asked.follow),
+    chunks: await awaitFirstChunk(bytesOf(modules, job, chunks, { ...asked, lossless }), asked.follow),
     contentType: 'text/plain; charset=utf-8',
   };
 }
@@ -184,20 +186,34 @@ async function* outputEvents(chunks: AsyncIterable<OutputEvent>): AsyncGenerator
 }
 
 /**
- * Yields a job's output as plain bytes, which have no way to mark missing output. If the caller asked for complete
- * output (`lossless`) and some is missing, this throws after the last chunk. That aborts the HTTP response, so the
- * client notices.
+ * Yields a job's output as plain bytes, which have no way to mark a gap or a further attempt. So this throws instead,
+ * which aborts a response that has begun. By default that holds only for the stdout of a command, because other output
+ * is a log. `lossless` is the request's parameter, which says otherwise if it is given.
  */
 async function* bytesOf(
+  { findJob }: LogsRouteModules,
+  job: JobRecord,
   chunks: AsyncIterable<OutputEvent>,
-  { jobId, lossless }: JobLogsQuery,
+  { jobId, follow, attempt, lossless }: Omit<JobLogsQuery, 'lossless'> & { readonly lossless: boolean | undefined },
 ): AsyncGenerator<Uint8Array> {
+  const hasData = lossless !== false && job.spec.task.kind === 'exec' && job.parts === undefined;
+  let hasBegun = false;
   let hasGap = false;
-  for await (const { chunk } of chunks) {
-    hasGap ||= chunk.truncated === true;
+  let firstAttempt: number | undefined;
+  for await (const { chunk, stream } of chunks) {
+    const isData = hasData && stream === 'stdout';
+    if (isData) firstAttempt ??= chunk.attempt;
+    if (chunk.truncated && (isData || lossless)) hasGap = true;
+    // Before the first byte, the error can still be sent with its advice.
+    if (hasGap && !hasBegun && !follow) break;
+    hasBegun = true;
     yield chunk.part === undefined ? chunk.data : withChildName(chunk.part, chunk.data);
   }
-  if (hasGap && lossless) throw logHasGap(jobId);
+  if (hasGap) throw logHasGap(jobId);
+  if (firstAttempt === undefined || !follow || attempt !== undefined) return;
+  // The last attempt may have printed nothing, so only the job's record shows it.
+  const lastAttempt = (await findJob(jobId))?.attempts.at(-1)?.attempt ?? firstAttempt;
+  if (lastAttempt > firstAttempt) throw logJoinsAttempts(jobId);
 }
 
 /**

@@ -53,6 +53,10 @@ export function logHasGap(jobId: string): Error {
   return rpcError(
     'FAILED_PRECONDITION',
     REASON,
-    `A part of the output of job ${jobId} is gone. Without lossless you get the rest.`,
+    `A part of the output of job ${jobId} is gone. With lossless=false you get the rest.`,
   );
+}
+
+export function logJoinsAttempts(jobId: string): Error {
+  return rpcError('FAILED_PRECONDITION', REASON, `The output of job ${jobId} is from several attempts.`);
 }
