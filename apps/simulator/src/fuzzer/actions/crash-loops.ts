@@ -35,6 +35,8 @@ export const CRASH_LOOP_ACTIONS: ActionTypes = {
       await connect(cluster, workerId, lastCapacity);
       await submit(cluster, [10]);
       await offerJobs(cluster, workerId, isNewestFirst);
+      // Suspects run only briefly, so a random restart seldom meets one.
+      cluster.restartTwin();
     },
   }),
 };
