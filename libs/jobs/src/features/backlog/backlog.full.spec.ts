@@ -96,8 +96,10 @@ describe('the backlog', () => {
         addingBytes: 2 * JOB_BYTES,
       }),
     );
-    expect(submit([aSpec()], 'key')).toMatchObject(ACCEPTED);
-    expect(submit([aSpec()], 'key')).toMatchObject({ replayed: true });
+    // So small a budget has no room for a user's key.
+    const key = 'synod-auto-3f2b8c1e-7a4d-4e9b-b5c6-0d1e2f3a4b5c';
+    expect(submit([aSpec()], key)).toMatchObject(ACCEPTED);
+    expect(submit([aSpec()], key)).toMatchObject({ replayed: true });
     fail(jobId);
     expect(submit([aSpec()])).toMatchObject(ACCEPTED);
   });
