@@ -1,6 +1,6 @@
 // Deliberate bugs that lose or duplicate a scheduled run, or let a schedule's jobs overlap (pitfall P23).
 import { edit, mutant } from '../mutant.mjs';
-import { FUZZER, tests, testsNamed } from '../places.mjs';
+import { PAST_TIME_FUZZER, tests, testsNamed } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const FIRE = jobs('features/schedules/fire-schedules.ts');
@@ -21,7 +21,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'no time is missed',
     edits: [edit(FIRE, "isMissed ? 'bufferAll' : schedule.rules.overlap", 'schedule.rules.overlap')],
     ...IN_JOBS,
-    dies: [FUZZER, tests('libs/jobs', 'schedules.spec')],
+    dies: [PAST_TIME_FUZZER],
   }),
   mutant({
     id: 'p23-backfill-skips-times',
@@ -29,7 +29,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'backfills have the default policy',
     edits: [edit(jobs('features/schedules/admit-backfill.ts'), 'if (losesRuns(', 'if (false && losesRuns(')],
     ...IN_JOBS,
-    dies: [FUZZER, tests('apps/coordinator', 'fire-backfill.spec')],
+    dies: [PAST_TIME_FUZZER],
   }),
   mutant({
     id: 'p23-backfill-stops-at-limit',
@@ -37,7 +37,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'no queue fills up between two commands of a backfill',
     edits: [edit(jobs('features/schedules/firing.ts'), '!isAdmitted && !replacesOthers', '!replacesOthers')],
     ...IN_JOBS,
-    dies: [tests('apps/coordinator', 'fire-backfill.spec')],
+    dies: [PAST_TIME_FUZZER],
   }),
   mutant({
     id: 'p23-moved-run-twice',

@@ -27,8 +27,14 @@ it.each(readdirSync(REGRESSIONS))('the script %s, which once had a fault, has no
   expect(await runScript(script)).toBeUndefined();
 });
 
-it.each([1, 2, 3])('the log of approvals with the seed %i has no fault', async (seed) => {
-  const { fault } = await runRandomLog(seed, { hasOnlyApprovals: true, hasPipelines: false, isCrowded: false });
+it.each([
+  ['approvals', 1],
+  ['approvals', 2],
+  ['approvals', 3],
+  ['pastTimes', 1],
+  ['pastTimes', 2],
+] as const)('the log about %s with the seed %i has no fault', async (subject, seed) => {
+  const { fault } = await runRandomLog(seed, { subject, hasPipelines: false, isCrowded: false });
   expect(fault).toBeUndefined();
 });
 

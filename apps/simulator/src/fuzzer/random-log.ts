@@ -20,8 +20,8 @@ export interface LogOptions extends ClusterSetup {
   readonly isCrowded?: boolean | undefined;
   /** Whether the log is mostly about schedules that wait for each other. By default, the seed decides. */
   readonly hasPipelines?: boolean | undefined;
-  /** Whether the log has only runs of approvals and their retries. By default, it has all actions. */
-  readonly hasOnlyApprovals?: boolean | undefined;
+  /** The one subject that the log is about. By default, it has the actions of all subjects. */
+  readonly subject?: Subject | undefined;
 }
 
 const STEPS = 200;
@@ -50,15 +50,31 @@ const FACTORS_BESIDE_PIPELINES: Readonly<Record<string, number>> = {
   fireSchedules: 0.5,
 };
 
-/** The only actions of a log about approvals, with their weights. */
-const WEIGHTS_FOR_APPROVALS: Readonly<Record<string, number>> = {
-  submitApprovals: 1,
-  approveStep: 20,
-  advanceTime: 5,
-  retryWithOtherValue: 8,
-  retryNested: 2,
-  resendCommand: 1,
-  restartTwin: 0.5,
+type Subject = 'approvals' | 'pastTimes';
+
+/** The only actions of a log about one subject, with their weights. */
+const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, number>>>> = {
+  approvals: {
+    submitApprovals: 1,
+    approveStep: 20,
+    advanceTime: 5,
+    retryWithOtherValue: 8,
+    retryNested: 2,
+    resendCommand: 1,
+    restartTwin: 0.5,
+  },
+  pastTimes: {
+    setFrequentSchedule: 2,
+    fireSchedules: 2,
+    backfillFrequentSchedule: 2,
+    backfillInTwoCommands: 1,
+    openSession: 2,
+    workThroughJobs: 20,
+    advanceTime: 5,
+    setFeatureLevel: 0.5,
+    resendCommand: 1,
+    restartTwin: 0.5,
+  },
 };
 
 /** Draws the steps of a log while it runs them, and then drains the cluster. The same seed gives the same script. */
@@ -76,19 +92,19 @@ class RandomLog {
   readonly steps: Step[] = [];
   private readonly isCrowded: boolean;
   private readonly hasPipelines: boolean;
-  private readonly hasOnlyApprovals: boolean;
+  private readonly subject: Subject | undefined;
   private nowMs = START_MS;
   private recentJobIds: readonly JobId[] = [];
 
   constructor(
     private readonly dice: Dice,
-    { isCrowded, hasPipelines, hasOnlyApprovals = false, releaseCommit, onApplied, onReached }: LogOptions,
+    { isCrowded, hasPipelines, subject, releaseCommit, onApplied, onReached }: LogOptions,
   ) {
     const isCrowdedBySeed = dice.chance(0.05);
     const hasPipelinesBySeed = dice.chance(0.2);
     this.isCrowded = isCrowded ?? isCrowdedBySeed;
     this.hasPipelines = hasPipelines ?? hasPipelinesBySeed;
-    this.hasOnlyApprovals = hasOnlyApprovals;
+    this.subject = subject;
     const afterEntry: EntryListener = (commands, applied, cluster) => {
       const jobIds = applied.events.flatMap((event) => ('jobId' in event ? event.jobId : []));
       this.recentJobIds = [...new Set([...jobIds, ...this.recentJobIds])].slice(0, RECENT_JOBS);
@@ -109,7 +125,7 @@ class RandomLog {
       this.nowMs += this.drawPauseMs();
       const situation = this.situation();
       const sender = drawSender(situation);
-      const actions = this.hasOnlyApprovals ? [drawApprovalAction(situation)] : drawActions(situation);
+      const actions = this.subject ? [drawActionAbout(this.subject, situation)] : drawActions(situation);
       repaired = await this.runStep(sender, [...repaired, ...actions]);
     }
     await drain(cluster);
@@ -192,9 +208,10 @@ function drawActions(situation: Situation): readonly Action[] {
   });
 }
 
-function drawApprovalAction(situation: Situation): Action {
-  const choices = ACTION_ENTRIES.filter(([type]) => type in WEIGHTS_FOR_APPROVALS);
-  const [type, actionType] = situation.dice.weighted(choices, ([name]) => WEIGHTS_FOR_APPROVALS[name] ?? 0);
+function drawActionAbout(subject: Subject, situation: Situation): Action {
+  const weights = WEIGHTS_BY_SUBJECT[subject];
+  const choices = ACTION_ENTRIES.filter(([type]) => type in weights);
+  const [type, actionType] = situation.dice.weighted(choices, ([name]) => weights[name] ?? 0);
   return { type, input: actionType.draw(situation) };
 }
 

@@ -9,6 +9,7 @@ import { NESTING_ACTIONS } from './nesting.js';
 import { OPERATOR_ACTIONS } from './operator.js';
 import { SSO_ACTIONS } from './sso.js';
 import { ORDER_ACTIONS } from './orders.js';
+import { PAST_TIME_ACTIONS } from './past-times.js';
 import { PIPELINE_ACTIONS } from './pipelines.js';
 import { POD_ACTIONS } from './pods.js';
 import { QUEUE_KEY_ACTIONS } from './queue-keys.js';
@@ -31,6 +32,7 @@ export const ACTION_TYPES: ActionTypes = {
   ...RECALL_ACTIONS,
   ...CRASH_LOOP_ACTIONS,
   ...SCHEDULE_ACTIONS,
+  ...PAST_TIME_ACTIONS,
   ...PIPELINE_ACTIONS,
   ...DEFINITION_ACTIONS,
   ...QUEUE_KEY_ACTIONS,

@@ -95,7 +95,9 @@ function queriesOf(view: JobsView): Record<string, unknown> {
     'next due time': view.nextDueMs,
     workers: [...view.workers(), ...podsByName(view)].map((worker) => [worker, view.activeAttempts(worker.workerId)]),
     'recalled workers': view.workers().map(({ workerId }) => view.prefetching.isBeingRecalled(workerId)),
-    suspects: Object.fromEntries(Array.from(view.isolation.suspectsByWorker(), ([id, limits]) => [id, limits.sort((left, right) => left - right)])),
+    suspects: Object.fromEntries(
+      Array.from(view.isolation.suspectsByWorker(), ([id, limits]) => [id, limits.sort((left, right) => left - right)]),
+    ),
     queues: view.queues(),
     'limit keys': view
       .queues()
