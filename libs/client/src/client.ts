@@ -425,6 +425,7 @@ export class SynodClient {
     const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey) };
     return this.calls
       .write(({ jobs }, once) => callUnary(jobs, 'resubmitJob', request, once), options, request.idempotencyKey)
+      .then(warnOfSubmission)
       .then((response) => ({ ...submitResultOf(response), ...warningsField(response.warnings) }));
   }
 

@@ -143,11 +143,11 @@ export class SharedStream {
     if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') this.onHint(leaderHint);
   }
 
-  private answered({ requestId, jobIds, replayed, duplicates, error }: WireSubmissionAnswer): void {
+  private answered({ requestId, jobIds, replayed, duplicates, handlerConflict, error }: WireSubmissionAnswer): void {
     const caller = take(this.callers, Number(requestId));
     if (caller === undefined) return;
     if (error) return caller.reject(refusalOf(error));
-    const response = { jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0, handlerConflict: null };
+    const response = { jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0, handlerConflict };
     caller.resolve({ response, end: caller.submission.waitMs > 0 ? this.awaitEnd(caller) : undefined });
   }
 
