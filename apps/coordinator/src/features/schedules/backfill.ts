@@ -114,7 +114,7 @@ async function fireAlone(modules: BackfillModules, call: Backfill): Promise<void
   const replaced = new RepairPlan();
   const waitsForItself = dependentIds.includes(record.scheduleId);
   const runs = await allAskedTimes(modules, call);
-  await fireBackfill(modules, [{ record, runs, terms }], terms, query.dryRun === true);
+  await fireBackfill(modules, [{ record, runs, terms }], terms, query);
   report.skipDaysOff(runs.filter(({ isDayOff }) => isDayOff).length);
   for (const run of runs.filter(({ isDayOff }) => !isDayOff)) {
     report.add(record.scheduleId, run);

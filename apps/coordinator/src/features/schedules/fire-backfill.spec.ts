@@ -1,6 +1,7 @@
 import { NO_QUEUE_SETTINGS } from '@synod/jobs';
 import type { Command } from '@synod/jobs';
 import type { WireBackfillScheduleRequestInput } from '@synod/wire';
+import { BackfillOvertakenError } from './fire-backfill.js';
 import { Repairs } from './repair.spec-support.js';
 
 /** The hours of 60 days, which take two commands. */
@@ -105,4 +106,19 @@ it('a backfill fires all times if the room goes after its first command', async 
 it('at feature level 18, a backfill whose queue fills up halfway fails instead of reporting success', async () => {
   await begin(18);
   await expect(backfill({}, () => capQueue(1_200))).rejects.toMatchObject({ reason: 'BACKFILL_INCOMPLETE' });
+});
+
+it.each([
+  [0, 0],
+  [1, 1_000],
+])('a backfill of missing times stops if another overtakes it after %d commands', async (position, ownRuns) => {
+  await begin();
+  const overtake = (commands: number) => commands === position && repairs.backfill('s', '2026-03-01', '2026-03-01');
+  await expect(backfill({ missing: true }, overtake)).rejects.toThrow(BackfillOvertakenError);
+  expect(repairs.firedCount('s')).toBe(ownRuns + 24);
+});
+
+it('the commands of a backfill of missing times do not overtake each other', async () => {
+  await begin();
+  expect(await backfill({ missing: true })).toMatchObject({ fired: TIMES });
 });

@@ -1,6 +1,7 @@
 // Fires all runs of a backfill, or none of them (ADR 0055).
 import { isDeepStrictEqual } from 'node:util';
 import { CommandRefusedError, describeError } from '@synod/contracts';
+import type { BackfillQuery } from '@synod/contracts';
 import { OUTDATED_RUNS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '@synod/jobs';
 import type {
   BackfillSchedule,
@@ -31,6 +32,9 @@ export interface BackfillPart extends PlannedSchedule {
   readonly terms: BackfillTerms;
 }
 
+/** Another backfill has fired since the missing times were looked up, so they must be looked up again. */
+export class BackfillOvertakenError extends Error {}
+
 /**
  * Fires the runs in their order, and gives them their job ids if the replies have those. Rejects without firing
  * anything if a run would be skipped, and so does a dry run. If it has to stop halfway, it rejects with
@@ -40,7 +44,7 @@ export async function fireBackfill(
   modules: Modules,
   parts: readonly BackfillPart[],
   terms: BackfillTerms,
-  dryRun: boolean,
+  { dryRun, missing }: Pick<BackfillQuery, 'dryRun' | 'missing'>,
 ): Promise<void> {
   const { view } = modules;
   const all = parts.flatMap(({ runs }) => runs.filter(({ isDayOff }) => !isDayOff));
@@ -59,13 +63,24 @@ export async function fireBackfill(
   requireRoomForKeys(view, terms.key, parts);
   if (dryRun) return;
 
+  const isConditional = missing === true && view.featureLevel >= WHOLE_BACKFILLS_LEVEL;
   let isFirst = true;
   for (const { record, runs, terms: ownTerms } of parts) {
     const wanted = runs.filter(({ jobId }) => jobId === undefined);
+    let ifBackfillCount = record.backfillCount ?? 0;
     for (const { command, batch } of backfillCommands(modules, record, wanted, ownTerms)) {
-      const reply = await proposeDespitePause(modules, record, { ...command, ...admission(view, isFirst, sizes) });
+      const reply = await proposeDespitePause(modules, record, {
+        ...command,
+        ...admission(view, isFirst, sizes),
+        ...(isConditional && { ifBackfillCount }),
+      });
+      if (reply.type === 'refused') {
+        const backfillCount = view.schedule(record.scheduleId)?.backfillCount ?? 0;
+        if (isConditional && backfillCount > ifBackfillCount) throw new BackfillOvertakenError();
+        throw failure(reply.refusal, record.scheduleId);
+      }
       isFirst = false;
-      if (reply.type === 'refused') throw failure(reply.refusal, record.scheduleId);
+      ifBackfillCount += 1;
       const { fired, jobIds = [] } = expectReply(reply, 'scheduleBackfilled');
       for (const [index, run] of batch.entries()) run.jobId = jobIds[index] || undefined;
       // Below feature level 19, a limit that is reached in the middle of a command skips its remaining runs.

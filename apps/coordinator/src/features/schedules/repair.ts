@@ -52,7 +52,7 @@ export async function repair(modules: RepairModules, request: RepairRequest): Pr
     ...planned,
     terms: { ...termsOf(planned, request), ...marks },
   }));
-  await fireBackfill(modules, parts, request.terms, request.dryRun);
+  await fireBackfill(modules, parts, request.terms, request);
   if (request.dryRun) return { schedules, warnings };
   return { schedules, warnings: [...(await lateUsersWarning(modules, request, plan)), ...warnings] };
 }

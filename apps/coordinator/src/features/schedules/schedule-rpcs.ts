@@ -7,6 +7,7 @@ import {
   listSchedulesFromWire,
   pauseScheduleFromWire,
   previewScheduleFromWire,
+  RequestRefusedError,
   roomWarningOf,
   scheduleIdFromWire,
   scheduleToWire,
@@ -32,6 +33,7 @@ import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { downstreamModules } from './downstream-modules.js';
 import type { DownstreamSources } from './downstream-modules.js';
+import { BackfillOvertakenError } from './fire-backfill.js';
 import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
 import { nextTimes } from './next-times.js';
@@ -294,8 +296,14 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
           );
           return { ...result, warnings: [...backfillValueWarnings(view, record, query.params), ...result.warnings] };
         };
-        // A request for the missing times must see the runs that an earlier such request is about to create.
-        return query.missing && !query.dryRun ? missingLock.run(query.scheduleId, run) : run();
+        const runUntilFired = (): ReturnType<typeof run> =>
+          run().catch((error: unknown) => {
+            if (!(error instanceof BackfillOvertakenError)) throw error;
+            if (call.signal.aborted) throw new RequestRefusedError({ code: 'shuttingDown' });
+            return runUntilFired();
+          });
+        // Requests for the missing times would overtake each other, so those on one coordinator take turns.
+        return query.missing && !query.dryRun ? missingLock.run(query.scheduleId, runUntilFired) : run();
       }),
     },
 

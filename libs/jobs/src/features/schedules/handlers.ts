@@ -18,7 +18,7 @@ import { backfilledRun, isBackfillKeyReused, makeRoomForBackfillKeys, rememberBa
 import { dayOff, DecisionWriter, fire, scheduledInputs, specOfRun } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { carryProgressOver, withOriginalDate } from './moved-runs.js';
-import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
+import { RUN_ALERTS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '../../model/records/feature-levels.js';
 import { jobSpec } from '../../model/records/jobs/job.js';
 import { clearAlert } from '../../services/notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
@@ -224,16 +224,22 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
 /** Runs a schedule for the given scheduled times, even if those times already ran or were skipped. */
 export function backfillSchedule(state: JobsState, entry: EntryContext, command: BackfillSchedule): StoredReply {
   const { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, originalDates, params, maxRunning } = command;
-  const { key, isRepair, repairSlot } = command;
+  const { key, isRepair, repairSlot, ifBackfillCount } = command;
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
-  if (schedule.revision !== revision) return revisionMismatch(schedule.revision);
+  const { backfillCount = 0 } = schedule;
+  const isOvertaken = ifBackfillCount !== undefined && ifBackfillCount !== backfillCount;
+  if (schedule.revision !== revision || isOvertaken) return revisionMismatch(schedule.revision);
   if (key !== undefined && isBackfillKeyReused(state, key)) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey: key.idempotencyKey } };
   }
   const refusal =
     refuseBackfillCommand(state, schedule, command) ?? makeRoomForBackfillKeys(state, command, schedule.job.queue);
   if (refusal !== undefined) return refusal;
+  if (state.featureLevel >= WHOLE_BACKFILLS_LEVEL) {
+    schedule.backfillCount = backfillCount + 1;
+    state.schedules.touch(schedule);
+  }
   const isAdmitted = command.admits !== undefined || command.isAdmitted === true;
   const writer = new DecisionWriter(state, entry, schedule);
   const jobIds = nominalMs.map(() => '');

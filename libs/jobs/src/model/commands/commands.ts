@@ -586,6 +586,8 @@ const backfillSchedule = record({
   admits: added(since(19, list(backfillSize)), 'admits'),
   /** Set in a backfill's later commands. Their runs have been accepted, so only a lack of memory refuses them. */
   isAdmitted: added(since(19, only(true)), 'isAdmitted'),
+  /** If set, the command is refused unless the schedule has this `backfillCount`, so no other backfill has fired since. */
+  ifBackfillCount: added(since(19, count), 'ifBackfillCount'),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;

@@ -274,6 +274,8 @@ export interface ScheduleRecord {
   readonly progress?: TimerProgress | undefined;
   /** The number of scheduled runs with each outcome since the schedule was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
+  /** How many commands of backfills the schedule has applied since feature level 19. Unset if there were none. */
+  readonly backfillCount?: number;
   readonly results?: ScheduleResults | undefined;
   readonly previousWebhookKey?: PreviousWebhookKey | undefined;
   /** The verified requests to the webhook that started no job. Available since feature level 13. */

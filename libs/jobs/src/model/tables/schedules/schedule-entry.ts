@@ -45,6 +45,7 @@ const scheduleRow = record({
   refusedDeliveries: added(refusedDeliveries, 'refusedDeliveries'),
   days: added(runDays, 'days'),
   progress: added(timerProgress, 'progress'),
+  backfillCount: added(count, 'backfillCount'),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -69,6 +70,7 @@ export class ScheduleEntry extends Row {
   decidedThroughMs = 0;
   progress: TimerProgress | undefined = undefined;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
+  backfillCount: number | undefined = undefined;
   ledger = ScheduleLedger.EMPTY;
   /** Undefined until the schedule runs or changes at feature level 13. The ledger names its kept runs until then. */
   kept: KeptRuns | undefined = undefined;
@@ -112,6 +114,7 @@ export class ScheduleEntry extends Row {
       ...(this.progress && { progress: this.progress }),
       ...(this.days?.frequency && { frequency: this.days.frequency }),
       counts: { ...this.counts },
+      ...(this.backfillCount && { backfillCount: this.backfillCount }),
       // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
       // need it.
       get ledger() {
@@ -132,6 +135,7 @@ export class ScheduleEntry extends Row {
       ...(previousWebhookKey && { previousWebhookKey }),
       ...(kept && { kept }),
       ...(this.days && { days: this.days }),
+      ...(this.backfillCount && { backfillCount: this.backfillCount }),
       ...(this.progress && { progress: this.progress }),
       ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
     };
