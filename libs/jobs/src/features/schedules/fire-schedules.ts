@@ -37,6 +37,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   for (const [index, nominalMs] of due.nominalMs.entries()) {
     const isNewest = nominalMs === newestMs && !due.more;
     excuseLeftOutTimes(schedule, daysOff.has(nominalMs) ? nominalMs : nominalMs - 1);
+    const previousMs = schedule.decidedThroughMs;
     schedule.decidedThroughMs = nominalMs;
     if (daysOff.has(nominalMs)) {
       writer.add(dayOff(entry, schedule, 'timer', nominalMs));
@@ -48,7 +49,10 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
     const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
     if (decision === 'fired' || decision === 'caughtUp') {
       // Even a time that is only seconds late was missed if the next one is due as well.
-      const isMissed = (decision === 'caughtUp' || !isNewest) && makesUpForMissedTimes(state, schedule);
+      const isLate = decision === 'caughtUp' || !isNewest;
+      const makesUp = makesUpForMissedTimes(state, schedule);
+      const isMissed = makesUp && (isLate || isBehindHeldUpRun(state, schedule, previousMs));
+      const isHeldUp = makesUp && !isMissed && waitsForMakeUpRun(state, schedule);
       hasMissedRuns ||= isMissed;
       const overlap = isMissed ? 'bufferAll' : schedule.rules.overlap;
       const { dayTimes } = due;
@@ -61,6 +65,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
         dayTimes,
         inputs,
         isMissed,
+        isHeldUp,
       } as const;
       writer.add(withOriginalDate(fire(state, entry, schedule, wanted), date, originalDate));
       // The schedule's counts include a run only once its decision is written.
@@ -81,6 +86,23 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
 function makesUpForMissedTimes({ featureLevel }: JobsState, { rules: { catchUp, overlap } }: ScheduleEntry): boolean {
   const maySkip = overlap === 'skip' || overlap === 'bufferOne' || overlap === 'skipIfPending';
   return maySkip && firesMissedTimes(catchUp) && featureLevel >= MISSED_RUNS_LEVEL;
+}
+
+/** Only `skip` can lose a time to such a wait. The other policies let a run wait behind one that has its turn. */
+function waitsForMakeUpRun({ schedules }: JobsState, { scheduleId, rules }: ScheduleEntry): boolean {
+  return rules.overlap === 'skip' && schedules.activeCount(scheduleId, 'makeUp') > 0;
+}
+
+/**
+ * Whether the run of the previous time is active, and may be so only because it had to wait for a make-up run. Later
+ * times don't count, so that a schedule whose runs outlast its interval doesn't pile up missed runs.
+ */
+function isBehindHeldUpRun({ schedules, jobs }: JobsState, { scheduleId }: ScheduleEntry, previousMs: number): boolean {
+  for (const handle of schedules.active(scheduleId, 'regular')) {
+    const { firing } = jobs.store.peek(handle);
+    if (firing?.heldUp && firing.nominalMs === previousMs) return true;
+  }
+  return false;
 }
 
 /**

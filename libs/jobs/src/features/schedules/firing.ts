@@ -49,6 +49,8 @@ export interface WantedFiring {
   readonly isAdmitted?: boolean;
   /** True for a missed time that waits as a backfilled run does. The caller must call `beginNextRuns` afterwards. */
   readonly isMissed?: boolean;
+  /** True for a punctual run that has to wait for a make-up run. */
+  readonly isHeldUp?: boolean;
   /** The slot at which a repair was planned. Undefined below feature level 15. */
   readonly repairSlot?: number | undefined;
   /** The day that the run is for. Undefined below feature level 10. */
@@ -93,6 +95,7 @@ export function fire(
     ...(repairSlot !== undefined && { repairSlot }),
     ...(cancelsOthers && { cancelsOthers: true as const }),
     ...(wanted.isMissed && { missed: true as const }),
+    ...(wanted.isHeldUp && { heldUp: true as const }),
   };
   const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfFiring(firing) : undefined;
   const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);

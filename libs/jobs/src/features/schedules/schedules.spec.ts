@@ -463,6 +463,19 @@ describe('times that were missed', () => {
     expect(runAll(driver)).toEqual([1, 60, 2, 3]);
   });
 
+  it('cost no later time, even if the punctual run that waited for them is still active then', () => {
+    const driver = begun({ overlap: 'skip', catchUp: 'all' });
+    fire(driver, 50, seconds(2));
+    fire(driver, 60, [60]);
+    const [first = ''] = driver.machine.scheduleJobs(ID).active;
+    driver.finish('w1', driver.assign(first, 'w1'), anEnd('succeeded'));
+    fire(driver, 61, [61]);
+    expect(schedule(driver).counts.skipped).toBe(0);
+    // By now the punctual run has outlasted the interval by itself.
+    fire(driver, 62, [62]);
+    expect(runAll(driver)).toEqual([60, 2, 61]);
+  });
+
   it.each(['skip', 'bufferAll'] as const)('fill no buffer under %s, however many they are', (overlap) => {
     const driver = begun({ overlap, catchUp: 'all' });
     const times = seconds(MAX_WAITING_FIRINGS + 20);
