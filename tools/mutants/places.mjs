@@ -21,6 +21,7 @@ export const ALL_FEATURES = Object.freeze({ kind: 'simulator', world: 'all-featu
 export const FUZZER = Object.freeze({ kind: 'simulator', world: 'fuzzer', share: 0.2 });
 export const PIPELINE_FUZZER = Object.freeze({ kind: 'simulator', world: 'pipeline-fuzzer', share: 0.2 });
 export const APPROVAL_FUZZER = Object.freeze({ kind: 'simulator', world: 'approval-fuzzer', share: 0.1 });
+export const UNIQUE_KEY_FUZZER = Object.freeze({ kind: 'simulator', world: 'unique-key-fuzzer', share: 0.1 });
 export const PAST_TIME_FUZZER = Object.freeze({ kind: 'simulator', world: 'past-time-fuzzer', share: 0.1 });
 
 /** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */

@@ -1,6 +1,6 @@
 // Deliberate bugs in the keys that `uniqueForMs` reserves (pitfall P22).
 import { edit, mutant } from '../mutant.mjs';
-import { FUZZER, tests } from '../places.mjs';
+import { FUZZER, tests, UNIQUE_KEY_FUZZER } from '../places.mjs';
 
 const jobs = (file) => `libs/jobs/src/${file}`;
 const RESERVED_KEYS = jobs('life-cycle/reserved-keys.ts');
@@ -15,6 +15,7 @@ export const RESERVED_KEY_MUTANTS = [
     quietBecause: 'each handler has its own keys',
     edits: [edit(OTHER_HANDLER, '(holder.isReserved || !takesKey)', 'holder.isReserved')],
     ...BY_FUZZER,
+    dies: [UNIQUE_KEY_FUZZER],
   }),
   mutant({
     id: 'p22-ended-order-answers-other-handler',
@@ -22,6 +23,7 @@ export const RESERVED_KEY_MUTANTS = [
     quietBecause: 'each handler has its own keys',
     edits: [edit(OTHER_HANDLER, 'if (original === undefined) return', 'if (original?.job === undefined) return')],
     ...BY_FUZZER,
+    dies: [UNIQUE_KEY_FUZZER],
   }),
   mutant({
     id: 'p22-reservation-counts-from-submission',

@@ -33,6 +33,7 @@ it.each([
   ['approvals', 3],
   ['pastTimes', 1],
   ['pastTimes', 2],
+  ['uniqueKeys', 1],
 ] as const)('the log about %s with the seed %i has no fault', async (subject, seed) => {
   const { fault } = await runRandomLog(seed, { subject, hasPipelines: false, isCrowded: false });
   expect(fault).toBeUndefined();

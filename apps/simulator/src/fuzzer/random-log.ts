@@ -50,7 +50,7 @@ const FACTORS_BESIDE_PIPELINES: Readonly<Record<string, number>> = {
   fireSchedules: 0.5,
 };
 
-type Subject = 'approvals' | 'pastTimes';
+type Subject = 'approvals' | 'pastTimes' | 'uniqueKeys';
 
 /** The only actions of a log about one subject, with their weights. */
 const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, number>>>> = {
@@ -60,6 +60,16 @@ const WEIGHTS_BY_SUBJECT: Readonly<Record<Subject, Readonly<Record<string, numbe
     advanceTime: 5,
     retryWithOtherValue: 8,
     retryNested: 2,
+    resendCommand: 1,
+    restartTwin: 0.5,
+  },
+  uniqueKeys: {
+    submitOrder: 10,
+    submitKeyWithAnyHandler: 3,
+    submitOrderAgain: 2,
+    cancelJob: 6,
+    deleteOrder: 1,
+    advanceTime: 3,
     resendCommand: 1,
     restartTwin: 0.5,
   },

@@ -1,15 +1,31 @@
 import { jobSpecToWire } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
+import { callRpc } from '../cluster/rpcs.js';
 import { editMessage } from '../drawing/draw-message.js';
 import type { Message } from '../drawing/draw-message.js';
 import { idOf, isFinished, someJob } from '../drawing/situation.js';
 import type { Situation } from '../drawing/situation.js';
-import { ifAnyJob, rpcAction } from './action-type.js';
+import { action, ifAnyJob, rpcAction } from './action-type.js';
 import type { ActionTypes } from './action-type.js';
-import { ALIASES, HANDLERS } from '../world.js';
+import { ALIASES, HANDLERS, KEYS } from '../world.js';
 
 /** Requests about a job with `uniqueForMs` that has ended. Other actions seldom meet its key while that is reserved. */
 export const ORDER_ACTIONS: ActionTypes = {
+  /** Occurs only in logs about unique keys. */
+  submitOrder: action({
+    weight: 0,
+    draw: ({ dice }) => ({
+      request: {
+        spec: {
+          uniqueKey: dice.pick(KEYS),
+          uniqueForMs: dice.pick([0, 1_000]),
+          handler: { handler: dice.pick(HANDLERS) },
+        },
+      },
+    }),
+    run: ({ rpcs }, { request }) => callRpc(rpcs, 'submitJob', request),
+  }),
+
   submitOrderAgain: rpcAction('submitJob', ifAnyJob(isEndedOrder, 2), likeEndedOrder),
 
   submitOrderThatFreesKey: rpcAction('submitJob', ifAnyJob(isEndedOrder, 1), (situation) => {

@@ -52,7 +52,7 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
       const isLate = decision === 'caughtUp' || !isNewest;
       const makesUp = makesUpForMissedTimes(state, schedule);
       const isMissed = makesUp && (isLate || isBehindHeldUpRun(state, schedule, previousMs));
-      const isHeldUp = makesUp && !isMissed && waitsForMakeUpRun(state, schedule);
+      const isHeldUp = makesUp && !isMissed && startsLate(state, schedule, hasMissedRuns);
       hasMissedRuns ||= isMissed;
       const overlap = isMissed ? 'bufferAll' : schedule.rules.overlap;
       const { dayTimes } = due;
@@ -88,14 +88,17 @@ function makesUpForMissedTimes({ featureLevel }: JobsState, { rules: { catchUp, 
   return maySkip && firesMissedTimes(catchUp) && featureLevel >= MISSED_RUNS_LEVEL;
 }
 
-/** Only `skip` can lose a time to such a wait. The other policies let a run wait behind one that has its turn. */
-function waitsForMakeUpRun({ schedules }: JobsState, { scheduleId, rules }: ScheduleEntry): boolean {
-  return rules.overlap === 'skip' && schedules.activeCount(scheduleId, 'makeUp') > 0;
+/**
+ * Whether an outage or a make-up run delays a punctual run. Only `skip` would lose the next time to that, because the
+ * other policies let a run wait behind one that has its turn.
+ */
+function startsLate({ schedules }: JobsState, { scheduleId, rules }: ScheduleEntry, followsOutage: boolean): boolean {
+  return rules.overlap === 'skip' && (followsOutage || schedules.activeCount(scheduleId, 'makeUp') > 0);
 }
 
 /**
- * Whether the run of the previous time is active, and may be so only because it had to wait for a make-up run. Later
- * times don't count, so that a schedule whose runs outlast its interval doesn't pile up missed runs.
+ * Whether the run of the previous time is active, and may be so only because it was held up. Later times don't
+ * count, so that a schedule whose runs outlast its interval doesn't pile up missed runs.
  */
 function isBehindHeldUpRun({ schedules, jobs }: JobsState, { scheduleId }: ScheduleEntry, previousMs: number): boolean {
   for (const handle of schedules.active(scheduleId, 'regular')) {

@@ -49,7 +49,7 @@ export interface WantedFiring {
   readonly isAdmitted?: boolean;
   /** True for a missed time that waits as a backfilled run does. The caller must call `beginNextRuns` afterwards. */
   readonly isMissed?: boolean;
-  /** True for a punctual run that has to wait for a make-up run. */
+  /** True for a punctual run that an outage or a make-up run delays. */
   readonly isHeldUp?: boolean;
   /** The slot at which a repair was planned. Undefined below feature level 15. */
   readonly repairSlot?: number | undefined;

@@ -476,6 +476,13 @@ describe('times that were missed', () => {
     expect(runAll(driver)).toEqual([60, 2, 61]);
   });
 
+  it('include the time after the outage, if the run of its last time is still active then', () => {
+    const driver = begun({ overlap: 'skip', catchUp: 'all' });
+    fire(driver, 3, seconds(3));
+    fire(driver, 4, [4]);
+    expect(runAll(driver)).toEqual([3, 1, 2, 4]);
+  });
+
   it.each(['skip', 'bufferAll'] as const)('fill no buffer under %s, however many they are', (overlap) => {
     const driver = begun({ overlap, catchUp: 'all' });
     const times = seconds(MAX_WAITING_FIRINGS + 20);

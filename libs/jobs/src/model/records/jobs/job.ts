@@ -541,7 +541,7 @@ const firing = record({
   cancelsOthers: added(only(true), 'cancelsOthers'),
   /** Set if the timer catches up on a missed time, whose run waits as a backfill does. Available since feature level 19. */
   missed: added(only(true), 'missed'),
-  /** Set if a punctual run has to wait for a make-up run, and must not cost the next time. Available since feature level 19. */
+  /** Set if an outage or a make-up run has delayed a punctual run. Available since feature level 19. */
   heldUp: added(only(true), 'heldUp'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
