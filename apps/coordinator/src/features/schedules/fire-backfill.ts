@@ -1,7 +1,6 @@
 // Fires all runs of a backfill, or none of them (ADR 0055).
 import { isDeepStrictEqual } from 'node:util';
 import { CommandRefusedError, describeError } from '@synod/contracts';
-import type { BackfillQuery } from '@synod/contracts';
 import { OUTDATED_RUNS_LEVEL, WHOLE_BACKFILLS_LEVEL } from '@synod/jobs';
 import type {
   BackfillSchedule,
@@ -44,7 +43,7 @@ export async function fireBackfill(
   modules: Modules,
   parts: readonly BackfillPart[],
   terms: BackfillTerms,
-  { dryRun, missing }: Pick<BackfillQuery, 'dryRun' | 'missing'>,
+  { dryRun, missing }: { readonly dryRun?: boolean; readonly missing?: boolean },
 ): Promise<void> {
   const { view } = modules;
   const all = parts.flatMap(({ runs }) => runs.filter(({ isDayOff }) => !isDayOff));
