@@ -10,10 +10,9 @@ beforeEach(() => {
 
 afterEach(() => emitWarning.mockRestore());
 
-it('a single job that an older cluster has dropped for a job of another handler is refused', () => {
-  expect(() => warnOfSubmission({ handlerConflict })).toThrow(
-    expect.objectContaining({ facts: expect.objectContaining({ reason: 'HANDLER_CONFLICT' }) }),
-  );
+it('a single job that an older cluster has dropped for a job of another handler is refused', async () => {
+  const result = Promise.resolve({ handlerConflict }).then(warnOfSubmission);
+  await expect(result).rejects.toMatchObject({ facts: { reason: 'HANDLER_CONFLICT' } });
 });
 
 it('a batch in which an older cluster has dropped such a job gets a warning, because its other jobs exist', () => {
