@@ -7,7 +7,7 @@ export type Values = Readonly<Record<string, string>>;
 export const SAMPLE_VALUES = {
   region: ['eu', 'us', 'ap'],
   id: ['1234567890123456789', '1234567890123456790', '007'],
-  code: ['007', '7', `it's "$(quoted)"\n`, ' 7'],
+  code: ['007', '7', `it's "$(quoted)"\n`, ' 8'],
   dryRun: ['true', 'false'],
   files: ['["a", "b", "c"]', '["a"]', '[]'],
 } as const;
