@@ -71,24 +71,21 @@ describe('unique jobs', () => {
     expect((await cluster.client.get(jobId)).spec.exec?.args).toEqual(['new']);
   });
 
-  it('each way of submitting warns when a key merges the jobs of two handlers', async () => {
+  it("each way of submitting refuses a job for another handler's key, and a replacement gets a warning", async () => {
     const { client } = cluster;
     const call = (handler: string) => ({ handler: { handler }, uniqueKey: 'user-7', delayMs: 3_600_000 });
     const finished = await client.submit(call('copied'));
     await client.cancel(finished.jobId);
     await client.submit(call('mail'));
 
-    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const refusal = { facts: { reason: 'HANDLER_CONFLICT' } };
     const submitter = client.submitter();
-    await client.submit(call('mail'));
-    await client.submit(call('single'));
-    await client.submitMany([call('many')]);
-    await submitter.submit(call('streamed'));
-    await client.resubmit(finished.jobId);
+    await expect(client.submit(call('mail'))).resolves.toMatchObject({ duplicate: true });
+    await expect(client.submit(call('single'))).rejects.toMatchObject(refusal);
+    await expect(client.submitMany([call('many')])).rejects.toMatchObject(refusal);
+    await expect(submitter.submit(call('streamed'))).rejects.toMatchObject(refusal);
+    await expect(client.resubmit(finished.jobId)).rejects.toMatchObject(refusal);
     await submitter.close();
-    const dropped = emitWarning.mock.calls.map(([message]) => /(\w+) will not run/.exec(String(message))?.[1]);
-    emitWarning.mockRestore();
-    expect(dropped).toEqual(['single', 'many', 'streamed', 'copied']);
 
     const { stderr } = await synod('submit --handler bill --unique-key user-7 --on-duplicate replace');
     expect(stderr).toMatch(/^synod: warning: a job of the handler mail will not run.*"user-7".*bill/m);

@@ -20,7 +20,7 @@ it('a batch in which an older cluster has dropped such a job gets a warning, bec
   expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining('"user:42"'), expect.anything());
 });
 
-it('a job that has replaced a job of another handler is accepted without a warning', () => {
+it('a job that has replaced a job of another handler is accepted with a warning', () => {
   warnOfSubmission({ handlerConflict: { ...handlerConflict, replaced: true } });
-  expect(emitWarning).not.toHaveBeenCalled();
+  expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining('handler mail will not run'), expect.anything());
 });

@@ -17,21 +17,28 @@ interface SubmissionResponse {
  */
 export function warnOfSubmission<Response extends SubmissionResponse>(response: Response): Response {
   const { handlerConflict, jobIds = [], warning } = response;
-  if (handlerConflict?.replaced === false) reportHandlerConflict(handlerConflict, jobIds.length > 1);
+  if (handlerConflict) reportHandlerConflict(handlerConflict, jobIds.length > 1);
   if (warning) warnOnce('SYNOD_TOO_MANY_ITEMS', warning, warning);
   return response;
 }
 
 /**
- * Below feature level 19, a cluster drops the job instead of refusing it. An error must mean that nothing was submitted,
- * so a batch only gets a warning. So does an unnamed handler, because a BullMQ job may share its id with a flow.
+ * A replacement is what its policy asks for, and so only gets a warning. Below feature level 19, a cluster also drops a
+ * job instead of refusing it. An error must mean that nothing was submitted, so a batch gets a warning then too. So does
+ * an unnamed handler, because a BullMQ job may share its id with a flow.
  */
-function reportHandlerConflict({ uniqueKey, handler, pendingHandler }: WireHandlerConflict, isBatch: boolean): void {
+function reportHandlerConflict(conflict: WireHandlerConflict, isBatch: boolean): void {
+  const { uniqueKey, handler, pendingHandler, replaced } = conflict;
+  const [kept, lost] = replaced ? [handler, pendingHandler] : [pendingHandler, handler];
   const message =
-    `a job will not run, because a job of another handler has its unique key ${JSON.stringify(uniqueKey)}: ` +
-    'give each handler its own keys, for example by starting them with its name';
-  if (!isBatch && !UNNAMED_HANDLERS.includes(handler) && !UNNAMED_HANDLERS.includes(pendingHandler)) {
+    `${describe(lost)} will not run, because uniqueKey ${JSON.stringify(uniqueKey)} merged it with ${describe(kept)}. ` +
+    "A unique key applies to its whole queue: put the handler's name into the key.";
+  if (!replaced && !isBatch && !UNNAMED_HANDLERS.includes(kept) && !UNNAMED_HANDLERS.includes(lost)) {
     throw clientError('failedPrecondition', message, { reason: 'HANDLER_CONFLICT' });
   }
-  warnOnce('SYNOD_HANDLERS_MERGED', `${handler} ${pendingHandler}`, message);
+  warnOnce('SYNOD_HANDLERS_MERGED', `${lost} ${kept}`, message);
+}
+
+function describe(handler: string): string {
+  return handler === '' ? 'a job without a handler' : `a job of the handler ${handler}`;
 }

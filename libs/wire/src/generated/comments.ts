@@ -1076,7 +1076,7 @@ export const comments: Readonly<Record<string, string>> = {
   "SubmitJobResponse.duplicate": "True if no job was added, because the job job_id has the same unique key and had not started. Otherwise unset.",
   "SubmitJobResponse.handlerConflict": "Set if the duplicate and the pending job have different handlers.",
   "SubmitJobResponse.warning": "Set if a workflow has more items than it can keep results for. A job file gets this warning when it is checked, so a request that names a file doesn't get it again.",
-  "HandlerConflict": "Warns that a unique key has merged the jobs of two different handlers. It is reported only below feature level 19, and not in a replayed response. From that level, a submission that would be dropped fails with HANDLER_CONFLICT.",
+  "HandlerConflict": "Warns that a unique key has merged the jobs of two different handlers. It is reported from feature level 13, and not in a replayed response. From level 19, a job that would be dropped, and not replace the other, gets HANDLER_CONFLICT.",
   "HandlerConflict.handler": "The handler of the duplicate. Empty if the duplicate is not a handler job.",
   "HandlerConflict.pendingHandler": "The handler that the pending job had. Empty if that was not a handler job.",
   "HandlerConflict.replaced": "True if the duplicate replaced the pending job. Otherwise the duplicate was dropped.",

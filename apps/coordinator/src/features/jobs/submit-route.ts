@@ -9,7 +9,7 @@ import type { RouteTools } from '../../api/rpc.js';
 const TEXT: JsonSchema = { type: 'string' };
 const HANDLER_CONFLICT: JsonSchema = {
   type: 'object',
-  description: "Only below feature level 19: the first merge of two different handlers' jobs by a uniqueKey.",
+  description: 'Present if a uniqueKey merged the jobs of two different handlers. It describes the first such merge.',
   properties: { uniqueKey: TEXT, handler: TEXT, pendingHandler: TEXT, replaced: { type: 'boolean' } },
 };
 const WARNING: JsonSchema = {

@@ -1,5 +1,5 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import { HANDLER_CONFLICTS_LEVEL, OTHER_HANDLERS_LEVEL } from '../../model/records/feature-levels.js';
+import { HANDLER_CONFLICTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobSpec } from '../../model/records/jobs/job.js';
 import { isAlias } from '../../model/records/jobs/key-reservation.js';
 import type { HandlerConflict } from '../../model/records/jobs/unique-job.js';
@@ -11,11 +11,10 @@ const UNKNOWN_HANDLER = '(unknown)';
 
 /**
  * Finds the first spec of a submission that will be merged with a job of another handler. Call it before the jobs are
- * created, because a replacement leaves no trace of the earlier handler. Only the replies of feature levels 13 to 18
- * report such a merge.
+ * created, because a replacement leaves no trace of the earlier handler.
  */
 export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[]): HandlerConflict | undefined {
-  if (state.featureLevel < HANDLER_CONFLICTS_LEVEL || state.featureLevel >= OTHER_HANDLERS_LEVEL) return undefined;
+  if (state.featureLevel < HANDLER_CONFLICTS_LEVEL) return undefined;
   const earlierSpecs = new Map<string, JobSpec>();
   for (const spec of specs) {
     const uniqueKey = exclusiveKey(spec);

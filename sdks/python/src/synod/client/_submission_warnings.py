@@ -12,23 +12,24 @@ _UNNAMED_HANDLERS = {"", "(unknown)"}
 
 def warn_of_submission(answer: Mapping[str, Any]) -> None:
     """Raises `ConflictError` if the submission's only job was dropped for a job of another handler."""
-    if (conflict := answer.get("handlerConflict")) and not conflict["replaced"]:
+    if conflict := answer.get("handlerConflict"):
         _report_handler_conflict(conflict, is_batch=len(answer.get("jobIds", ())) > 1)
     if warning := answer.get("warning"):
         warn_once(warning, warning)
 
 
 def _report_handler_conflict(conflict: Mapping[str, Any], *, is_batch: bool) -> None:
-    """Below feature level 19, a cluster drops the job instead of refusing it.
+    """A replacement is what its policy asks for, and so only gets a warning.
 
-    An error must mean that nothing was submitted, so a batch only gets a warning. So does an unnamed handler, because
-    a job may share its alias with a workflow.
+    Below feature level 19, a cluster also drops a job instead of refusing it. An error must mean that nothing was
+    submitted, so a batch gets a warning then too. So does an unnamed handler, because a job may share its alias with a
+    workflow.
     """
     handlers = (conflict["handler"], conflict["pendingHandler"])
     message = (
         f"a job will not run, because a job of another handler has its unique key {conflict['uniqueKey']!r}: "
         "give each handler its own keys, for example by starting them with its name"
     )
-    if not is_batch and _UNNAMED_HANDLERS.isdisjoint(handlers):
+    if not conflict["replaced"] and not is_batch and _UNNAMED_HANDLERS.isdisjoint(handlers):
         raise ConflictError(message, reason="HANDLER_CONFLICT")
     warn_once(("handlers merged", *handlers), message)
