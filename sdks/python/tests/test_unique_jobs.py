@@ -54,6 +54,7 @@ def recount(version: int) -> int:
     return version
 
 
+@pytest.mark.filterwarnings("ignore:a job will not run")
 def test_a_job_is_not_merged_into_a_job_of_another_handler(any_client: synod.Client) -> None:
     with pytest.raises(synod.errors.ConflictError) as caught:
         any_client.submit_many([reindex.job(1, unique_key="shop"), recount.job(1, unique_key="shop")])
