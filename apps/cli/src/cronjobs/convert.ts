@@ -57,7 +57,7 @@ export function convert(
   const timing = timingOf(schedule, timeZone, report);
   const { job, template } = convertPod(jobSpec.template ?? {}, fromImage, findAccount, report);
   const labels = unlessEmpty({ ...metadata.labels, ...jobMetadata.labels });
-  // The schedule does what the CronJob did, even where a job file would be refused for that.
+  // The import keeps the CronJob's timing and command. If job files refuse either, x-synod-ignore lists its key.
   const { command = '', args = [] } = job.exec;
   const ignored = literalKeysOfSchedule({
     ...(timing.cron && { cron: timing.cron }),

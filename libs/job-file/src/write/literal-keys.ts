@@ -8,7 +8,7 @@ import { errorsWithoutTimes, scheduleErrors } from '../notices/schedule-errors.j
 import type { Fields } from '../read/fields.js';
 import { allJobsOf } from '../read/inner-jobs.js';
 
-/** Returns the key that lets a stored job be applied again although a job file would be refused for some of its keys. */
+/** Returns an `x-synod-ignore` field that lists the job's refused keys, so that its export can be applied again. */
 export function literalKeysField(job: JobSpec): Fields {
   return ignoring(errorsIn(job));
 }

@@ -50,7 +50,7 @@ function fateOf({ parts }: Progress, index: number): InnerStep['fate'] | undefin
 }
 
 /**
- * Counts the successes that a workflow has of its child job at `index` and inside that child. Waits do no work, so they
+ * Counts the jobs that have succeeded at or below a workflow's child job at `index`. Waits do no work, so they
  * don't count. A nested workflow whose progress was not kept counts as one.
  */
 export function countSuccesses(progress: Progress, index: number): number {

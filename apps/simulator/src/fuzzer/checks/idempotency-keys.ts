@@ -26,7 +26,7 @@ interface HeldKey extends KeyUse {
   readonly untilMs: number;
 }
 
-/** Works out which users' keys must be known from commands and replies, without reading the state's pools. */
+/** Uses only commands and replies to work out which users' keys the cluster must still remember. */
 export class IdempotencyKeysModel {
   private readonly held = new Map<string, HeldKey>();
   private readonly options: JobsOptions;

@@ -128,7 +128,8 @@ function resultOf(
   const encoded = encodeResult(shown, maskedText(url.href, hidden));
   const result = encoded.toString('base64');
   if (hidden.length === 0) return { result };
-  // A secret counts only in what the result keeps, and a fragment that was cut off counts as truncation.
+  // Masking has changed the result if the unmasked response encodes differently. In a truncated body, masking also drops
+  // the start of a secret at the very end, which counts as part of the truncation.
   const body = answer.truncated ? answer.body.subarray(0, shown.body.length) : answer.body;
   return { result, resultMasked: !encoded.equals(encodeResult({ ...answer, body }, url.href)) };
 }

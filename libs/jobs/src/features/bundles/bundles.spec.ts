@@ -246,7 +246,8 @@ describe('the files of a dead letter', () => {
   /** Fails every job that becomes ready, and so their workflows and arrays too. */
   function failAll(driver: Driver): void {
     for (;;) {
-      const [ready] = [...driver.machine.readyClasses()].flatMap((it) => [...it.jobs()]);
+      const readyClasses = [...driver.machine.readyClasses()];
+      const ready = readyClasses.flatMap((readyClass) => [...readyClass.jobs()]).at(0);
       if (ready === undefined) return;
       driver.finish('w1', driver.assign(ready.jobId, 'w1'), anEnd('failed'));
     }

@@ -9,7 +9,7 @@ import type { KeyPoolKind } from '../../model/records/jobs/idempotency-key.js';
 export interface WantedKeys {
   readonly kind: KeyPoolKind;
   readonly queue: string;
-  /** How many keys they count as. */
+  /** The room that the keys need, where an ordinary key counts as 1. */
   readonly weight: number;
 }
 

@@ -76,7 +76,7 @@ export function evaluateCondition(
   return { state: 'skipped', reason: `${excerpt(when)} is not true: ${values.join(', ')}` };
 }
 
-/** An empty result is read as `null`, but a comparison of the whole result with `""` asks for just that. */
+/** Whether a whole result that is empty, and so is read as `null`, is being compared with `""`. */
 function asksIfEmpty({ path, literal }: Comparison, json: string): boolean {
   return path.length === 0 && literal === '' && json === 'null';
 }

@@ -5,7 +5,7 @@ import { pathText } from '../../model/records/workflows/conditions.js';
 import type { ResultPath } from '../../model/records/workflows/conditions.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
-/** Changing it needs a new feature level. */
+/** Matches the usual names of an exit status. Changing this pattern needs a new feature level. */
 const EXIT_STATUS_FIELD = /^(?:(?:exit|return|ret)[_-]?(?:code|status)|exit|rc)$/i;
 
 /** Whether a path names an exit status, of the step itself or of one of its items. */

@@ -1,6 +1,6 @@
 // A step that has failed has no result, and a comparison that reads it is unknown. But a comparison such as
 // `a.status != 200` asks about that very failure, so skipping its step would take the wrong branch.
-// Changing these rules needs a new feature level.
+// Changing how this file decides such comparisons needs a new feature level.
 import type { HttpTask, Step } from '../../model/records/jobs/job.js';
 import { isOrdering, signHolds } from '../../model/records/workflows/comparison.js';
 import type { Comparison } from '../../model/records/workflows/conditions.js';

@@ -37,8 +37,9 @@ export function nearMiss(json: string, literal: string): string | undefined {
 }
 
 /**
- * Describes the near miss of a comparison that has found its sides unequal, as `holds` tells. Quotes ask for an exact
- * text, and `null` may well be told from `""` or `none` on purpose, so neither has such a problem.
+ * Returns the error text if the two sides of a comparison are unequal only by a near miss. `holds` is the comparison's
+ * outcome. A quoted literal is exempt, because it asks for an exact text. So is `null`, which a program may
+ * distinguish from `""` or `none` on purpose.
  */
 export function nearMissProblem(comparison: Comparison, json: string, holds: boolean): string | undefined {
   const { sign, literal, isQuoted } = comparison;
@@ -75,7 +76,7 @@ function areSynonyms(left: string, right: string): boolean {
   );
 }
 
-/** Folds only ASCII letters, because the case of others depends on each coordinator's version of Unicode. */
+/** Folds only ASCII letters, because the case of other letters depends on each coordinator's version of Unicode. */
 function folded(text: string): string {
   return text.trim().replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase());
 }

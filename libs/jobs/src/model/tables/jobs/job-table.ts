@@ -449,7 +449,7 @@ export class JobTable {
     if (this.isOutermostDeadLetter(job)) this.bundles.countDeadLetter(job.specWithoutPackedPayload, -1);
   }
 
-  /** Only such a job keeps bundles. A child job is retried through its parent, whose spec names all bundles. */
+  /** Only a dead letter without a parent keeps bundles. A child job is retried through its parent, whose spec names all bundles. */
   private isOutermostDeadLetter(job: JobEntry): boolean {
     return job.part === undefined && this.finishedOf(job) === this.deadLetters;
   }
