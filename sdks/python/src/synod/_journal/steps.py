@@ -35,8 +35,8 @@ from synod.durable.errors import StepFailed
 # How much longer than the first time a replayed step waits for the handler to cancel it.
 _CANCELLATION_MARGIN_SECONDS = 5
 
-step_checks: list[Callable[[str], None]] = []
-"""Each of these is called with a step's name before the step runs, so that an integration can warn of a mistake."""
+step_checks: list[Callable[[str], str | None]] = []
+"""Each of these is called with a step's name before the step runs, and may return a problem that fails the job."""
 
 
 async def step(
@@ -82,7 +82,8 @@ async def _step(
         # A step that has lost its options during a back-off gets one more try.
         policy = policy or StepPolicy()
     for check in step_checks:
-        check(name)
+        if problem := check(name):
+            raise journal.fail(problem)
     return await _run_step(running, function, policy, journal, runtime)
 
 

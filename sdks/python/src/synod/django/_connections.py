@@ -14,8 +14,7 @@ from django.utils import timezone, translation
 
 import synod
 from synod import hooks
-from synod._journal.steps import step_checks
-from synod._warnings import warn_once
+from synod.django import _transactions
 from synod.hooks.registry import Hook, around_returned_awaitables
 
 _this_thread = threading.local()
@@ -28,16 +27,7 @@ def install() -> None:
     synod.on_process_start(_prepare_process)
     hooks.add_outermost(hooks.Dual(_around_attempt, _around_async_attempt))
     around_returned_awaitables.append(Hook(_around_async_attempt, is_async=True))
-    step_checks.append(_warn_of_step_in_transaction)
-
-
-def _warn_of_step_in_transaction(name: str) -> None:
-    if any(connection.in_atomic_block for connection in connections.all(initialized_only=True)):
-        warn_once(
-            "step in transaction",
-            f"the step {name!r} runs inside transaction.atomic, so a later wait or error rolls back its writes, but "
-            "the step stays recorded as done: put transaction.atomic inside the step's function",
-        )
+    _transactions.guard_all_steps()
 
 
 def _around_attempt(context: synod.Context, next: Callable[[], Any]) -> Any:

@@ -18,6 +18,7 @@ from synod._warnings import warn_once
 from synod.client import JobId
 from synod.django import _settings
 from synod.django._handlers import project_handlers
+from synod.django._transactions import guard_eager_steps
 from synod.errors import JobFailedError
 from synod.handlers import Handler, HandlerJob, find_handlers
 from synod.hooks.bridge import is_loop_running
@@ -148,7 +149,7 @@ class EagerClient(TestClient):
 
     def _run_attempt(self, attempt: RunningAttempt) -> bytes:
         # As in a worker, the task doesn't get the language and the time zone of the request, and can't change them.
-        with translation.override(settings.LANGUAGE_CODE), timezone.override(None):
+        with translation.override(settings.LANGUAGE_CODE), timezone.override(None), guard_eager_steps():
             try:
                 # Unlike `asyncio.run`, `async_to_sync` runs the async ORM's queries in this thread's transaction.
                 if attempt.handler.is_async:

@@ -47,6 +47,12 @@ class Worker(TestCase):
         [job] = client.list(labels=labels)
         self.assertEqual(client.wait(job.job_id, timeout=HANG_LIMIT).attempts[-1].result, b"1")
 
+    def test_a_step_inside_atomic_is_refused_before_it_runs_but_atomic_inside_a_step_is_not(self) -> None:
+        with self.assertRaisesRegex(synod.JobFailedError, "inside transaction.atomic"):
+            run(writing.write_in_step.job("refused step", is_step_inside=True))
+        run(writing.write_in_step.job("accepted step", is_step_inside=False))
+        self.assertEqual([run(writing.count.job(text)) for text in ("refused step", "accepted step")], [0, 1])
+
     def test_a_job_gets_nothing_that_the_one_before_has_left(self) -> None:
         run(writing.leave_state_behind.job())
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])

@@ -26,6 +26,13 @@ class EagerMode(TestCase):
         self.assertEqual(synod.default_client().result(writing.count.delay("first")), 1)
         self.assertEqual(synod.default_client().result(writing.count_behind_wrapper.delay("first")), 1)
 
+    def test_a_step_is_refused_inside_the_atomic_block_of_its_task_but_not_of_its_caller(self) -> None:
+        with self.assertRaisesMessage(synod.JobFailedError, "inside transaction.atomic"):
+            writing.write_in_step.delay("refused", is_step_inside=True)
+        with transaction.atomic():
+            writing.write_in_step.delay("accepted", is_step_inside=False)
+        self.assertEqual([note.text for note in Note.objects.all()], ["accepted"])
+
     async def test_an_async_test_shares_its_transaction_too(self) -> None:
         await Note.objects.acreate(text="first")
         self.assertEqual(synod.default_client().result(await writing.write.adelay(["second"])), 2)

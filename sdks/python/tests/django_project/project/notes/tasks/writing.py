@@ -2,6 +2,7 @@
 
 import functools
 from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any
 
 from asgiref.sync import sync_to_async
@@ -62,3 +63,13 @@ def describe_state() -> list[object]:
         connection.in_atomic_block,
         len(connection.queries),
     ]
+
+
+@synod.task
+def write_in_step(text: str, *, is_step_inside: bool) -> None:
+    def write_note() -> None:
+        with transaction.atomic():
+            Note.objects.create(text=text)
+
+    with transaction.atomic() if is_step_inside else nullcontext():
+        synod.current_context().step("write", write_note)
